@@ -182,12 +182,27 @@ def test_a_year_that_is_translated_as_another_is_a_question(header):
 
 
 @pytest.mark.parametrize(
-    "head", ["แผนผลิตข้าว ปี 2562;จังหวัด|2566|2567", "ข้าว ปี 2569;จังหวัด|2566|2567", "ข้าว;จังหวัด|2566|2567;|(2023)|(2024)"]
+    "head",
+    [
+        "โรงงานตาม พ.ร.บ. โรงงาน พ.ศ. 2535;จังหวัด|2566|2567",
+        "แผนผลิตข้าว ปี 2562;จังหวัด|2566|2567",
+        "ข้าว ปี 2569;จังหวัด|2566|2567",
+        "ข้าว;จังหวัด|2566|2567;|(2023)|(2024)",
+    ],
 )
 def test_a_plan_a_later_publication_or_a_right_translation_contradicts_no_year(head):
     found = read_statistics(f"{head};ลำปาง|11|12")
 
     assert (found.lines[0].values, list(found.interpretation.questions)) == ({2023: 11, 2024: 12}, [])
+
+
+def test_years_that_are_all_translated_alike_are_one_question():
+    table = "ผลผลิตข้าว (ตัน);จังหวัด|2565|2566|2567;|(2021)|(2022)|(2023);ลำปาง|11|12|13"
+
+    (question,) = read_statistics(table).interpretation.questions
+
+    (line,) = read_statistics(table, choices={question.choice.key: "year:2021"}).lines
+    assert line.values == {2021: 11, 2022: 12, 2023: 13}
 
 
 def test_the_user_can_give_a_mark_its_status():

@@ -165,10 +165,11 @@ def test_a_short_year_as_the_name_of_a_sheet_contradicts_its_title(reader) -> No
     assert years(read(reader, *rows, sheet="69")) == [2028]
     assert years(read(reader, *rows, sheet="69", answer="2026")) == [2026]
     assert [asked(read(reader, *rows, sheet=name)) for name in ("71", "3", "45")] == [[], [], []]
+    assert not asked(read(reader, (f"ตารางที่ 69 {YEAR[0]}",), *rows[1:], sheet="69"))
 
 
 @pytest.mark.parametrize(
-    ("reader", "answer", "expected"), [(read_projects, "year:2028", [2028, 2030]), (read_budget, "2028", [2028])]
+    ("reader", "answer", "expected"), [(read_projects, "2028", [2028, 2029]), (read_budget, "2028", [2028])]
 )
 def test_a_title_is_compared_with_several_year_columns(reader, answer, expected) -> None:
     rows = [("ชื่อโครงการ", "งบประมาณ 2572 (บาท)", "งบประมาณ 2573 (บาท)"), *((*row, 40_000) for row in ROWS)]
@@ -205,6 +206,8 @@ def test_a_note_that_calls_another_office_responsible_is_asked_about_or_reported
     assert read(read_projects, ("กองช่าง",), HEAD, *ROWS, note, answer="กองคลัง").lines[0].unit == "กองคลัง"
     findings = read(read_projects, ("หน่วยงาน: กองช่าง",), HEAD, *ROWS, note).findings
     assert ("row_unused", note[0]) in [(finding.code, finding.text) for finding in findings]
+    duty = ("หมายเหตุ: หน่วยงานรับผิดชอบ ต้องรายงานผลทุกไตรมาส",)
+    assert "row_unused" not in [finding.code for finding in read(read_projects, HEAD, *ROWS, duty).findings]
 
 
 @pytest.mark.parametrize(("province", "expected"), [("TH-52", ["จ.น่าน"]), ("TH-55", [])])

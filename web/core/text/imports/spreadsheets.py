@@ -189,7 +189,8 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
     ),
     Code.OTHER_CATALOGUE: _l("This table is about another province: %(text)s. Check that it is the right file."),
     Code.OTHER_PROVINCE: _l(
-        "Most locations in this list are in %(text)s, outside this plan's area. Check that it is the right file."
+        "This list mostly names places or offices in %(text)s, outside this plan's area. "
+        "Check that it is the right file."
     ),
     Code.LATE: _l("The expected end has passed, but the work is not complete."),
     Code.OVERSPENT: _l("More has been paid than was allotted."),

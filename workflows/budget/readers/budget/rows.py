@@ -244,7 +244,7 @@ class TableRows:
         clue = title_years.get(year) or self._year_clue(year, money)
         cell = clue.source
         sheet = self.table.sheet.name
-        if title_years and not are_dated and (sheet_year := short_year_of_sheet(sheet, year)):
+        if title_years and not are_dated and (sheet_year := short_year_of_sheet(sheet, year, self.table.title_texts)):
             title_years.setdefault(sheet_year, Clue(str(sheet_year), CellRef(sheet), sheet or ""))
         selected = title_years.keys() & years if are_dated and len(years) > 1 else set()
         rivals = selected or title_years.keys()

@@ -160,7 +160,8 @@ def _rival_clues(
             differs = period.year not in (None, proposed.year) or period.month not in (None, title_period.month)
         else:
             period = _period_from_sheet_name(text)
-            if title_period.year and (short_year := short_year_of_sheet(text, title_period.year)):
+            titles = guesses.table.title_texts
+            if title_period.year and (short_year := short_year_of_sheet(text, title_period.year, titles)):
                 period = ReportingPeriod(short_year)
             differs = _periods_conflict(title_period, period)
         if row_years:

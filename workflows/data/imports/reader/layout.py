@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter, defaultdict
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from decimal import Decimal
 from functools import cached_property
@@ -64,7 +64,7 @@ from workflows.imports.readers.non_data_rows import TOTAL
 from workflows.imports.readers.pipeline.equal_headings import have_equal_headings
 from workflows.imports.readers.pipeline.layouts import refine_columns
 from workflows.imports.readers.sheets import column_to_letters
-from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetTable, plain_heading
+from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, SheetTable, plain_heading
 from workflows.imports.readers.values.amounts import read_number
 from workflows.imports.readers.values.areas import thai_area_name
 from workflows.imports.readers.values.date_order import DatePattern, month_first_columns
@@ -217,12 +217,9 @@ class Layout:
                 and ISSUE_HEADING.fullmatch(plain_heading(self.column_names[position]))
             ):
                 proposed[position] = ISSUE
-        proposed |= {
-            position: f"{YEAR_FIELD_PREFIX}{years[0][0]}"
-            for position, field in proposed.items()
-            if field.startswith(YEAR_FIELD_PREFIX)
-            and (years := mistranslated_years(self.column_meanings.columns[position]))
-        }
+        mistranslated = self._mistranslated_columns(proposed)
+        for columns in mistranslated:
+            proposed |= self._fields_in_chosen_era(columns)
         proposed |= {
             position: column.field or IGNORE
             for position, column in self.column_meanings.columns.items()
@@ -238,7 +235,8 @@ class Layout:
         self._ask_about_notes(table)
         self._ask_about_area_groups(table)
         self._ask_about_levels(table)
-        self._ask_about_years(table, proposed)
+        for columns in mistranslated:
+            self._ask_about_era(table, columns[0])
         for position, field in proposed.items():
             if field.startswith(YEAR_FIELD_PREFIX):
                 period = headings[position].period._replace(year=int(field.removeprefix(YEAR_FIELD_PREFIX)))
@@ -248,21 +246,36 @@ class Layout:
             elif field in FIELDS:
                 self.label_fields[position] = field
 
-    def _ask_about_years(self, table: SheetTable, fields: Mapping[int, str]) -> None:
-        """Ask about each column of values whose Buddhist year is translated as another year."""
+    def _mistranslated_columns(self, fields: Mapping[int, str]) -> list[list[SheetColumn]]:
+        """Return the columns whose Buddhist year is translated as another year, grouped by the size of the error."""
+        by_error: dict[int, list[SheetColumn]] = {}
         for position, field in fields.items():
-            column = self.column_meanings.columns[position]
-            if column.is_chosen or not field.startswith(YEAR_FIELD_PREFIX):
-                continue
-            rows = dict(zip(map(canonical, reversed(column.levels)), reversed(table.header_rows), strict=False))
-            if clues := [
-                Clue(f"{YEAR_FIELD_PREFIX}{year}", CellRef(self._sheet, rows.get(text), position), text)
-                for year, text in mistranslated_years(column)
-            ]:
-                proposal = InterpretationChoice(
-                    aspect=Aspect.COLUMN, subject=table.subject(position), sheet=self._sheet, value=field
-                )
-                self._interpreter.weigh(proposal, clues)
+            if field.startswith(YEAR_FIELD_PREFIX):
+                column = self.column_meanings.columns[position]
+                if years := mistranslated_years(column):
+                    by_error.setdefault(years[0][0] - years[1][0], []).append(column)
+        return list(by_error.values())
+
+    @staticmethod
+    def _fields_in_chosen_era(columns: Sequence[SheetColumn]) -> dict[int, str]:
+        """Give the columns their Buddhist years, unless the user chose the translated year for the first of them."""
+        fields = [[f"{YEAR_FIELD_PREFIX}{year}" for year, _text in mistranslated_years(column)] for column in columns]
+        is_translation_chosen = columns[0].is_chosen and columns[0].field == fields[0][1]
+        return {column.at: pair[is_translation_chosen] for column, pair in zip(columns, fields, strict=True)}
+
+    def _ask_about_era(self, table: SheetTable, column: SheetColumn) -> None:
+        """Ask whether the Buddhist year of a column or its translation is right."""
+        if column.is_chosen:
+            return
+        rows = dict(zip(map(canonical, reversed(column.levels)), reversed(table.header_rows), strict=False))
+        clues = [
+            Clue(f"{YEAR_FIELD_PREFIX}{year}", CellRef(self._sheet, rows.get(text), column.at), text)
+            for year, text in mistranslated_years(column)
+        ]
+        proposal = InterpretationChoice(
+            aspect=Aspect.COLUMN, subject=table.subject(column.at), sheet=self._sheet, value=clues[0].value
+        )
+        self._interpreter.weigh(proposal, clues)
 
     def _ask_about_codes(self, table: SheetTable) -> None:
         """Ask about codes that contradict the names, or that are neither official nor explained by names."""

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from typing import Final
 
 from workflows.core.fiscal_years import to_common_year
@@ -27,7 +28,8 @@ _YEARS_IN_TEXT: Final = re.compile(
 _GROUPED: Final = re.compile(r"(?<=^2)[, ](?=[05]\d\d(?:\.0+)?\*?$)")  # A thousands separator, as in 2,571.
 _SHORT: Final = re.compile(r"[4-9]\d\**")
 _MAX_LENGTH: Final = 60
-_MAX_YEARS_APART: Final = 5
+MAX_YEARS_APART: Final = 5
+"""A year that is further from the data is no slip of the pen, but has another meaning, such as the year of a law."""
 _MIN_YEAR = 1900
 _MAX_YEAR = 2199
 
@@ -52,13 +54,17 @@ def read_year_cell(text: str) -> int | None:
     return read_year(f"ปี{text}" if _SHORT.fullmatch(canonical(text).strip()) else text)
 
 
-def short_year_of_sheet(name: str | None, stated_year: int) -> int | None:
+def short_year_of_sheet(name: str | None, stated_year: int, titles: Iterable[str]) -> int | None:
     """Return the year of a sheet with a name such as `66`, if it is near the year that a title states.
 
-    Sheets have numbers too, so such a name can contradict a title, but gives no year by itself.
+    Sheets have numbers too, so such a name can contradict a title, but gives no year by itself. A number that one of
+    the `titles` has too is that of the table.
     """
-    year = read_year_cell(name) if name and _SHORT.fullmatch(canonical(name)) else None
-    return year if year and abs(year - stated_year) <= _MAX_YEARS_APART else None
+    number = canonical(name or "")
+    if not _SHORT.fullmatch(number) or any(number in re.findall(r"\d+", canonical(title)) for title in titles):
+        return None
+    year = read_year_cell(number)
+    return year if year and abs(year - stated_year) <= MAX_YEARS_APART else None
 
 
 def split_years(text: str) -> tuple[list[int], str]:

@@ -45,7 +45,8 @@ def office_in(title: str) -> str | None:
 def office_in_note(note: str) -> str | None:
     """Return the office that a note calls responsible. Any other office below a list may only have compiled it."""
     label = _RESPONSIBLE.match(note)
-    return office_in(note[label.end() :]) if label else None
+    office = office_in(note[label.end() :]) if label else None
+    return office if office and is_office(office) else None
 
 
 def describes_rows(title: str) -> bool:

@@ -64,7 +64,7 @@ def assign_years(drafts: Sequence[ProjectDraft], layout: Layout, sections: Mappi
 
 def _year_clues(draft: ProjectDraft) -> Clues:
     titles = tuple(reversed(draft.context.get(YEAR, ())))
-    if titles and (year := short_year_of_sheet(draft.at.sheet, int(titles[0].value))):
+    if titles and (year := short_year_of_sheet(draft.at.sheet, int(titles[0].value), [clue.text for clue in titles])):
         return *titles, Clue(str(year), CellRef(draft.at.sheet), draft.at.sheet or "")
     return *draft.context.get(SHEET_YEAR, ()), *titles
 
@@ -82,13 +82,16 @@ def _contradicting_titles(drafts: Sequence[ProjectDraft], years: Collection[int]
 
 
 def _check_year_columns(drafts: Sequence[ProjectDraft], layout: Layout) -> None:
-    """Ask about the first column of a year if the titles give a fiscal year that no money column has."""
+    """Ask about the year of the first money column if the titles give a fiscal year that no such column has."""
     columns = {year: column for column in layout.money_columns if (year := layout.year_by_money_column[column.at])}
     if any(column.is_chosen for column in columns.values()) or not (titles := _contradicting_titles(drafts, columns)):
         return
     year = min(columns)
     column = columns[year]
     clues = [Clue(str(year), layout.guesses.heading_of(column), column.heading), *titles]
+    if len(columns) > 1:
+        _shift_years(drafts, layout, clues)
+        return
     meanings = [Clue(f"{YEAR_FIELD_PREFIX}{clue.value}", clue.source, clue.text) for clue in clues]
     layout.guesses.weigh(Aspect.COLUMN, meanings, subject=layout.guesses.table.subject(column.at))
 
@@ -106,11 +109,16 @@ def _check_row_years(drafts: Sequence[ProjectDraft], layout: Layout) -> None:
     first = earliest[0].at
     cell = CellRef(first.sheet, first.row, layout.columns.get(YEAR))
     clues = [Clue(str(year), cell, str(to_buddhist_year(year))), *titles]
+    _shift_years(drafts, layout, clues)
+
+
+def _shift_years(drafts: Sequence[ProjectDraft], layout: Layout, clues: Sequence[Clue]) -> None:
+    """Ask whether the table's earliest year is that of the first clue. Another answer moves all its years alike."""
     options = [clue.value for clue in clues]
-    chosen = int(layout.guesses.weigh(Aspect.PERIOD, clues, "two_budget_years", options=options))
-    for draft in earliest:
-        for money in (draft.money, *(entry.money for entry in draft.entries)):
-            money.years = {chosen if own == year else own: amount for own, amount in money.years.items()}
+    shift = int(layout.guesses.weigh(Aspect.PERIOD, clues, "two_budget_years", options=options)) - int(clues[0].value)
+    amounts = [draft.money for draft in drafts] + [entry.money for draft in drafts for entry in draft.entries]
+    for money in {id(money): money for money in amounts}.values():  # A project may share its only row's amounts.
+        money.years = {year + shift: amount for year, amount in money.years.items()}
 
 
 def _choose_year(

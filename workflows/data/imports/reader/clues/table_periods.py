@@ -23,7 +23,7 @@ from workflows.imports.readers.interpretation.clues import Clue
 from workflows.imports.readers.interpretation.model import InterpretationQuestion
 from workflows.imports.readers.non_data_rows import is_note
 from workflows.imports.readers.tables import SheetTable
-from workflows.imports.readers.values.years import short_year_of_sheet, split_years
+from workflows.imports.readers.values.years import MAX_YEARS_APART, short_year_of_sheet, split_years
 
 _NOTE_ON_PERIOD: Final = re.compile(r"(?:หมายเหตุ|note|เป็น|ข้อมูล|ตัวเลข|ของ|data|for|[\s:.])+", re.IGNORECASE)
 """The other words of a note that only says which period the values are for."""
@@ -71,8 +71,7 @@ class TablePeriods:
         name = canonical(self._sheet.name or "")
         if re.search(r"\d{4}|ปี", name):
             return True
-        is_table_number = any(name in re.findall(r"\d+", canonical(text)) for text in table.title_texts)
-        return bool(short_year_of_sheet(name, stated_year)) and not (is_table_number or self._file.has_numbered_sheets)
+        return bool(short_year_of_sheet(name, stated_year, table.title_texts)) and not self._file.has_numbered_sheets
 
     def period(self, table: SheetTable, title: Title) -> ParsedPeriod:
         """Return the period for values that have no year in their row or column. Ask if no title states one."""
@@ -97,9 +96,9 @@ class TablePeriods:
     def year_correction(self, table: SheetTable, title: Title, layout: Layout) -> int:
         """Ask if the title of a table states another year than its cells. Return the years to add to them.
 
-        Above several years, a title's year is often that of the publication, so it contradicts them only if it precedes
-        them all, and the table is no plan or forecast. A range of years contradicts the cells if it includes none of
-        their years, unless it is the period of a plan.
+        Above several years, a title's year is often that of the publication, so it contradicts them only if it just
+        precedes them all, and the table is no plan or forecast. A range of years contradicts the cells if it includes
+        none of their years, unless it is the period of a plan.
         """
         titled = self._context.first_page or table
         ranges = {
@@ -126,7 +125,8 @@ class TablePeriods:
         looks_ahead = self._file.for_plan or any(
             _PLAN.search(text) or FORECAST.search(text) for text in titled.title_texts
         )
-        if title.period.year and len(years) > 1 and (title.period.year > min(years) or looks_ahead):
+        shortly_precedes = 0 < min(years) - title.period.year <= MAX_YEARS_APART
+        if title.period.year and len(years) > 1 and (looks_ahead or not shortly_precedes):
             return 0
         year = max(years)
         position = next(position for period, position in dated.items() if period.year == year)
