@@ -13,6 +13,20 @@ from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver
 from tests.support.engine.soundness import check_invariants
 
+
+def test_a_later_command_of_the_same_transaction_sees_the_migrated_state(driver):
+    moving = plan(driver, process("p").start().user_task("a").end(), process("p").start().user_task("b").end())
+    run = driver.start("p", version=1)
+    (task,) = driver.engine.tasks()
+
+    with driver.engine.unit_of_work() as uow:
+        uow.tasks.set_priority(task.id, 3)
+        assert uow.migrations.migrate(moving.edited({"a": "b"}), run.id, reason="renamed").moves
+        assert uow.instances.set_variables(run.id, {"k": 1}).variables == {"k": 1}
+
+    assert driver.open(run) == ["b"]
+
+
 # -- events that come and go ----------------------------------------------------------------------------------------
 
 
