@@ -9,7 +9,7 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, Final
 
 from sqlalchemy import ColumnElement, Integer, Select, and_, bindparam, func, or_, select, union
@@ -174,10 +174,15 @@ class TaskLists:
             limit: The page size.
             after: The last task of the previous page, or its ID.
         """
-        statement = _ordered(select(TaskRow.__table__).where(*self._where(wanted)), order)
+        page_size = bounded_page_size(self._tx, limit)
+        if order == "created" and after is None and _names_only_candidates(wanted):
+            conditions: Sequence[ColumnElement[bool]] = [_TASK.id.in_(_oldest_of_candidates(wanted, page_size))]
+        else:
+            conditions = self._where(wanted)
+        statement = _ordered(select(TaskRow.__table__).where(*conditions), order)
         if after is not None:
             statement = statement.where(self._after_task(after, order))
-        return self._select(statement.limit(bounded_page_size(self._tx, limit)))
+        return self._select(statement.limit(page_size))
 
     def _select(self, statement: Select[Any]) -> list[Task]:
         result = self._tx.connection.execute(statement)
@@ -330,6 +335,22 @@ def _by_assignment_and_due_date(criteria: TaskFilter) -> list[ColumnElement[bool
     if criteria.without_due:
         conditions.append(_TASK.due_at.is_(None))
     return conditions
+
+
+def _names_only_candidates(criteria: TaskFilter) -> bool:
+    rest = replace(criteria, candidate_groups=None, candidate_user=None)
+    return rest != criteria and rest in (TaskFilter(), TaskFilter(unassigned=True))
+
+
+def _oldest_of_candidates(criteria: TaskFilter, page_size: int) -> Select[Any]:
+    """Select the IDs of a first page from the candidates' rows alone, which exist only for open tasks.
+
+    With the limit outside, PostgreSQL walks through all tasks in the order of their IDs until the page is full.
+    """
+    ids = select(_CANDIDATE.task_id).where(_CANDIDATE.candidate.in_(_candidates(criteria) or ()))
+    if criteria.unassigned:
+        ids = ids.where(_CANDIDATE.assignee == NO_ASSIGNEE)
+    return ids.distinct().order_by(_CANDIDATE.task_id).limit(page_size)
 
 
 def _candidates(criteria: TaskFilter) -> list[str] | None:

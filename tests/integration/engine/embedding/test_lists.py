@@ -33,6 +33,18 @@ def test_a_pool_holds_what_its_groups_may_take(board: Driver) -> None:
     assert {group for task in lampang for group in task.candidate_groups} == {"planner@TH-52"}
 
 
+@pytest.mark.both_databases
+@pytest.mark.parametrize(("unassigned", "expected"), [(False, [1, 3, 4]), (True, [3, 4, 6])])
+def test_a_pools_first_page_has_its_oldest_open_tasks(board, unassigned, expected):
+    tasks = board.engine.tasks()
+    board.engine.complete(tasks[0].id)
+    board.engine.claim(tasks[1].id, "bob")
+    wanted = TaskFilter(candidate_groups=["planner@TH-50", "planner@TH-51"], unassigned=unassigned)
+
+    with board.engine.reading() as reading:
+        assert [task.id for task in reading.tasks.find(wanted, limit=3)] == [tasks[place].id for place in expected]
+
+
 def test_an_actor_sees_what_they_have_and_what_they_may_take(board: Driver) -> None:
     ann = Actor("ann", groups=frozenset({"planner@TH-50"}))
     taken = board.engine.tasks(candidate_groups=["planner@TH-51"])[0]
