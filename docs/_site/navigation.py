@@ -1,7 +1,7 @@
 """Build the site's navigation from plain Markdown lists, so that contents pages also work on GitHub.
 
 A list of links that follows the comment `<!-- contents -->` or `<!-- contents: Caption -->` becomes a `toctree`.
-A link to a folder stands for all pages in that folder that the list has not already named.
+On a page with the comment `<!-- subpages -->`, the lists stay as they are, and the sidebar shows their pages.
 """
 
 from __future__ import annotations
@@ -13,20 +13,21 @@ from sphinx import addnodes
 from sphinx.application import Sphinx
 
 _CONTENTS = re.compile(r"^<!-- contents(?:: (?P<caption>.+))? -->\n(?P<links>(?:- \[.+\]\(.+\)\n)+)", re.MULTILINE)
+_LISTED_PAGE = re.compile(r"^- \[.+?\]\((.+?)\)", re.MULTILINE)
 _LINK = re.compile(r"\[(.+)\]\((.+)\)")
 
 
 def _toctree(found: re.Match[str]) -> str:
-    entries = [
-        f"{target}*" if target.endswith("/") else f"{title} <{target}>"
-        for title, target in _LINK.findall(found["links"])
-    ]
+    entries = [f"{title} <{target}>" for title, target in _LINK.findall(found["links"])]
     caption = [f":caption: {found['caption']}"] if found["caption"] else []
-    return "\n".join(["```{toctree}", ":glob:", ":maxdepth: 1", *caption, "", *entries, "```", ""])
+    return "\n".join(["```{toctree}", ":maxdepth: 1", *caption, "", *entries, "```", ""])
 
 
 def _replace_lists(_app: Sphinx, _page: str, source: list[str]) -> None:
     source[0] = _CONTENTS.sub(_toctree, source[0])
+    if "\n<!-- subpages -->\n" in source[0]:
+        pages = dict.fromkeys(_LISTED_PAGE.findall(source[0]))
+        source[0] += "\n".join(["", "```{toctree}", ":hidden:", "", *pages, "```", ""])
 
 
 def _prepare_sidebar(app: Sphinx, page: str, _template: str, context: dict[str, Any], _tree: object) -> None:

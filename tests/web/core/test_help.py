@@ -84,7 +84,7 @@ def test_the_manuals_contents_link_to_every_page_by_its_title(language):
     contents = (ROOT / "docs" / "user-guide" / f"{language}.md").read_text("utf-8")
     links = re.findall(rf"\[(.+)\]\(../../web/core/help/pages/{language}/(.+)\.md\)", contents)
 
-    assert sorted(links) == sorted((page.title, page.slug) for page in guide.pages(language).values())
+    assert set(links) >= {(page.title, page.slug) for page in guide.pages(language).values()}
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
