@@ -93,9 +93,14 @@ class Slots:
         """The titles of the details that have content, by name."""
         return {name: title for name, title in DETAILS.items() if self.sections[name]}
 
-    def fact(self, code: str, url: str = "", *, caller: Body) -> str:
-        """Add a line that the person must know. Of several facts with one code, the first is kept."""
+    def fact(self, code: str, url: str = "", *, essential: bool = False, caller: Body) -> str:
+        """Add a line that the person must know. Of several facts with one code, the first is kept.
+
+        If the list above the form is full, an `essential` fact takes the place of its last line.
+        """
         if all(fact.code != code for fact in (*self.facts, *self.more_facts)):
+            if essential and len(self.facts) == MAX_FACTS:
+                self.more_facts.insert(0, self.facts.pop())
             target = self.facts if len(self.facts) < MAX_FACTS else self.more_facts
             target.append(Fact(caller().strip(), url, code))
         return ""

@@ -153,6 +153,16 @@ class Dossier:
         return [*timeline, *checks]
 
     @property
+    def latest_step_results(self) -> list[CustomStepResult]:
+        """The results of custom steps since the last decision, oldest first. A return ends the round before it."""
+        results: list[CustomStepResult] = []
+        for entry in reversed(self.timeline):
+            if not isinstance(entry, CustomStepResult) or (results and (entry.is_return or results[0].is_return)):
+                break
+            results.insert(0, entry)
+        return results
+
+    @property
     def skipped_decisions(self) -> tuple[DecisionView, ...]:
         """The skips that no later decision of the same body has made up for."""
         latest_by_body = {decision.body: decision for decision in self.decisions}
