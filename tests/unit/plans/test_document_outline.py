@@ -83,6 +83,16 @@ OUTLINES = {
     ),
     "caption in a style": ([p("น้ำ", style=1), p("ตารางที่ 1 ฝน", style=2)], "10", {"styled_text": [2]}),
     "wrong style": ([p("1. น้ำ", style=1), p("1.1 ฝาย", style=2), p("1.2 อ่าง", style=3)], "123", {"style": [3]}),
+    "section after a wrong style": (
+        [p("บทที่ 1 น้ำ", style=1), p("1.1 ฝาย", style=2), p("1.2 อ่าง", style=1), bold("1.3 บ่อ"), bold("1.3.1 บาดาล")],
+        "12123",
+        {"style": [3]},
+    ),
+    "two wrong styles": (
+        [p("บทที่ 1 น้ำ", style=1), p("1.1 ฝาย", style=2), p("1.2 อ่าง", style=1), p("1.3 บ่อ", style=1)],
+        "1211",
+        {"style": [3, 4]},
+    ),
     "section without bold": (
         [bold("1. น้ำ"), bold("1.1 ฝาย"), p("1.2 อ่าง"), bold("1.3 บ่อ")],
         "1202",

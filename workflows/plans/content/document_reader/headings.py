@@ -125,7 +125,10 @@ def _mark_headings(
             is_missing = not is_taken and _continues_outline(paragraph, heading, ancestors)
             placement = Placement(0, OutlineConflict.PLAIN_NUMBER if is_missing else None)
             last_item = heading if heading.is_plain and not is_missing else last_item
-        if level := min(placement.level, WORD_LEVEL_COUNT):
+        level = placement.level
+        if placement.conflict is OutlineConflict.STYLE:  # A doubtful style must not pass its level to later headings.
+            level = place_by_number(heading, ancestors, resumed[index]).level
+        if level := min(level, WORD_LEVEL_COUNT):
             ancestors = [*(other for other in ancestors if other.level < level), replace(heading, level=level)]
             last_item = HeadingNumber(0)
         yield _placed(paragraph, placement)
