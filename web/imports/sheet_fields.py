@@ -29,6 +29,7 @@ from workflows.imports.readers.interpretation.model import Interpretation
 from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES, NONE
 from workflows.imports.readers.sheets import column_to_letters
 from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
+from workflows.imports.readers.values.amounts import read_number
 
 if TYPE_CHECKING:
     from web.imports.sheet_window import Window
@@ -95,7 +96,9 @@ class ChoiceField:
     @property
     def is_typed(self) -> bool:
         """Whether the user types the value. Its options are then only suggestions."""
-        return self.choice.aspect in (*_HINTS, Aspect.CONTEXT, Aspect.SUBJECT, Aspect.UNIT) or not self.options
+        choice = self.choice
+        is_amount = choice.aspect is Aspect.CELL and any(read_number(option) for option in choice.options)
+        return is_amount or choice.aspect in (*_HINTS, Aspect.CONTEXT, Aspect.SUBJECT, Aspect.UNIT) or not self.options
 
     @property
     def hint(self) -> str:

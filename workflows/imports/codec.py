@@ -14,7 +14,7 @@ from decimal import Decimal
 from functools import cache
 from typing import TYPE_CHECKING, Any, TypeVar, get_args, get_origin
 
-from workflows.imports.readers.sheets import Value
+from workflows.imports.readers.sheets import ThreeDecimals, Value
 
 if TYPE_CHECKING:
     from cattrs import Converter
@@ -38,6 +38,8 @@ def build(parsed: object, target: type[T]) -> T:
 
 
 def _to_json_value(value: object) -> object:
+    if isinstance(value, ThreeDecimals):
+        return {"three_decimals": value}
     if value is None or isinstance(value, str | int | float):
         return value
     if isinstance(value, dt.date | Decimal):
@@ -53,6 +55,8 @@ def _to_json_value(value: object) -> object:
 def _restore_tagged_value(value: dict[str, Any]) -> object:
     if len(value) == 1 and "decimal" in value:
         return Decimal(value["decimal"])
+    if len(value) == 1 and "three_decimals" in value:
+        return ThreeDecimals(value["three_decimals"])
     return _parse_date(value["day"]) if len(value) == 1 and "day" in value else value
 
 

@@ -50,6 +50,7 @@ def workbook(
     sheet: str = "รายชื่อ",
     more: Mapping[str, Rows] | None = None,
     hidden_sheets: Sequence[str] = (),
+    three_decimals: Sequence[str] = (),
 ) -> bytes:
     """Return a workbook of Excel."""
     book = Workbook()
@@ -60,6 +61,8 @@ def workbook(
         page.append(row)
     for area in merged:
         page.merge_cells(area)
+    for cell in three_decimals:
+        page[cell].number_format = "0.000"
     for column in hidden:
         page.column_dimensions[column].hidden = True
     for name, others in (more or {}).items():

@@ -312,3 +312,13 @@ def test_a_subscription_keeps_the_answer_about_a_word_but_not_about_a_mark():
     assert (facts(found)["subject"], facts(found)["value_status"]) == ("ลูกจ้างชั่วคราว", "final")
     assert carries_over(found.interpretation.questions[0].choice.key, "final")
     assert not any(carries_over(f"value_status:{mark}", "final") for mark in ("*", "p", "2567", "all"))
+
+
+def test_a_question_about_several_years_says_that_they_all_move():
+    table = "ข้าว ปี 2563-2565;จังหวัด|2566|2567|2568;ลำปาง|11|12|13"
+
+    (question,) = read_statistics(table).interpretation.questions
+
+    assert (question.reason, question.choice.options) == ("last_year", ("2025", "2022"))
+    (line,) = read_statistics(table, choices={question.choice.key: "2022"}).lines
+    assert [figure.period.text for figure in line.figures_by_date()] == ["2020", "2021", "2022"]

@@ -13,6 +13,8 @@ ROWS = (("โครงการซ่อมฝาย", 120_000), ("โครง�
 HEAD = ("ชื่อโครงการ", "งบประมาณ 2571 (บาท)")
 FIGURE = {read_projects: "งบประมาณ", read_budget: "งบประมาณ", read_progress: "เบิกจ่าย"}
 YEAR = ("ประจำปีงบประมาณ พ.ศ. 2571",)
+LIVESTOCK = "สำนักงานปศุสัตว์จังหวัดลำปาง"
+FISHERIES = "สำนักงานประมงจังหวัดลำปาง"
 
 
 def read(reader, *rows, sheet="Sheet1", answer=None):
@@ -30,6 +32,10 @@ def read(reader, *rows, sheet="Sheet1", answer=None):
 
 def asked(reading):
     return [question.reason for question in reading.interpretation.questions]
+
+
+def unused(reading):
+    return [finding.text for finding in reading.findings if finding.code == "row_unused"]
 
 
 def years(reading):
@@ -217,3 +223,78 @@ def test_names_and_offices_tell_the_province_of_a_list_without_locations(provinc
     findings = read_projects(workbook((*HEAD, "หน่วยงาน"), *rows), province=province).findings
 
     assert [finding.text for finding in findings if finding.code == "other_province"] == expected
+
+
+@pytest.mark.parametrize(
+    "title",
+    ["บัญชีโครงการ {} ปีงบประมาณ พ.ศ. 2571", "โครงการของ{} พ.ศ. 2571", "บัญชีโครงการ ปี 2571 ({})"],
+)
+def test_an_office_within_a_title_is_used_without_a_question(title) -> None:
+    reading = read(read_projects, (title.format(LIVESTOCK),), HEAD, *ROWS)
+
+    assert (reading.lines[0].unit, asked(reading), unused(reading)) == (LIVESTOCK, [], [])
+
+
+@pytest.mark.parametrize("title", [f"บัญชีโครงการ เสนอต่อ {LIVESTOCK}", "บัญชีโครงการ กระทรวงมหาดไทย"])
+def test_an_office_with_another_role_in_a_title_is_reported(title) -> None:
+    reading = read(read_projects, (title,), HEAD, *ROWS)
+
+    assert (reading.lines[0].unit, asked(reading), unused(reading)) == (None, [], [title])
+
+
+def test_an_office_within_a_title_yields_to_its_division_and_conflicts_with_its_peer() -> None:
+    title = (f"บัญชีโครงการ {LIVESTOCK}",)
+
+    assert read(read_projects, ("ฝ่ายบริหารทั่วไป",), title, HEAD, *ROWS).lines[0].unit == "ฝ่ายบริหารทั่วไป"
+    assert read(read_projects, title, (FISHERIES,), HEAD, *ROWS, answer=LIVESTOCK).lines[0].unit == LIVESTOCK
+
+
+def test_each_block_has_the_office_within_its_own_title() -> None:
+    rows = [(f"บัญชีโครงการ {LIVESTOCK}",), ("ที่", *HEAD), (1, *ROWS[0]), ()]
+    rows += [(f"บัญชีโครงการ {FISHERIES}",), ("ที่", *HEAD), (1, *ROWS[1])]
+
+    assert [line.unit for line in read(read_projects, *rows).lines] == [LIVESTOCK, FISHERIES]
+
+
+@pytest.mark.parametrize("title", [LIVESTOCK, f"บัญชีโครงการ {LIVESTOCK}"])
+def test_another_office_in_a_source_note_is_reported_but_not_used(title) -> None:
+    reading = read(read_projects, (title,), HEAD, *ROWS, (f"ที่มา : {FISHERIES}",))
+
+    assert (reading.lines[0].unit, asked(reading), unused(reading)) == (LIVESTOCK, [], [f"ที่มา : {FISHERIES}"])
+    assert not unused(read(read_projects, (title,), HEAD, *ROWS, (f"ที่มา : {LIVESTOCK}",)))
+
+
+def test_two_years_in_one_title_are_quoted_and_offered() -> None:
+    title = "บัญชีโครงการประจำปีงบประมาณ พ.ศ. 2571 (ปรับเป็นปีงบประมาณ พ.ศ. 2572)"
+    rows = [("ชื่อโครงการ", "งบประมาณ (บาท)"), *ROWS]
+
+    (question,) = read(read_projects, (title,), *rows).interpretation.questions
+
+    assert (question.choice.options, question.facts["clues"]) == (("2028", "2029"), f"A1 “{title}”")
+    assert years(read(read_projects, (title,), *rows, answer="2029")) == [2029]
+    assert asked(read(read_projects, ("แผนพัฒนา พ.ศ. 2571 - 2575",), *rows)) == ["no_budget_year"]
+
+
+def test_totals_and_unreadable_amounts_move_with_the_years_of_a_list() -> None:
+    head = ("ชื่อโครงการ", "งบประมาณ 2572 (บาท)", "งบประมาณ 2573 (บาท)")
+    rows = [YEAR, head, (*ROWS[0], 40_000), (*ROWS[1], 30_000)]
+
+    assert asked(read(read_projects, *rows)) == ["first_budget_year"]
+    checks = read(read_projects, *rows, ("รวม", 205_000, 70_000), answer="2028").interpretation.checks
+    assert [check.agrees for check in checks] == [True]
+    findings = read(read_projects, *rows, ("โครงการลานตาก", "5O,000", 60_000), answer="2028").findings
+    assert [finding.field for finding in findings if finding.code == "unreadable"] == ["money.2028"]
+
+
+@pytest.mark.parametrize(("sheet", "quoted"), [("ปี 70", "“ปี 70”"), ("Sheet1", "A2 “ข้อมูล ณ วันที่ 25 ธันวาคม 2569”")])
+@pytest.mark.parametrize("answer", ["2027", "2027-Q1", "2026-12"])
+def test_a_progress_sheet_of_another_year_offers_both_and_keeps_its_date(sheet, quoted, answer) -> None:
+    titles = [("ปีงบประมาณ 2569",), ("ข้อมูล ณ วันที่ 25 ธันวาคม 2569",)]
+    content = workbook(*titles, ("ชื่อโครงการ", "เบิกจ่าย (บาท)"), *ROWS, sheet=sheet)
+
+    (question,) = read_progress(content, province="TH-52", fiscal_year=2027).interpretation.questions
+
+    assert (question.choice.options, question.choice.source.address) == (("2026", "2027"), "A1")
+    assert question.facts["clues"] == f"A1 “ปีงบประมาณ 2569”; {quoted}"
+    line = read_progress(content, province="TH-52", fiscal_year=2027, choices={question.choice.key: answer}).lines[0]
+    assert (line.year, str(line.as_of)) == (2027, "2026-12-25")

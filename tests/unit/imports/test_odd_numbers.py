@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
-import io
-
 import pytest
-from openpyxl import Workbook
 
-from tests.support.imports.list_files import csv_text
+from tests.support.imports.list_files import csv_text, workbook
 from workflows.budget.readers.budget.reader import read_budget
 from workflows.budget.readers.progress.reader import read_progress
 from workflows.data.imports.reader import read_indicators
+from workflows.imports import codec
+from workflows.imports.readers.formats.format_detection import open_file
+from workflows.imports.readers.masking import mask_cells
+from workflows.imports.readers.sheets import OpenedFile
 from workflows.imports.readers.values.amounts import read_amount
 from workflows.plans.content.project_reader import read_projects
 
@@ -106,15 +107,24 @@ def test_an_earlier_month_does_not_replace_an_unreadable_payment() -> None:
 @pytest.mark.parametrize("read", HEADINGS)
 @pytest.mark.parametrize(("formatted", "expected"), [([4], ["236.000"]), ([2, 3, 4, 5], []), ([2], [])])
 def test_a_small_number_is_reported_if_only_its_cell_shows_three_decimals(read, formatted, expected) -> None:
-    book = Workbook()
     name, figure = HEADINGS[read]
-    for row in [(name, figure.format("บาท")), *zip(NAMES, (48_500, 1_250_000, 236, 92_300), strict=True)]:
-        book.active.append(row)
-    for row in formatted:
-        book.active.cell(row, 2).number_format = "0.000"
-    file = io.BytesIO()
-    book.save(file)
+    rows = [(name, figure.format("บาท")), *zip(NAMES, (48_500, 1_250_000, 236, 92_300), strict=True)]
+    opened = open_file(workbook(*rows, three_decimals=[f"B{row}" for row in formatted]))
+    stored = codec.build(codec.parse(codec.dump(mask_cells(opened))), OpenedFile)  # An answer reads these cells again.
 
-    findings = read(file.getvalue(), province="TH-52").findings
+    for cells in (opened, stored):
+        findings = read(cells, province="TH-52").findings
+        assert [found.text for found in findings if found.code == "odd_number"] == expected
 
-    assert [found.text for found in findings if found.code == "odd_number"] == expected
+
+@pytest.mark.parametrize("read", [read_budget, read_progress])
+@pytest.mark.parametrize(
+    ("text", "readings"), [("236.000", ["236,000", "236"]), ("12.500", ["12,500", "12.5"]), ("1.234", ["1,234"])]
+)
+def test_the_question_about_an_unclear_point_offers_its_readings(read, text, readings) -> None:
+    name, figure = HEADINGS[read]
+    rows = [(name, figure.format("บาท")), *zip(NAMES, ("48,500", "1,250,000", text, "92,300"), strict=True)]
+
+    (question,) = read(workbook(*rows), province="TH-52").interpretation.questions
+
+    assert list(question.choice.options) == [*readings, "keep"]

@@ -180,3 +180,12 @@ def test_an_older_file_is_previewed_again_and_counts_once_the_newer_one_is_undon
     assert position(office).total.budget == 12 * MILLION
     submit(planner, f"{newer}/undo", "undo", reason="ผิดไฟล์")
     assert position(office).total.budget == 12_500_000_25
+
+
+def test_a_doubtful_amount_is_shown_above_the_import_button(office):
+    planner = office.browser("planner")
+    rows = [("รายการ", "งบประมาณ 2570 (พันบาท)"), ("ฝาย", "4,850"), ("สระ", "23.600"), ("ถนน", "9,230"), ("ไฟ", "7,000")]
+
+    page = html.fromstring(planner.get(upload(planner, "act", rows).location).text)
+
+    assert page.xpath("//form//*[@role='note'][contains(., '23.600')]")

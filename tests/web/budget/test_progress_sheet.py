@@ -12,6 +12,7 @@ from tests.support.budget.progress_files import FAIR, FIRST, WEIR, fair, importe
 from tests.support.budget.proposals import register_plan
 from tests.support.budget.spending import import_report
 from tests.support.imports.list_files import workbook
+from tests.support.imports.project_lists import QUESTION, send_sheet_form
 from workflows.budget.ledger.balances import load_year_positions
 from workflows.budget.ledger.owners import is_own_office
 from workflows.budget.monitoring.progress_sheet.matching import RowTargets
@@ -278,3 +279,35 @@ def test_an_unassigned_row_that_a_newer_sheet_replaces_is_announced_and_can_be_f
     (statement,) = result.xpath("//a[contains(@href, '/statements/')]/@href")
     (line,) = html.fromstring(office.client.get(statement).text).xpath("//a[contains(@href, '/lines/')]/@href")
     assert "ขุดสระ" in office.client.get(line).text
+
+
+def answer(office, url, **fields):
+    """Answer the open question, and return the page that follows."""
+    page = office.client.get(url)
+    return send_sheet_form(office.client, page, QUESTION, fields)
+
+
+def paid_rows(year, odd_amount):
+    payments = {"ซ่อมฝาย": 48_500, "ขุดสระ": odd_amount, "ลานตาก": 92_300, "ไฟทาง": 150_000}
+    titles = [[f"ปีงบประมาณ {year}"], ["ข้อมูล ณ วันที่ 25 ธันวาคม 2568"], ["โครงการ", "งบประมาณ (บาท)", "เบิกจ่าย (บาท)"]]
+    return [*titles, *([name, 500_000, paid] for name, paid in payments.items())]
+
+
+def test_a_doubtful_amount_is_still_shown_above_the_button_after_an_answer(office):
+    url = upload(office, workbook(*paid_rows(2568, 236), three_decimals=["C5"]))
+
+    answer(office, url, other="2569")
+
+    page = html.fromstring(office.client.get(url).text)
+    assert page.xpath("//form[contains(@action, '/sheets/')]//*[@role='note'][contains(., '236.000')]")
+    assert page.xpath("//*[@name='v:as_of:day']/@value") == ["25"]
+
+
+@pytest.mark.parametrize(("typed", "paid"), [("236,000", 236_000), ("23,600", 23_600)])
+def test_an_unclear_amount_takes_an_offered_or_a_typed_answer(office, typed, paid):
+    url = upload(office, paid_rows(2569, "236.000"))
+
+    answer(office, url, other=typed)
+
+    assert submit(office, url) == 303
+    assert money(office)[-1] == 290_800 + paid

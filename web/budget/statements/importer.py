@@ -26,7 +26,7 @@ from web.core.forms.date_ranges import UNTIL_TODAY
 from web.core.inputs import Parameter, QueryOrAction
 from web.core.record_forms import Checkbox, Day, Form, Text
 from web.core.text.formatting import bangkok_date
-from web.core.text.imports.causes import notices
+from web.core.text.imports.causes import notices, visible_warnings
 from web.core.text.imports.spreadsheets import describe_import_finding
 from web.imports.flow import ReadingRefused
 from web.imports.importer import ImportPage, TableImporter
@@ -186,5 +186,6 @@ def _findings_context(stored: StoredImport) -> dict[str, Any]:
         "stage": imports.stage_of(stored),
         "words": labels,
         "notices": notices(findings),
+        "warnings": visible_warnings(findings),
         "has_rejected": any(finding.code in _REJECTED_CODES for finding in findings),
     }

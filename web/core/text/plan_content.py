@@ -190,6 +190,7 @@ COUNTED_GAPS: Final[Mapping[Gap, LazyString]] = {
 """The wording of findings that are shown with a count instead of beside an object."""
 FINDINGS_AFFECTING_TOTAL: Final[Mapping[Code | Doubt, LazyString]] = {
     Doubt.SMALL_AMOUNT: COUNTED_GAPS[Gap.SMALL_AMOUNT],
+    Code.ODD_NUMBER: _l("Amounts whose point or comma may separate thousands or decimals"),
     Doubt.OTHER_YEAR: _l("Budgets that may count twice if overwritten, because the file lacks a year"),
     Code.DUPLICATE: COUNTED_GAPS[Gap.DUPLICATE],
     Doubt.RENAMED: _l("Projects that the plan likely has under another name"),

@@ -23,6 +23,7 @@ from workflows.data.imports.applying import ImportComparison, compare
 from workflows.data.imports.table import DataTable, TableExamples
 from workflows.data.observations import ObservationChange
 from workflows.imports.models import StoredImport
+from workflows.imports.readers.findings import AMOUNT_DOUBTS
 from workflows.imports.readers.interpretation.choices import Aspect, split_key
 
 _FIELD_ORDER: Final = (Aspect.SUBJECT, Aspect.CONTEXT, Aspect.AREA, Aspect.PERIOD, Aspect.UNIT)
@@ -49,6 +50,12 @@ class DataImportReview:
     measures: Sequence[MeasureSummary] = ()
     notices: Sequence[str] = ()
     examples: Sequence[TableExamples] = ()
+
+    @property
+    def has_amount_doubts(self) -> bool:
+        """Whether a notice puts a value in doubt."""
+        findings = self.comparison.table.findings if self.comparison else ()
+        return any(finding.code in AMOUNT_DOUBTS for finding in findings)
 
     @property
     def only_adds(self) -> bool:

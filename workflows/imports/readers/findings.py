@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from enum import StrEnum
+from typing import Final
 
 
 class Code(StrEnum):
@@ -72,6 +73,22 @@ class Code(StrEnum):
     VACANT = "vacant"  # the position `text` has no holder
     WENT_BACK = "went_back"  # a cumulative `field` is lower than in the period before
     YEARLY_TOTAL_USED = "yearly_total_used"  # a plan gets the stated yearly values instead of their months
+
+
+AMOUNT_DOUBTS: Final = frozenset(
+    {
+        Code.DUPLICATE,
+        Code.JUMP,
+        Code.ODD_NUMBER,
+        Code.POSSIBLE_TOTAL,
+        Code.SMALL_AMOUNTS,
+        Code.SUM_MISMATCH,
+        Code.TINY_AMOUNT,
+        Code.TOTAL_MISMATCH,
+        Code.UNCOMPUTED,
+    }
+)
+"""The findings that put an imported amount in doubt. A preview shows them before its import button."""
 
 
 @dataclass(frozen=True, slots=True, order=True)

@@ -108,3 +108,12 @@ def test_the_preview_says_that_a_budget_is_kept(planner):
     take(planner, listed("236,000").request.path)
 
     assert "an amount in the file is unreadable, so the plan keeps “236,000" in listed("236.000").text
+
+
+def test_an_odd_point_is_not_explained_as_millions(planner):
+    content = workbook(HEADS, *ROWS[:3], ("ถนน", 236), three_decimals=["B5"])
+
+    page = planner.get(upload(planner, content).location)
+
+    assert "separate thousands or decimals" in texts_at(page, "//*[@data-on-total]")[0]
+    assert "millions" not in page.text

@@ -16,7 +16,7 @@ from web.budget.action_plans.screening import labels
 from web.core.composition import Reading
 from web.core.inputs import Action, Parameter
 from web.core.pagination import offset_page
-from web.core.text.imports.causes import file_notices
+from web.core.text.imports.causes import file_notices, visible_warnings
 from web.core.text.imports.spreadsheets import describe_row_location
 from web.imports import pages
 from web.imports.importer import ImportPage, TableImporter
@@ -97,6 +97,7 @@ class ScreeningImporter(TableImporter):
             "missing": len(submission.activities.keys() - {*stored_results, *results}),
             "done": outcome_of(stored),
             "notices": file_notices(imported.findings),
+            "warnings": visible_warnings(imported.findings),
             "words": labels,
             "describe_row_location": describe_row_location,
         }

@@ -33,7 +33,7 @@ from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role, signed_in
 from web.core.record_forms import Day, Form
-from web.core.text.imports.causes import notices
+from web.core.text.imports.causes import notices, visible_warnings
 from web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
 from web.imports import flow, pages
 from web.imports.importer import ImportPage, TableImporter
@@ -263,10 +263,9 @@ def _findings_context(stored: StoredImport) -> dict[str, Any]:
     findings = sorted(
         imports.load_sheet_file(stored).findings, key=lambda finding: finding.code in (Code.COLUMN_UNUSED, Code.LATE)
     )
-    serious = [finding for finding in findings if finding.code in (Code.OTHER_PROVINCE, Code.DUPLICATE)]
     return {
         "notices": notices(findings),
-        "warnings": notices(serious)[:3],
+        "warnings": visible_warnings(findings),
         "has_rejected": any(finding.code in _REJECTED_CODES for finding in findings),
     }
 

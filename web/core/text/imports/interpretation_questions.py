@@ -54,7 +54,7 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "If it is the right file, choose the year to read."
     ),
     "other_progress_year": _l(
-        "This sheet seems to be for fiscal year %(text)s. Its rows are left out unless you enter %(other)s."
+        "Which fiscal year is this sheet for? Its rows are left out unless you choose %(other)s."
     ),
     "commitment_meaning": _l("Does “%(text)s” include what has already been paid?"),
     "spending_meaning": _l("Does “%(text)s” hold only payments, or payments and commitments together?"),
@@ -200,6 +200,12 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "Which office is responsible for the projects below it?"
     ),
     "title_office": _l("Is “%(value)s” the office that is responsible for the projects below it?"),
+    "first_budget_year": _l(
+        "The file gives different years. Which is the table's first fiscal year? Your answer moves all its years alike."
+    ),
+    "last_year": _l(
+        "The file gives different years. Which is the table's last year? Your answer moves all its years alike."
+    ),
     "two_budget_years": _l("The file gives different years. Which fiscal year is right?"),
     "yearly_value": _l(
         "A plan stores one value per year, but “%(measure)s” has shorter periods. Which value should a year get?"

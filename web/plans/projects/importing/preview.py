@@ -16,7 +16,7 @@ from typing import Final, cast
 
 from flask_babel import gettext as _
 
-from web.core.text.imports.causes import format_notice, notices
+from web.core.text.imports.causes import format_notice, notices, visible_warnings
 from web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
 from web.core.text.plan_content import (
     FINDINGS_AFFECTING_TOTAL,
@@ -218,7 +218,10 @@ class ListReview:
         """Return each kind of warning that can affect the total, with the locations of its rows."""
         lines = [line for line in self.proposal.lines if line.kind is not ListKind.INDICATORS]
         warnings: list[tuple[str | None, RowLocation]] = [
-            (cell.doubt, line.at) for line in lines for cell in _fixable_cells(line)
+            (cell.doubt, line.at)
+            for line in lines
+            for cell in _fixable_cells(line)
+            if not self._is_explained(line, cell)
         ]
         irrelevant_rows = {
             line.at for line in self.proposal.lines if not _fixable_cells(line) or line.kind is ListKind.INDICATORS
@@ -233,6 +236,21 @@ class ListReview:
             for kind in FINDINGS_AFFECTING_TOTAL
         }
         return [(str(FINDINGS_AFFECTING_TOTAL[kind]), places) for kind, places in rows.items() if places]
+
+    def _is_explained(self, line: ProposedRow, cell: ProposedCell) -> bool:
+        """Return whether an amount is small because of an odd point, so that a hint at millions would mislead."""
+        findings = self._findings_by_row[line.at]
+        return cell.doubt is Doubt.SMALL_AMOUNT and any(finding.code is Code.ODD_NUMBER for finding in findings)
+
+    def amount_warnings(self) -> list[str]:
+        """Return the doubts about amounts that `warnings_affecting_total` does not count."""
+        has_indicators = any(line.kind is ListKind.INDICATORS for line in self.proposal.lines)
+        return visible_warnings(
+            finding
+            for finding in self.proposal.findings
+            if finding.code is not Code.OTHER_PROVINCE
+            and (has_indicators or finding.code not in FINDINGS_AFFECTING_TOTAL)
+        )
 
     def unknown_name_messages(self) -> list[str]:
         """Return a message for each column with unknown names, the one that affects most rows first."""
@@ -368,7 +386,7 @@ class ListReview:
         return [cell for line in lines for cell in line.cells if cell.field.startswith(f"{MONEY}.")]
 
     def _format_cell(self, line: ProposedRow, cell: ProposedCell) -> PreviewCell:
-        doubts = [describe_import_cell(cell, line.kind)] if cell.doubt else []
+        doubts = [describe_import_cell(cell, line.kind)] if cell.doubt and not self._is_explained(line, cell) else []
         finding_messages = [
             describe_import_finding(finding)
             for finding in self._findings_by_row[line.at]

@@ -122,28 +122,38 @@ def table_period(
     year = target_year if target_year in row_years else max(row_years, default=stated_year or target_year)
     day = dated_period.day or (month_end(year, dated_period.month) if year and dated_period.month else None)
     proposed = _period_text(year, dated_period.month, day if is_from_name else None)
+    rivals = [
+        *_rival_clues(guesses, ReportingPeriod(year, day, dated_period.month), title_period, row_years),
+        *_rival_headings(guesses, paid_columns, ReportingPeriod(None if row_years else year, month=dated_period.month)),
+    ]
+    if target_year not in (None, year) or any(rival.value[:4] != proposed[:4] for rival in rivals):
+        source = next((cell for text, cell in titles_of(table) if named_year(text[:300]) == year), source)
+    clues = [Clue(proposed, *_support(guesses, source, year if row_years else None)), *rivals]
     if year and target_year and year != target_year:
-        answer = guesses.ask(
+        target = _period_text(target_year, dated_period.month, None)
+        dates = _dates_in_year(guesses, target_year)
+        answer = guesses.ask_period(
             "other_progress_year",
-            Aspect.PERIOD,
-            proposed,
-            source or table.heading_cell(0),
+            [*clues, *(Clue(target, cell, text) for text, cell in dates)],
+            target,
             text=str(to_buddhist_year(year)),
             other=str(to_buddhist_year(target_year)),
         )
-    elif rivals := [
-        *_rival_clues(guesses, ReportingPeriod(year, day, dated_period.month), title_period, row_years),
-        *_rival_headings(guesses, paid_columns, ReportingPeriod(None if row_years else year, month=dated_period.month)),
-    ]:
-        support = Clue(proposed, *_support(guesses, source, year if row_years else None))
-        answer = guesses.weigh(Aspect.PERIOD, [support, *rivals], "two_progress_periods")
+    elif rivals:
+        answer = guesses.weigh(Aspect.PERIOD, clues, "two_progress_periods")
     else:
         answer = guesses.decide(Aspect.PERIOD, proposed, source or (table.heading_cell(0) if row_years else None))
     return (
         ReportingPeriod(year, day, None if day else dated_period.month)
         if answer == proposed
-        else _parse_period(answer, dated_period.month)
+        else _parse_period(answer, dated_period)
     )
+
+
+def _dates_in_year(guesses: TableGuesses, year: int) -> list[Title]:
+    """Return the titles that give a date within a fiscal year."""
+    dated = ((title, _day_in(canonical(title.text[:300]))) for title in titles_of(guesses.table))
+    return [title for title, day in dated if day and common_fiscal_year(day) == year]
 
 
 def _rival_clues(
@@ -281,13 +291,17 @@ def _period_text(year: int | None, month: int | None, day: dt.date | None) -> st
     return str(year or (f"M{month:02}" if month else "none"))
 
 
-def _parse_period(value: str, stated_month: int | None) -> ReportingPeriod:
-    """Parse the period that the user entered. A year alone keeps the file's month or quarter."""
+def _parse_period(value: str, stated: ReportingPeriod) -> ReportingPeriod:
+    """Parse the period that the user entered.
+
+    A year alone keeps the file's date, month or quarter. A month or quarter keeps a date that lies within it.
+    """
     year, _dash, part = value.partition("-")
     if not year.isdecimal():
         return ReportingPeriod()
     if not part:
-        return ReportingPeriod(int(year), month_end(int(year), stated_month) if stated_month else None)
+        return ReportingPeriod(int(year), stated.day or (month_end(int(year), stated.month) if stated.month else None))
     month = quarter_month(part)
     day = month_end(int(year), month) if month else PartialDate.of_month(int(year), int(part)).last
-    return ReportingPeriod(common_fiscal_year(day), day)
+    first = (month_end(int(year), month - 2) if month else day).replace(day=1)
+    return ReportingPeriod(common_fiscal_year(day), stated.day if stated.day and first <= stated.day <= day else day)

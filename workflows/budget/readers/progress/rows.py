@@ -57,7 +57,7 @@ from workflows.imports.readers.values.dates import read_date_cell
 from workflows.imports.readers.values.office_headings import office_in_title
 from workflows.imports.readers.values.years import read_year
 from workflows.plans.content.project_reader.headings import parse_group_heading
-from workflows.plans.content.project_reader.offices import office_clues, office_in
+from workflows.plans.content.project_reader.offices import office_clues, office_in, office_within
 from workflows.plans.content.project_reader.suggested_choices import TableGuesses
 
 _FIGURES: Final = (*headings.MONEY, headings.PROGRESS)
@@ -166,7 +166,7 @@ class TableRows:
         self._findings += (
             unused_row(RowLocation(cell.sheet, cell.row or 1), [text])
             for cell, text in self._guesses.table.titles
-            if office_in(text)
+            if office_in(text) or office_within(text)
         )
 
     def _office_of_sheet(self) -> str:

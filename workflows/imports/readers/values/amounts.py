@@ -125,6 +125,14 @@ def has_unclear_point(value: Value, scale: int) -> bool:
     )
 
 
+def readings_of_point(text: str) -> list[str]:
+    """Return what an amount with an unclear point can mean: `236,000` and `236` for `236.000`."""
+    if not has_unclear_point(text, 1):
+        return []
+    text = canonical(text)
+    return [text.replace(".", ","), *([text.rstrip("0").rstrip(".")] if re.fullmatch(r"\d+\.\d\d0", text) else [])]
+
+
 def would_lose_digits(value: Value) -> bool:
     """Return whether an amount is small enough to mean millions and has fractions of a satang: `1.2345`."""
     satang = _parse_satang(value, 1)

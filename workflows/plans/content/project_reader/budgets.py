@@ -60,6 +60,17 @@ class RowMoney:
         self.total = _add_optional(self.total, other.total)
         self.unreadable |= other.unreadable
 
+    def shift_years(self, shift: int) -> None:
+        """Move all amounts by a number of years."""
+        self.years = {year + shift: amount for year, amount in self.years.items()}
+        self.unreadable = {shifted_field(name, shift): text for name, text in self.unreadable.items()}
+
+
+def shifted_field(name: str, shift: int) -> str:
+    """Move a field such as `money.2028` by a number of years. Any other field stays as it is."""
+    prefix, _dot, year = name.partition(".")
+    return f"{prefix}.{int(year) + shift}" if year.isdecimal() else name
+
 
 def sum_row_money(parts: Iterable[RowMoney]) -> RowMoney:
     """Return the money of several rows together."""

@@ -13,6 +13,7 @@ _REPORT_OR_REGULATION_DATE: Final = re.compile(
     r"(?:วันที่|ข้อมูล ?ณ|ครั้งที่|ฉบับที่ ?\d+ ?/|ระเบียบ|พระราช)(?:(?!ปี).){0,80}?25\d\d"
 )
 _FISCAL: Final = re.compile(r"(?:ประจำปี|ปีงบ)[^\d]{0,20}\d{2,4}(?: ?(?:[-–—]|ถึง)[^\d]{0,8}\d{2,4})?")
+_YEAR_RANGE: Final = re.compile(r"\d{2,4} ?(?:[-–—]|ถึง)[^\d]{0,20}\d{2,4}")
 _MENTIONS_YEAR: Final = re.compile(r"ปี|พ\.? ?ศ|งบ|fy|year|^25\d\d$", re.IGNORECASE)
 _BUDGET_YEAR: Final = re.compile(r"(?:งบ(?:ประมาณ)?|\bfy|fiscal year)[ .ปีพศ]{0,10}\d\d", re.IGNORECASE)
 _SHORT_YEAR: Final = re.compile(r"งบ(?:ประมาณ)? ?(?=[6-9]\d$)")
@@ -25,6 +26,12 @@ def year_in(title: str) -> int | None:
         return None
     candidates = (split_years(part)[0] for part in (" ".join(_FISCAL.findall(text)), text))
     return next((years[0] for years in candidates if len(years) == 1), None)
+
+
+def single_years_in(title: str) -> list[int]:
+    """Return the years that a title names one by one. A range is the period of a plan, and gives none."""
+    text = _YEAR_RANGE.sub("", _REPORT_OR_REGULATION_DATE.sub("", canonical(title)))
+    return split_years(text)[0] if _MENTIONS_YEAR.search(text) else []
 
 
 def names_fiscal_year(title: str) -> bool:

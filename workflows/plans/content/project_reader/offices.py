@@ -20,6 +20,7 @@ _RESPONSIBLE: Final = re.compile(r"(?:หมายเหตุ|[\s:*])*(?=หน
 # Words such as "district" and "committee", which begin a title that does not name the responsible office.
 _NO_OFFICE: Final = re.compile(r"อำเภอ|อ\.|จังหวัด|กลุ่ม(?!งาน)|ส่วน|หน่วย|งาน|คณะกรรมการ|กองทุน")
 _AFTER_OFFICE: Final = re.compile(r" (?:อำเภอ|อ\.|จังหวัด|จ\.|ประจำปี|ปีงบ|โทร).*")
+_AFTER_NAME: Final = re.compile(r" ?[()].*| (?:ปี|พ\.? ?ศ|งบ|ข้อมูล|ณ |ไตรมาส|รอบ|ครั้งที่|ฉบับ).*")
 # A relative clause or a word such as "all". ที่ is no pronoun in an ordinal number or in a noun such as ที่ดิน (land).
 _DESCRIPTION: Final = re.compile(
     r"(?<!พื้น)(?<!สถาน)(?<!หน้า)(?<!ท้อง)(?<!แผน)(?<!เคลื่อน)ที่(?!ดิน|ทำการ|ว่าการ|ปรึกษา|ยว| ?\d|$)"
@@ -32,6 +33,13 @@ _KIND_OF_OFFICE: Final = re.compile(
 _PLACE: Final = re.compile(r"(?:จังหวัด|อำเภอ|ตำบล|บ้าน|วัด|[จอต]\.)[ก-๙]")
 # "In" before a kind of area. ภายใน (internal) is part of the names of some offices.
 _IN_AREA: Final = re.compile(r"(?<!ภาย)ใน ?(?:เขต|พื้นที่|จังหวัด|อำเภอ|ตำบล|[จอต]\.)")
+_SOURCE_LABEL: Final = re.compile(r"[\s*]*(?:(?:แหล่ง)?ที่มา(?:ของข้อมูล)?|แหล่งข้อมูล)[\s:]*")
+_WORD_START: Final = re.compile(r"(?<=[ (])|(?<=ของ)")
+# The words before a funder, an addressee, an author or a location.
+_OTHER_ROLE: Final = re.compile(r"(?:จาก|โดย|ต่อ|เสนอ|ส่ง|เรียน|ถึง|แก่|ให้|กับ|และ| ณ|ใน|เขต|พื้นที่|สังกัด)[ :(]*$")
+_MAX_TITLE_LENGTH: Final = 300
+WITHIN_TITLE: Final = "within title"
+"""The kind of a clue that is only a part of its title."""
 _NATIONAL: Final = re.compile(r"กระทรวง|แห่งชาติ|นายกรัฐมนตรี|^กรม|^สำนักงาน(?:ปลัด|คณะกรรมการ)")
 
 
@@ -40,6 +48,31 @@ def office_in(title: str) -> str | None:
     if label := _OFFICE_LABEL.match(title):
         return _AFTER_OFFICE.sub("", title[label.end() :]).strip(" .…") or None
     return _AFTER_OFFICE.sub("", title) if is_office(title) and not _NO_OFFICE.match(title) else None
+
+
+def office_within(title: str) -> str | None:
+    """Return the first office that a title mentions after other words, with the rest of its name."""
+    if office_in(title) or len(title) > _MAX_TITLE_LENGTH:
+        return None
+    rests = (title[start.start() :] for start in _WORD_START.finditer(title))
+    rest = next((rest for rest in rests if is_office(rest) and not _NO_OFFICE.match(rest)), "")
+    return _AFTER_NAME.sub("", _AFTER_OFFICE.sub("", rest)) or None
+
+
+def owner_within(title: str, areas: AreaLookup) -> str | None:
+    """Return the office within a title if it is one local office, and no word gives it another role."""
+    office = office_within(title)
+    if not office or _is_national(office) or not _KIND_OF_OFFICE.match(expand_abbreviations(office)):
+        return None
+    before = title[: title.index(office)]
+    has_other_role = _OTHER_ROLE.search(before) or _SOURCE_LABEL.match(before)
+    return office if is_certain_name(office, areas) and not (has_other_role or describes_rows(title)) else None
+
+
+def office_in_source(note: str) -> str | None:
+    """Return the office that a note names as the source of a list. It may only have compiled the list."""
+    label = _SOURCE_LABEL.match(note)
+    return office_in(note[label.end() :]) if label else None
 
 
 def office_in_note(note: str) -> str | None:
@@ -75,10 +108,10 @@ def office_clues(stated: Sequence[Clue]) -> list[Clue]:
 
     A description speaks for no office, and is ignored beside a real name. Offices of different kinds do not conflict,
     because one can be a part of the other. Neither do a name and its short form, or a national and a local office, of
-    which the local one is proposed.
+    which the local one is proposed. An office on a line of its own is proposed before one within a longer title.
     """
     names = [clue for clue in reversed(stated) if not describes_rows(clue.text)]
-    names.sort(key=lambda clue: _is_national(clue.value))
+    names.sort(key=lambda clue: (_is_national(clue.value), clue.kind == WITHIN_TITLE))
     if not names:
         return [Clue(NONE, stated[-1].source, stated[-1].text), stated[-1]]
     return [names[0], *(clue for clue in names[1:] if _are_rivals(names[0].value, clue.value))]

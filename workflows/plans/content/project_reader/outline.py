@@ -14,12 +14,19 @@ from workflows.core.thai import canonical
 from workflows.imports.readers.figures import OF_DISTRICT, YEAR
 from workflows.imports.readers.interpretation.choices import CellRef
 from workflows.imports.readers.interpretation.clues import Clue
+from workflows.imports.readers.tables import SheetTable
 from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, read_number
 from workflows.imports.readers.values.areas import AreaLookup
 from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.context import district_in, year_in
 from workflows.plans.content.project_reader.drafts import Clues, ProjectDraft
-from workflows.plans.content.project_reader.offices import describes_rows, office_in, office_in_note
+from workflows.plans.content.project_reader.offices import (
+    WITHIN_TITLE,
+    describes_rows,
+    office_in,
+    office_in_note,
+    owner_within,
+)
 from workflows.plans.content.project_reader.record_starts import CONTINUED
 from workflows.plans.content.project_reader.row_kinds import CARRIED_FORWARD, ClassifiedRow
 from workflows.plans.content.project_reader.scope import AREA, SHEET_OFFICE, SHEET_YEAR
@@ -72,6 +79,17 @@ class ProjectSheetOutline:
                 adjacent = clues[-_MAX_CLUES:] if self._stated_at.get(key) == count else ()
                 self._context = self._context | {key: (*adjacent, Clue(str(value), source, text))}
                 self._stated_at[key] = self._group_starts["title"] = count
+        if source.row and (office := owner_within(text, self._areas)):
+            self._add_office_within_title(Clue(office, source, office, WITHIN_TITLE))
+
+    def _add_office_within_title(self, clue: Clue) -> None:
+        """Add a clue behind those of adjacent titles. A title that is repeated on each page changes nothing."""
+        clues = self._context.get(headings.OFFICE, ())
+        count = len(self._drafts)
+        if all(clue.value != known.value for known in clues):
+            adjacent = clues[-_MAX_CLUES:] if self._stated_at.get(headings.OFFICE) == count else ()
+            self._context = self._context | {headings.OFFICE: (clue, *adjacent)}
+            self._stated_at[headings.OFFICE] = self._group_starts["title"] = count
 
     def new_page(self) -> None:
         """Note that the header rows were repeated."""
@@ -144,6 +162,13 @@ class ProjectSheetOutline:
             _level, total, first = self._pending.pop()
             total.spans.append((first, len(self._drafts)))
             self._totals.append(total)
+
+    def totals_in(self, table: SheetTable) -> list[Total]:
+        """Return the totals in the rows and columns of a table."""
+        rows = {row.number for row in table.rows}
+        columns = {column.at for column in table.columns}
+        on_sheet = (total for total in self._totals if total.source.sheet == table.sheet.name)
+        return [total for total in on_sheet if total.source.row in rows and total.source.column in columns]
 
     def spans(self) -> list[Span]:
         """Return the ranges of projects that a total in the current row can cover."""

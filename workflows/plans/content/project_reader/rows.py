@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Hashable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from itertools import groupby, pairwise, zip_longest
 from typing import Final
 
@@ -32,10 +33,11 @@ from workflows.imports.readers.tables import SheetTable, plain_heading
 from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, named_scale, read_money
 from workflows.imports.readers.values.areas import AreaLookup
 from workflows.plans.content.project_reader import headings
+from workflows.plans.content.project_reader.budgets import shifted_field
 from workflows.plans.content.project_reader.drafts import ProjectDraft
 from workflows.plans.content.project_reader.layout import Layout
 from workflows.plans.content.project_reader.leading_activities import with_projects_first
-from workflows.plans.content.project_reader.offices import office_in_note
+from workflows.plans.content.project_reader.offices import office_in_note, office_in_source, office_within
 from workflows.plans.content.project_reader.outline import ProjectSheetOutline
 from workflows.plans.content.project_reader.printed_lines import mark_printed_lines
 from workflows.plans.content.project_reader.record_starts import mark_project_starts, unmark_records_if_nested
@@ -103,18 +105,26 @@ class ProjectSheetReader:
             for field in (YEAR, headings.OFFICE)
         }
         lines = [line for layout, drafts in drafted for line in self._complete(drafts, layout, sections)]
-        self._report_unused_offices(parts, {None, *(line.unit for line in lines)})
+        self._report_unused_offices(parts, {line.unit for line in lines})
         return lines
 
     def _report_unused_offices(self, parts: Sequence[_Part], used: Collection[str | None]) -> None:
-        """Report each note that calls an office responsible if no project has that office."""
-        notes = (entry.cells for _layout, entries in parts for entry in entries if entry.role is RowRole.NOTE)
-        self._findings += [
-            unused_row(cells.at, [text])
-            for cells in notes
-            for text in cells.texts.values()
-            if office_in_note(text) not in used
-        ]
+        """Report each note that calls an office responsible if no project has that office.
+
+        If a table has no column for the office, an unused office in a source note or a title is reported too.
+        """
+        for layout, entries in parts:
+            finders = {RowRole.NOTE: [office_in_note]}
+            if headings.OFFICE not in layout.columns:
+                finders = {RowRole.NOTE: [office_in_note, office_in_source]}
+                finders[RowRole.HEADING] = [office_within] if None in used else []
+            self._findings += [
+                unused_row(entry.cells.at, [text])
+                for entry in entries
+                for find in finders.get(entry.role, ())
+                for text in entry.cells.texts.values()
+                if not entry.group and (office := find(text)) and office not in used
+            ]
 
     def _find_titles(self, tables: Sequence[SheetTable]) -> None:
         """Find the rows outside the tables that hold only their titles."""
@@ -243,7 +253,8 @@ class ProjectSheetReader:
     def _complete(
         self, drafts: Sequence[ProjectDraft], layout: Layout, sections: Mapping[str, Mapping[Hashable, str]]
     ) -> Iterator[ProjectLine]:
-        assign_years(drafts, layout, sections[YEAR])
+        if shift := assign_years(drafts, layout, sections[YEAR]):
+            self._follow_shifted_years(drafts, layout, shift)
         assign_offices(drafts, layout, sections[headings.OFFICE], self._areas)
         assign_context(drafts, layout)
         foreign = self._of_other_owners(drafts, layout)
@@ -253,6 +264,18 @@ class ProjectSheetReader:
                 self._interpreter.roles |= {entry.cells.at: RowRole.REJECTED for entry in draft.entries}
             else:
                 yield draft.to_project_line(self._areas, self._findings)
+
+    def _follow_shifted_years(self, drafts: Sequence[ProjectDraft], layout: Layout, shift: int) -> None:
+        """Move a table's totals and unreadable amounts along with the years of its projects."""
+        for total in self._outline.totals_in(layout.guesses.table):
+            total.shift_years(shift)
+        rows = {entry.cells.at for draft in drafts for entry in draft.entries if entry.money.unreadable}
+        self._findings[:] = [
+            replace(finding, field=shifted_field(finding.field, shift))
+            if finding.code is Code.UNREADABLE and finding.at in rows and finding.field
+            else finding
+            for finding in self._findings
+        ]
 
     def _of_other_owners(self, drafts: Sequence[ProjectDraft], layout: Layout) -> set[RowLocation]:
         """Return the projects that are left out because they belong to another province or budget unit (office)."""

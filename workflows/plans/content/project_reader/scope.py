@@ -11,6 +11,7 @@ from collections.abc import Collection, Hashable, Mapping, Sequence
 
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.money import SATANG_PER_BAHT
+from workflows.imports.readers.context import titles_of
 from workflows.imports.readers.figures import YEAR
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef
 from workflows.imports.readers.interpretation.clues import CLUES_DIFFER, Clue
@@ -19,7 +20,7 @@ from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
 from workflows.imports.readers.values.areas import AreaLookup
 from workflows.imports.readers.values.years import read_year_cell, short_year_of_sheet, split_years
 from workflows.plans.content.project_reader import headings
-from workflows.plans.content.project_reader.context import names_fiscal_year, year_in
+from workflows.plans.content.project_reader.context import names_fiscal_year, single_years_in, year_in
 from workflows.plans.content.project_reader.drafts import Clues, ProjectDraft
 from workflows.plans.content.project_reader.layout import Layout
 from workflows.plans.content.project_reader.offices import is_certain_name, office_clues
@@ -39,18 +40,18 @@ def title_value(draft: ProjectDraft, field: str) -> str | None:
     return draft.context[field][-1].value if field in draft.context else None
 
 
-def assign_years(drafts: Sequence[ProjectDraft], layout: Layout, sections: Mapping[Hashable, str]) -> None:
+def assign_years(drafts: Sequence[ProjectDraft], layout: Layout, sections: Mapping[Hashable, str]) -> int:
     """Give each amount without a year the year that is ticked in its row, named in a title or chosen.
 
     `sections` maps each title's year to the key under which the choice for that part of the sheet is stored.
+    Return the number of years by which the user has moved the table's own years.
     """
     undated = [draft for draft in drafts if not draft.money.sum_of_years and draft.money.unreadable.keys() <= {"total"}]
     has_years = any(draft.money.sum_of_years or draft.years for draft in drafts)
     for draft in (draft for draft in undated if len(draft.years) == 1):
         draft.money.years[draft.years[0]] = draft.money.total
     _divide_among_years([draft for draft in undated if len(draft.years) > 1 and draft.money.total], layout)
-    _check_year_columns(drafts, layout)
-    _check_row_years(drafts, layout)
+    shift = _check_year_columns(drafts, layout) or _check_row_years(drafts, layout)
     by_title: defaultdict[Clues, list[ProjectDraft]] = defaultdict(list)
     scheduled = _year_in_headings(layout)
     for draft in (draft for draft in undated if not draft.years and (draft.money.total or not draft.money.years)):
@@ -60,6 +61,7 @@ def assign_years(drafts: Sequence[ProjectDraft], layout: Layout, sections: Mappi
         if year := read_year_cell(_choose_year(stated, title_drafts, layout, section, has_years=has_years)[:4]):
             for draft in title_drafts:
                 draft.money.years[year] = draft.money.total
+    return shift
 
 
 def _year_clues(draft: ProjectDraft) -> Clues:
@@ -81,44 +83,45 @@ def _contradicting_titles(drafts: Sequence[ProjectDraft], years: Collection[int]
     return list({clue.value: clue for clue in named if names_fiscal_year(clue.text)}.values())
 
 
-def _check_year_columns(drafts: Sequence[ProjectDraft], layout: Layout) -> None:
+def _check_year_columns(drafts: Sequence[ProjectDraft], layout: Layout) -> int:
     """Ask about the year of the first money column if the titles give a fiscal year that no such column has."""
     columns = {year: column for column in layout.money_columns if (year := layout.year_by_money_column[column.at])}
     if any(column.is_chosen for column in columns.values()) or not (titles := _contradicting_titles(drafts, columns)):
-        return
+        return 0
     year = min(columns)
     column = columns[year]
     clues = [Clue(str(year), layout.guesses.heading_of(column), column.heading), *titles]
     if len(columns) > 1:
-        _shift_years(drafts, layout, clues)
-        return
+        return _shift_years(drafts, layout, clues, "first_budget_year")
     meanings = [Clue(f"{YEAR_FIELD_PREFIX}{clue.value}", clue.source, clue.text) for clue in clues]
     layout.guesses.weigh(Aspect.COLUMN, meanings, subject=layout.guesses.table.subject(column.at))
+    return 0
 
 
-def _check_row_years(drafts: Sequence[ProjectDraft], layout: Layout) -> None:
+def _check_row_years(drafts: Sequence[ProjectDraft], layout: Layout) -> int:
     """Ask about the earliest year of the rows if the titles give a fiscal year that no row has."""
     if any(layout.year_by_money_column.values()) or not all(draft.years for draft in drafts if draft.money.total):
-        return
+        return 0
     years = {year for draft in drafts for year in draft.years}
     titles = _contradicting_titles(drafts, years)
     earliest = [draft for draft in drafts if draft.years == [min(years)]] if titles else []
     if not earliest:
-        return
+        return 0
     year = min(years)
     first = earliest[0].at
     cell = CellRef(first.sheet, first.row, layout.columns.get(YEAR))
     clues = [Clue(str(year), cell, str(to_buddhist_year(year))), *titles]
-    _shift_years(drafts, layout, clues)
+    return _shift_years(drafts, layout, clues, "first_budget_year" if len(years) > 1 else "two_budget_years")
 
 
-def _shift_years(drafts: Sequence[ProjectDraft], layout: Layout, clues: Sequence[Clue]) -> None:
+def _shift_years(drafts: Sequence[ProjectDraft], layout: Layout, clues: Sequence[Clue], reason: str) -> int:
     """Ask whether the table's earliest year is that of the first clue. Another answer moves all its years alike."""
     options = [clue.value for clue in clues]
-    shift = int(layout.guesses.weigh(Aspect.PERIOD, clues, "two_budget_years", options=options)) - int(clues[0].value)
+    shift = int(layout.guesses.weigh(Aspect.PERIOD, clues, reason, options=options)) - int(clues[0].value)
     amounts = [draft.money for draft in drafts] + [entry.money for draft in drafts for entry in draft.entries]
     for money in {id(money): money for money in amounts}.values():  # A project may share its only row's amounts.
-        money.years = {year + shift: amount for year, amount in money.years.items()}
+        money.shift_years(shift)
+    return shift
 
 
 def _choose_year(
@@ -139,6 +142,9 @@ def _choose_year(
     source = _money_cell(first_with_money, layout)
     if has_years:
         return guesses.decide(Aspect.PERIOD, NONE, source, subject=section)
+    named = [Clue(str(year), cell, text) for text, cell in titles_of(guesses.table) for year in single_years_in(text)]
+    if len({clue.value for clue in named}) > 1:
+        return guesses.weigh(Aspect.PERIOD, named, "two_budget_years", subject=section)
     return guesses.ask("no_budget_year", Aspect.PERIOD, NONE, source, subject=section)
 
 

@@ -24,7 +24,7 @@ from workflows.imports.readers.interpretation.choices import (
     choice_key,
     get_chosen_value,
 )
-from workflows.imports.readers.interpretation.clues import CLUES_DIFFER, Clue
+from workflows.imports.readers.interpretation.clues import CLUES_DIFFER, Clue, quote_clues
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import InterpretationQuestion, RowRole
 from workflows.imports.readers.pipeline.layouts import refine_columns
@@ -32,7 +32,7 @@ from workflows.imports.readers.sheets import format_cell_value
 from workflows.imports.readers.subtotals.finder import ask_about_subtotals, find_subtotals
 from workflows.imports.readers.subtotals.model import AmountRow, Divider, SubtotalNode
 from workflows.imports.readers.tables import SheetColumn, SheetTable
-from workflows.imports.readers.values.amounts import is_blank_cell
+from workflows.imports.readers.values.amounts import is_blank_cell, readings_of_point
 
 SAMPLE_SIZE: Final = 60
 # the option that leaves a cell as it is
@@ -114,6 +114,8 @@ class TableGuesses:
 
     def flag_cell(self, reason: str, cells: RowCells, column: int, options: Sequence[str] = ()) -> None:
         """Record a cell that the user should confirm or correct."""
+        if not options and (readings := readings_of_point(_proposed_text(cells, column))):
+            options = (*readings, KEEP)
         value = KEEP if options else _proposed_text(cells, column)
         self._doubts.append((reason, CellRef(self._sheet, cells.at.row, column), value, options))
 
@@ -212,6 +214,18 @@ class TableGuesses:
             origin=ChoiceOrigin.ASSUMED,
         )
         return self._interpreter.ask(proposal, reason).value
+
+    def ask_period(self, reason: str, clues: Sequence[Clue], expected: str, **facts: str) -> str:
+        """Ask about a period other than the expected one, and propose the first clue. The user can also type one."""
+        proposal = InterpretationChoice(
+            aspect=Aspect.PERIOD,
+            value=clues[0].value,
+            sheet=self._sheet,
+            source=clues[0].source,
+            options=tuple(dict.fromkeys([*(clue.value for clue in clues), expected])),
+            origin=ChoiceOrigin.ASSUMED,
+        )
+        return self._interpreter.ask(proposal, reason, clues=quote_clues(clues), **facts).value
 
     def weigh(
         self,

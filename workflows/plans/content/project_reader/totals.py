@@ -36,6 +36,12 @@ class Total:
     spans: list[Span] = field(default_factory=list)
     may_cover_file: bool = False
 
+    def shift_years(self, shift: int) -> None:
+        """Move the figures of each year by a number of years."""
+        self.money.shift_years(shift)
+        self.counts = {year and year + shift: count for year, count in self.counts.items()}
+        self.year_columns = {year and year + shift: column for year, column in self.year_columns.items()}
+
 
 @dataclass(frozen=True, slots=True)
 class _Comparison:

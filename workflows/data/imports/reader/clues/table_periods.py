@@ -27,6 +27,7 @@ from workflows.imports.readers.values.years import MAX_YEARS_APART, short_year_o
 
 _NOTE_ON_PERIOD: Final = re.compile(r"(?:หมายเหตุ|note|เป็น|ข้อมูล|ตัวเลข|ของ|data|for|[\s:.])+", re.IGNORECASE)
 """The other words of a note that only says which period the values are for."""
+_PERIOD_DOUBTFUL: Final = "period_doubtful"
 _PLAN: Final = re.compile(r"แผน|ยุทธศาสตร์|\bplan|strateg", re.IGNORECASE)
 
 
@@ -79,7 +80,7 @@ class TablePeriods:
         if stated.year:
             clues = self._period_clues(table, title)
             if len({clue.value for clue in clues}) > 1:
-                return self._ask_which_period(table, clues) or stated
+                return self._ask_which_period(table, clues, _PERIOD_DOUBTFUL) or stated
             period = split_period(
                 self._context.resolve_stated_value(Aspect.PERIOD, stated.text, table, clues[0].source)
             )[0]
@@ -137,7 +138,9 @@ class TablePeriods:
         else:
             line = max(ranges, key=lambda text: max(ranges[text]))
             in_title = Clue(str(max(stated)), title_cell(titled, line), line, "range")
-        answer = self._ask_which_period(table, [in_cells, in_title])
+        answer = self._ask_which_period(
+            table, [in_cells, in_title], "last_year" if len(years) > 1 else _PERIOD_DOUBTFUL
+        )
         return answer.year - year if answer else 0
 
     def _period_clues(self, table: SheetTable, title: Title) -> list[Clue]:
@@ -165,11 +168,11 @@ class TablePeriods:
                 clues.append(Clue(period.text, source, text, "note"))
         return clues
 
-    def _ask_which_period(self, table: SheetTable, clues: Sequence[Clue]) -> ParsedPeriod | None:
+    def _ask_which_period(self, table: SheetTable, clues: Sequence[Clue], reason: str) -> ParsedPeriod | None:
         """Ask which of several periods is meant, and propose the first. Return None if the answer names no year."""
         proposal = self._context.propose_choice(Aspect.PERIOD, clues[0].value, table, clues[0].source)
         self.period_cells.update(clue.source for clue in clues)
         text, other, *_ = dict.fromkeys(f"{to_buddhist_year(int(clue.value[:4]))}{clue.value[4:]}" for clue in clues)
-        answer = self._file.interpreter.weigh(proposal, clues, "period_doubtful", text=text, other=other)
+        answer = self._file.interpreter.weigh(proposal, clues, reason, text=text, other=other)
         period = split_period(answer.value)[0]
         return period if period.year else None
