@@ -9,7 +9,7 @@ The reader asks the user about rows, columns and cells whose money or name would
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Hashable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import groupby, pairwise, zip_longest
 from typing import Final
@@ -114,9 +114,9 @@ class ProjectSheetReader:
         If a table has no column for the office, an unused office in a source note or a title is reported too.
         """
         for layout, entries in parts:
-            finders = {RowRole.NOTE: [office_in_note]}
+            finders: dict[RowRole, list[Callable[[str], str | None]]] = {RowRole.NOTE: [office_in_note]}
             if headings.OFFICE not in layout.columns:
-                finders = {RowRole.NOTE: [office_in_note, office_in_source]}
+                finders[RowRole.NOTE].append(office_in_source)
                 finders[RowRole.HEADING] = [office_within] if None in used else []
             self._findings += [
                 unused_row(entry.cells.at, [text])
