@@ -18,6 +18,8 @@ from workflows.budget.ledger.funds import Move, append_moves
 from workflows.budget.ledger.models import BudgetYear, YearEvent
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from workflows.budget.monitoring.releases.commands import publish_year_progress
+from workflows.budget.monitoring.reports.form_input import read_report_form
+from workflows.budget.monitoring.reports.queries import all_progress
 from workflows.budget.monitoring.year_end import errors
 from workflows.budget.monitoring.year_end.commands import (
     extend_carry_over,
@@ -164,6 +166,26 @@ def test_late_figures_flow_through_and_bring_back_the_expiry(office):
     assert breakdown(office) == {"paid": 6, "lapsed": 6}
     assert office.money("lapsed_contract") == {"paving": MILLION, "weir": 3 * MILLION}
     assert not asked_again(office)
+
+
+def test_a_payment_dated_after_the_carry_over_needs_confirmation(office):
+    def questions(today, paid="3,000,000", paid_on=""):
+        day = dt.date.fromisoformat(today)
+        with office.engine.reading() as read:
+            rows = [row for row in all_progress(read.session, office.year_id, day) if row.project.uid == "water"]
+            answers = {"answer": "changed", f"paid-{WEIR}": paid, "paid_on": paid_on}
+            reply = read_report_form(rows, {str(rows[0].project.id): answers}, day, require_all=False)
+        return list(reply.questions.values())
+
+    office.spend(on=dt.date(2026, 9, 30))
+    office.run(settle_year)
+
+    assert questions("2027-03-31") == []
+    assert questions("2027-04-01") == questions("2027-04-04", paid_on="1/4/2570") == ["lapsed"]
+    assert questions("2027-04-04", paid_on="31/3/2570") == questions("2027-04-04", paid="0") == []
+
+    office.run(extend_carry_over, dt.date(2027, 6, 30), "กค 0402/1")
+    assert (questions("2027-06-30"), questions("2027-07-01")) == ([], ["lapsed"])
 
 
 def test_outdated_stored_lapses_open_a_task_and_block_releases(office):

@@ -41,7 +41,7 @@ PROBLEMS: Final = {
     "no_amount": INVALID_AMOUNT,
     "no_contract": _l("Enter the total with the value of the signed contract."),
     "lapsed": _l(
-        "The year end has recorded this money as lapsed. Was it contracted or paid in time? "
+        "The time for using this money has ended. Was it contracted or paid in time? "
         "If you confirm, your figure counts. A contract signed after 30 September needs the planners' exception."
     ),
     "no_payment_date": _l("Enter a day between the start of the fiscal year and today."),

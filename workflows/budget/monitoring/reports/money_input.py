@@ -83,10 +83,13 @@ def repeated_spending(activities: Sequence[FundedActivity]) -> dict[int, Spendin
     }
 
 
-def read_money(activities: Sequence[FundedActivity], values: Mapping[str, str]) -> MoneyReply:
+def read_money(
+    activities: Sequence[FundedActivity], values: Mapping[str, str], *, is_expired: bool = False
+) -> MoneyReply:
     """Read amounts in baht. Empty payments keep the known amount.
 
     If all are empty, no money is reported, unless the milestone says that there is no contract yet.
+    `is_expired` says that the amounts are dated after the last day on which carried money can be paid.
     """
     reply = MoneyReply()
     values = _with_totals(activities, values)
@@ -98,9 +101,10 @@ def read_money(activities: Sequence[FundedActivity], values: Mapping[str, str]) 
             reply.problems[key] = "no_amount"
             continue
         reply.spending[activity.id] = reply.spending.get(activity.id, _untouched(activity))._replace(**{name: satang})
+        total = reply.spending[activity.id].total
         if satang > max(spending_limit(activity), known_amount(activity, name)):
             reply.problems[key] = "needs_contract" if name == "total" else "over_budget"
-        elif question := _confirmation_question(name, satang, reply.spending[activity.id].total, activity):
+        elif question := _confirmation_question(name, satang, total, activity, is_expired=is_expired):
             reply.questions[key] = question
     for activity in activities:
         if _repeats_sheet(activity, reply.spending.get(activity.id), values):
@@ -132,7 +136,9 @@ def _repeats_sheet(activity: FundedActivity, spending: Spending | None, values: 
     return is_prefilled and spending == _untouched(activity) and not values.get("paid_on")
 
 
-def _confirmation_question(name: str, satang: int, total: int | None, activity: FundedActivity) -> str:
+def _confirmation_question(
+    name: str, satang: int, total: int | None, activity: FundedActivity, *, is_expired: bool
+) -> str:
     """Return the code of the question to ask about an unlikely amount, or an empty string."""
     budget = activity.money.budget or 0
     before = known_amount(activity, name)
@@ -144,7 +150,7 @@ def _confirmation_question(name: str, satang: int, total: int | None, activity: 
         return "over_total"
     if satang == before:
         return ""
-    if satang > _limit_after_lapse(activity, name):
+    if is_expired or satang > _limit_after_lapse(activity, name):
         return "lapsed"
     if satang * _TINY_SHARE < budget or (name == "total" and is_implausible(budget, satang)):
         return "very_small"
