@@ -131,8 +131,8 @@ class Settings:
     """With `1`, an administrator can make changes without [two-person
     approval](docs/organization/access-control.md), even when other administrators exist."""
     units_manage_staff: bool = False
-    """With `1`, appointing somebody invites them, and [provinces and clusters look after their own
-    staff](docs/organization/README.md#units-that-look-after-their-own-staff). `saanphaen init` sets it for a new
+    """With `1`, appointing anybody but an administrator invites them, and [provinces and clusters look after their
+    own staff](docs/organization/README.md#units-that-look-after-their-own-staff). `saanphaen init` sets it for a new
     installation."""
     governor_reads_drafts: bool = True
     """With `0`, governors, their deputies and heads of province clusters cannot read a plan's draft until its authors

@@ -24,6 +24,7 @@ from workflows.organization.approvals.unit_staff import headed_unit, invited_by_
 from workflows.organization.authority import administers
 from workflows.organization.positions.appointments import get_person
 from workflows.organization.safeguards.account_status import units_manage_staff
+from workflows.organization.safeguards.last_administrator import appointed_administrators
 from workflows.organization.staffing.accounts import AccountUpdates
 from workflows.organization.staffing.appointments import (
     AddMember,
@@ -116,6 +117,11 @@ def describe_invitation(read: Reading, person: str) -> tuple[str, str] | None:
         return _("An administrator has been asked to invite this person."), "due"
     status = invitations_of(read.session, {person: invitee.account_id})[person] if invitee.account_id else None
     if status is None or status.ends_at is None or status.ends_at <= read.now:
+        if person in appointed_administrators(read.session, read.now):
+            return _(
+                "A new administrator is not invited automatically. An administrator must open “Accounts” and choose"
+                " “Invite people”."
+            ), "due"
         return _("This person cannot sign in until an administrator invites them under “Accounts”."), "due"
     if status.email_state is None:
         return None

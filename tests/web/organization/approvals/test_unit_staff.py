@@ -158,6 +158,15 @@ def test_existing_installations_keep_their_rules_until_they_opt_in(sqlite_url, t
         assert lampang.browser("head").post(f"/people/{person}/invitation").status_code == 404
 
 
+def test_the_confirmation_says_how_to_invite_a_new_administrator(lampang) -> None:
+    admin = lampang.admin()
+    form = {"v:name": "นายใหม่ มาดี", "v:email": "new@example.go.th", "v:position": ADMIN, **date_fields("start", TODAY)}
+
+    page = admin.get(admin.post("/offices/TH/people/new", form).location)
+
+    assert "ระบบไม่เชิญผู้ดูแลระบบคนใหม่โดยอัตโนมัติ" in words(page.text)
+
+
 def test_an_administrator_s_appointment_invites_everybody_but_a_new_administrator(lampang) -> None:
     governor = lampang.add("admin", "governor@TH-55")
     administrator = lampang.add("admin", ADMIN, "other@example.go.th")
