@@ -68,7 +68,7 @@ def find_unattended_tasks(
     for tasks in (page for task_filter in filters for page in _task_batches(read, task_filter)):
         by_id |= {
             task.task_id: task
-            for task in _unattended_among(read, tasks, demo=demo)
+            for task in unattended_among(read, tasks, demo=demo)
             if task.task_id not in excluded_task_ids
         }
     return sorted(by_id.values(), key=lambda task: (task.since, int(task.task_id)))
@@ -77,7 +77,7 @@ def find_unattended_tasks(
 def unattended_in(read: UnitOfWork, instance_id: str, *, demo: bool) -> list[UnattendedTask]:
     """Return the unattended tasks of one process instance."""
     pages = _task_batches(read, TaskFilter(instance_id=instance_id))
-    return [task for tasks in pages for task in _unattended_among(read, tasks, demo=demo)]
+    return [task for tasks in pages for task in unattended_among(read, tasks, demo=demo)]
 
 
 def notify_of_unattended_tasks(uow: UnitOfWork, person: str, *, demo: bool) -> None:
@@ -87,7 +87,7 @@ def notify_of_unattended_tasks(uow: UnitOfWork, person: str, *, demo: bool) -> N
     if uncovered_positions := positions - _PositionCoverage(uow, positions, demo=demo).with_active_holder:
         filters.append(TaskFilter(candidate_groups=uncovered_positions, unassigned=True))
     for tasks in (page for task_filter in filters for page in _task_batches(uow, task_filter)):
-        unattended_ids = {task.task_id for task in _unattended_among(uow, tasks, demo=demo)}
+        unattended_ids = {task.task_id for task in unattended_among(uow, tasks, demo=demo)}
         notify_locked_out_tasks(uow.session, [task for task in tasks if task.id in unattended_ids], [person], uow.now)
 
 
@@ -121,7 +121,8 @@ def _task_batches(read: UnitOfWork, task_filter: TaskFilter) -> Iterator[Sequenc
         last = tasks[-1]
 
 
-def _unattended_among(read: UnitOfWork, tasks: Sequence[Task], *, demo: bool) -> Iterator[UnattendedTask]:
+def unattended_among(read: UnitOfWork, tasks: Sequence[Task], *, demo: bool) -> Iterator[UnattendedTask]:
+    """Yield those of some open tasks that nobody can do."""
     candidate_groups = {group for task in tasks for group in task.candidate_groups}
     coverage = _PositionCoverage(read, candidate_groups, demo=demo)
     known_positions = filter_existing_positions(read.session, candidate_groups)

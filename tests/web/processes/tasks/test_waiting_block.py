@@ -5,7 +5,7 @@ from contextlib import closing
 
 import pytest
 from lxml import html
-from sqlalchemy import event
+from sqlalchemy import event, update
 
 from tests.acceptance.story import A_PDF
 from tests.support.budget.ledger import funded_year
@@ -14,6 +14,7 @@ from tests.support.budget.project_changes import ChangeOffice, change_at_committ
 from tests.support.participation.committees import SIX_SEATS, TODAY, MeetingInSession
 from tests.support.participation.partnerships import dated, fields, offered, proposed, terms
 from tests.support.processes.diagram_edits import APPROVAL, DiagramEdit, propose
+from web.organization.accounts.models import Account
 from workflows.budget.project_changes.models import ProjectChange
 from workflows.participation.committees import agenda, meetings
 from workflows.participation.committees.quorum_and_votes import Rules
@@ -230,6 +231,19 @@ def test_a_report_shows_the_approval_that_an_office_added(sqlite_url, tmp_path):
         page = Page(office, "governor", task_url)
         assert url in page.links
         assert page.tree.xpath("//*[@data-reported]")
+
+
+def test_planners_see_that_nobody_in_a_reporting_office_can_sign_in(sqlite_url, tmp_path):
+    with closing(ReportOffice(sqlite_url, tmp_path)) as office:
+        office.asked("2027-04-01")
+        url, notice = f"/budget/{office.year.id}/progress", "//*[@data-holder]/strong"
+        assert Page(office, "planner", url).words(notice) == ""
+
+        with office.engine.unit_of_work() as uow:
+            uow.session.execute(update(Account).filter_by(person_id="agency").values(password_hash=None))
+
+        assert Page(office, "planner", url).words(notice) == "ไม่มีผู้ใดเข้าสู่ระบบได้"
+        assert Page(office, "governor", url).words(notice) == ""
 
 
 def test_a_record_says_why_an_added_approval_returned_it(office):

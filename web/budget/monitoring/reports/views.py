@@ -7,7 +7,7 @@ report is missing. A `YearFrame` holds the budget year and the user's permission
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from typing import Final
 
 from flask import Blueprint, flash, redirect, render_template, request, url_for
@@ -24,7 +24,7 @@ from web.budget.monitoring.reports import labels
 from web.budget.monitoring.reports.project_section import load_project_section
 from web.budget.monitoring.reports.widget import ReportWidget, build_report_widget, report_widget_for_task
 from web.budget.project_sections import add_project_section
-from web.core.composition import Reading, current_access, reading, unit_of_work
+from web.core.composition import Reading, composition, current_access, reading, unit_of_work
 from web.core.error_pages.error_handlers import http_status_for_error
 from web.core.error_pages.field_errors import describe_form_refusal
 from web.core.http.downloads import download_sheet
@@ -40,6 +40,7 @@ from web.core.task_forms.widgets import WidgetState
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.core.withdrawals.views import take_back
+from web.organization.accounts.unattended_tasks import unattended_among
 from web.processes.tasks.waiting_block import WaitingBlock, waiting_blocks
 from workflows.budget.ledger.errors import BudgetNotFound
 from workflows.budget.ledger.models import BudgetYear, YearProject
@@ -148,6 +149,7 @@ def index(year_id: int) -> str | Response:
                 offices[row.project.owner, row.project.owner_name].append(row)
         obstacle_rows = [row for row in rows if not row.closed and _FILTERS["obstacles"](row)]
         page = offset_page("page", len(obstacle_rows))
+        blocks = _blocks_by_office(read, year_id)
         return render_template(
             "monitoring/reports/index.html",
             frame=frame,
@@ -155,7 +157,8 @@ def index(year_id: int) -> str | Response:
             page=page,
             names=short_names(row.project.name for row in obstacle_rows),
             offices=offices,
-            blocks=_blocks_by_office(read, year_id),
+            blocks=blocks,
+            unattended_task_ids=_unattended_task_ids(read, blocks.values()) if frame.may_write else set(),
             period_end=current_report_period_end(read.session, year_id),
             monthly=is_monthly(read.session, frame.year.unit),
             may_report=any(may_report(frame.access, frame.year, row.project) and not row.closed for row in rows),
@@ -295,6 +298,14 @@ def _blocks_by_office(read: Reading, year_id: int) -> dict[str, list[WaitingBloc
         if block.case.is_running or block.case.has_incident:
             blocks[report_request.office].append(block)
     return dict(blocks)
+
+
+def _unattended_task_ids(read: Reading, blocks_of_offices: Iterable[Sequence[WaitingBlock]]) -> set[str]:
+    """Return the ids of the report tasks whose holders cannot sign in."""
+    steps = (step for blocks in blocks_of_offices for block in blocks for step in block.case.steps)
+    tasks = [step.task for step in steps if step.task]
+    unattended = unattended_among(read, tasks, demo=composition().settings.demo) if tasks else ()
+    return {task.task_id for task in unattended}
 
 
 def _readable_projects(read: Reading, frame: YearFrame) -> list[ProjectProgress]:
