@@ -63,6 +63,10 @@ def test_every_shipped_text_has_a_translation_with_the_same_formulas(drafting):
     [
         ("กลั่นกรองแผนพัฒนาจังหวัดลำปาง พ.ศ. 2571–2575", "Screen the Lampang development plan B.E. 2571–2575"),
         (
+            "กลั่นกรองแผนปฏิบัติราชการประจำปีของจังหวัดน่าน ปีงบประมาณ พ.ศ. 2571",
+            "Screen the Nan action plan for fiscal year B.E. 2571",
+        ),
+        (
             "พิจารณาระดับภาค: ภาคเหนือ แผนพัฒนาจังหวัดน่าน และแผนอื่น (รวม 3 แผน)",
             "Regional review: North, Nan development plan and others (3 plans)",
         ),

@@ -21,7 +21,7 @@ _MATCHES: Final = {
     "name": ".+?",
     "place": ".+?",
     "holiday": ".+?",
-    "plan": "แผนพัฒนา.+?",
+    "plan": "แผน(?:พัฒนา|ปฏิบัติราชการ).+?",
     "number": r"\d+",
     "year": r"\d+",
     "text": ".+",
