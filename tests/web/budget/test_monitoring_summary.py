@@ -161,6 +161,10 @@ def test_units_without_data_come_last_and_export_as_empty(database_url, tmp_path
         cluster = product.browser(head.id, head.capacity)
         assert len(find(cluster, "//@data-unit")) == 5
         assert broken_links(cluster, "/monitoring") == []
+        planner = product.holder(f"cluster_office@{cluster_of('TH-52')}").actor
+        own = find(product.browser(planner.id, planner.capacity), "//details[@open]//@data-unit")
+        assert cluster_of("TH-52") in own
+        assert find(ministry, "//details[@open]//@data-unit") == []
 
 
 def test_a_published_promise_is_unfunded_in_its_year_and_follows_its_project_to_a_later_one(database_url, tmp_path):

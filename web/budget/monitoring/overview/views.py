@@ -81,6 +81,9 @@ def index() -> Response | str:
             "monitoring/overview/units.html",
             rows=[(row, row.money) for row in rows if row.has_figures],
             units_without_figures=[row.unit for row in rows if not row.has_figures],
+            lacks_own_figures=any(
+                current_access(BudgetAccess).may_write(row.unit) for row in rows if not row.has_figures
+            ),
             year=year,
             years=_year_choices(read, units, year),
             order=ComparisonQuery().sort,
