@@ -298,3 +298,13 @@ def test_a_progress_sheet_of_another_year_offers_both_and_keeps_its_date(sheet, 
     assert question.facts["clues"] == f"A1 “ปีงบประมาณ 2569”; {quoted}"
     line = read_progress(content, province="TH-52", fiscal_year=2027, choices={question.choice.key: answer}).lines[0]
     assert (line.year, str(line.as_of)) == (2027, "2026-12-25")
+
+
+def test_a_date_below_a_progress_sheet_counts_like_one_in_its_title():
+    rows = [("ชื่อโครงการ", "เบิกจ่าย (บาท)"), *ROWS, ("ข้อมูล ณ วันที่ 30 ธ.ค. 70",)]
+
+    alone = read(read_progress, YEAR, *rows)
+    contradicted = read(read_progress, YEAR, ("ข้อมูล ณ วันที่ 31 มีนาคม 2571",), *rows)
+
+    assert ({str(line.as_of) for line in alone.lines}, asked(alone)) == ({"2027-12-30"}, [])
+    assert [question.reason for question in contradicted.interpretation.questions] == ["two_progress_periods"]

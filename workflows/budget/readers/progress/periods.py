@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import datetime as dt
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import Final, NamedTuple
 
 from workflows.core.fiscal_years import (
@@ -30,6 +30,7 @@ from workflows.imports.readers.values.dates import read_date_cell
 from workflows.imports.readers.values.years import read_year, short_year_of_sheet
 from workflows.plans.content.project_reader.suggested_choices import TableGuesses
 
+_AS_OF: Final = re.compile(r"\W*(?:หมายเหตุ\W*)?(?:(?:ข้อมูล\s*)?ณ\s*วันที่|(?:data )?as of)", re.IGNORECASE)
 _QUARTER: Final = re.compile(r"(?:ไตรมาส(?:ที่)?|\bq(?:uarter)?) ?(?:[1-3] ?[-–] ?)?([1-4])(?!\d)", re.IGNORECASE)
 _YEAR: Final = re.compile(
     r"(?:(?:ปี|เงินกัน|\bfy|fiscal year)(?:งบ|ประมาณ|[ .ฯพคศ]){0,12}|(?:ไตรมาส|\bq)\D{0,6}[1-4]/)"
@@ -102,14 +103,21 @@ class ReportingPeriod(NamedTuple):
 
 
 def table_period(
-    guesses: TableGuesses, paid_columns: Sequence[SheetColumn], row_years: set[int], target_year: int | None
+    guesses: TableGuesses,
+    paid_columns: Sequence[SheetColumn],
+    notes: Sequence[Title],
+    row_years: set[int],
+    target_year: int | None,
 ) -> ReportingPeriod:
     """Return the period from the titles and the sheet's name, and ask if they contradict each other or the rows.
 
-    `row_years` holds the years that the rows name.
+    `row_years` holds the years that the rows name. A note such as "ข้อมูล ณ วันที่ …" (as of) counts like a last title.
     """
     table = guesses.table
-    title_period, source = _period_from_titles(guesses, paid_columns)
+    dated_notes = {
+        note: day for note in notes if _AS_OF.match(note.text) and (day := _day_in(canonical(note.text[:300])))
+    }
+    title_period, source = _period_from_titles(guesses, paid_columns, dated_notes)
     sheet_period = _period_from_sheet_name(table.sheet.name or "")
     is_dated = bool(title_period.day or title_period.month)
     dated_period = title_period if is_dated else sheet_period
@@ -125,6 +133,11 @@ def table_period(
     rivals = [
         *_rival_clues(guesses, ReportingPeriod(year, day, dated_period.month), title_period, row_years),
         *_rival_headings(guesses, paid_columns, ReportingPeriod(None if row_years else year, month=dated_period.month)),
+        *(
+            Clue(_period_text(common_fiscal_year(noted), None, noted), note.source, note.text)
+            for note, noted in dated_notes.items()
+            if day and (noted.year, noted.month) != (day.year, day.month)
+        ),
     ]
     if target_year not in (None, year) or any(rival.value[:4] != proposed[:4] for rival in rivals):
         source = next((cell for text, cell in titles_of(table) if named_year(text[:300]) == year), source)
@@ -214,15 +227,15 @@ def _support(guesses: TableGuesses, source: CellRef | None, row_year: int | None
 
 
 def _period_from_titles(
-    guesses: TableGuesses, paid_columns: Sequence[SheetColumn]
+    guesses: TableGuesses, paid_columns: Sequence[SheetColumn], dated_notes: Iterable[Title]
 ) -> tuple[ReportingPeriod, CellRef | None]:
-    """Return the period in the titles and headings, and the first cell that states any of it."""
+    """Return the period in the titles, headings and notes, and the first cell that states any of it."""
     table = guesses.table
     empty_columns = [column for column in table.columns if not guesses.sample(column.at) and not column.field]
     titles = [title for title in titles_of(table) if title.source.row]
     titles += [Title(column.heading, guesses.heading_of(column)) for column in (*empty_columns, *paid_columns[-1:])]
     year = month = day = source = None
-    for title, cell in titles:
+    for title, cell in (*titles, *dated_notes):
         text = canonical(title[:300])
         year = year or named_year(text)
         day = day or _day_in(text)

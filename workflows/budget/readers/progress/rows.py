@@ -125,7 +125,7 @@ class TableRows:
         months = [date_range.last for row in self._cells if month_columns and (date_range := self._month(row))]
         # GFMIS writes October to December with the fiscal year, and offices with the calendar year.
         years = years or {last_day.year for last_day in months if last_day.month < FIRST_FISCAL_MONTH}
-        period = periods.table_period(self._guesses, self._figures.columns[headings.PAID], years, target_year)
+        period = periods.table_period(self._guesses, self._figures.columns[headings.PAID], notes, years, target_year)
         self._year, self._day, self._stated_month = period
         self._has_years = self._year in years
 
