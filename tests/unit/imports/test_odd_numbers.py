@@ -24,10 +24,10 @@ HEADINGS = {
 }
 
 
-def reported(read, unit, cells):
+def reported(read, unit, cells, **options):
     name, figure = HEADINGS[read]
     content = csv_text((name, figure.format(unit)), *zip(NAMES, cells, strict=True)).encode()
-    findings = read(content, province="TH-52").findings
+    findings = read(content, province="TH-52", **options).findings
     return [(found.at.row, found.text) for found in findings if found.code in ("unreadable", "odd_number")]
 
 
@@ -50,6 +50,11 @@ def test_a_number_with_the_other_mark_is_reported_once(read, unit, cells) -> Non
 )
 def test_numbers_that_fit_their_column_are_not_reported(read, cells) -> None:
     assert reported(read, "ล้านบาท", cells) == []
+
+
+@pytest.mark.parametrize("read", HEADINGS)
+def test_a_corrected_number_is_no_longer_reported(read):
+    assert reported(read, "บาท", ("48,500", "1,250,000", "236.000", "92,300"), choices={"cell:B4": "236,000"}) == []
 
 
 def test_a_row_of_rates_among_counts_is_not_reported() -> None:

@@ -17,6 +17,7 @@ from typing import Final
 
 from workflows.imports.readers.columns import IGNORE
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin
 from workflows.imports.readers.interpretation.model import Interpretation, RowRole, TableLayout
 from workflows.imports.readers.sheets import (
     OpenedFile,
@@ -40,7 +41,12 @@ _MIN_OTHERS: Final = 2
 def odd_numbers(
     opened: OpenedFile, result: Interpretation, findings: Sequence[ReaderFinding]
 ) -> Iterator[ReaderFinding]:
-    """Yield a finding for each such cell in a data row, unless the reader has reported it as unreadable."""
+    """Yield a finding for each such cell in a data row, unless it is reported as unreadable or was corrected."""
+    corrected = {
+        choice.source
+        for choice in result.choices
+        if choice.aspect is Aspect.CELL and choice.origin is ChoiceOrigin.USER
+    }
     reported = {(finding.at, finding.text) for finding in findings if finding.code is Code.UNREADABLE}
     sheets = {sheet.name: sheet.rows for sheet in opened.sheets}
     for table in result.tables:
@@ -48,6 +54,8 @@ def odd_numbers(
         columns = [column for column, choice in table.columns.items() if choice.value not in _FIELDS_WITHOUT_FIGURES]
         for column in columns:
             for row in odd_rows(rows, column, columns):
+                if CellRef(table.sheet, row.number, column) in corrected:
+                    continue
                 place = RowLocation(table.sheet, row.number)
                 value = row.cell(column)
                 text = f"{value:.3f}" if isinstance(value, ThreeDecimals) else format_cell_value(value).strip()
