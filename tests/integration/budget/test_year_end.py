@@ -183,6 +183,7 @@ def test_a_payment_dated_after_the_carry_over_needs_confirmation(office):
     assert questions("2027-03-31") == []
     assert questions("2027-04-01") == questions("2027-04-04", paid_on="1/4/2570") == ["lapsed"]
     assert questions("2027-04-04", paid_on="31/3/2570") == questions("2027-04-04", paid="0") == []
+    assert questions("2027-04-04", paid="3") == ["very_small"]
 
     office.run(extend_carry_over, dt.date(2027, 6, 30), "กค 0402/1")
     assert (questions("2027-06-30"), questions("2027-07-01")) == ([], ["lapsed"])

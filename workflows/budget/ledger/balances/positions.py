@@ -163,6 +163,10 @@ class YearPosition:
         """Whether the year end is recorded, as a decision or as amounts."""
         return bool(self.year_end or self.total.carried or self.total.lapsed)
 
+    def is_after_carry_over(self, day: dt.date) -> bool:
+        """Return whether the year end is recorded, and a day is after the last one for paying carried money."""
+        return self.has_year_end and day > self.carry_until
+
     @property
     def carry_until(self) -> dt.date:
         """The last day on which carried money can be paid."""

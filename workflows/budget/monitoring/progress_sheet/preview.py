@@ -211,9 +211,8 @@ class SheetPreview:
 
     @property
     def is_after_carry_over(self) -> bool:
-        """Whether the year end is recorded, and the sheet is dated after the last day for paying carried money."""
-        ledger = self.targets.balances
-        return ledger.has_year_end and self.answers.as_of > ledger.carry_until
+        """Whether the sheet is dated after the last day for paying carried money."""
+        return self.targets.balances.is_after_carry_over(self.answers.as_of)
 
     @property
     def is_unconfirmed(self) -> bool:

@@ -108,7 +108,7 @@ def read_report_form(
 def _read_update(reply: ReportFormReply, row: ProjectProgress, values: Mapping[str, str], today: dt.date) -> None:
     """Validate the changed values of one project, and add its report, problems and questions to `reply`."""
     amounts_day = read_date(values["paid_on"][:100]) or today
-    money = read_money(row.activities, values, is_expired=amounts_day > row.ledger.carry_until)
+    money = read_money(row.activities, values, is_expired=row.ledger.is_after_carry_over(amounts_day))
     percent = parse_percent(values["percent"])
     report = replace(_build_report(row.project.id, values, today), spending=money.spending)
     if percent is not None:

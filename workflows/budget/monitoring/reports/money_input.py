@@ -150,8 +150,10 @@ def _confirmation_question(
         return "over_total"
     if satang == before:
         return ""
-    if is_expired or satang > _limit_after_lapse(activity, name):
-        return "lapsed"
-    if satang * _TINY_SHARE < budget or (name == "total" and is_implausible(budget, satang)):
-        return "very_small"
-    return "jumped" if before and is_implausible(satang, before) else ""
+    doubts = (
+        ("lapsed", satang > _limit_after_lapse(activity, name)),
+        ("very_small", satang * _TINY_SHARE < budget or (name == "total" and is_implausible(budget, satang))),
+        ("jumped", bool(before) and is_implausible(satang, before)),
+        ("lapsed", is_expired),  # A likely typing error is asked about first.
+    )
+    return next((code for code, applies in doubts if applies), "")
