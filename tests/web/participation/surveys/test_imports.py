@@ -108,7 +108,9 @@ def test_every_layout_gives_the_same_replies(layout):
     assert replies == [("5505", (1, 2), (5,)), ("5505", (1,), (4,))]
 
 
-@pytest.mark.parametrize("units", ["|ปี|บาท/เดือน|", "|(ปี)|(บาทต่อเดือน)|(1-5)", "||หน่วย: บาท|คะแนน"])
+@pytest.mark.parametrize(
+    "units", ["|ปี|บาท/เดือน|", "|(ปี)|(บาทต่อเดือน)|(1-5)", "||หน่วย: บาท|คะแนน", "||(โดยประมาณ)|(คะแนน 1-5)"]
+)
 def test_a_row_of_units_is_not_a_reply(units):
     file = read_replies(typed(f"ที่|อายุ|รายได้|พอใจ¶{units}¶1|30|9000|5¶2|41|12000|4"))
     assert [column.cells for column in file.columns] == [["30", "41"], ["9000", "12000"], ["5", "4"]]

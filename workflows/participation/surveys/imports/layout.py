@@ -27,7 +27,7 @@ SUMMARY: Final = re.compile(
 )
 """The plain label of a row or column that is calculated from the replies."""
 _DISTRICT_ROW: Final = re.compile(r"(?:อำเภอ|อ\.) ?\S+")
-_SCALE: Final = re.compile(r"\(\d+ ?[-–] ?\d+\)")  # such as "(1-5)"
+_SCALE: Final = re.compile(r"\(\D*\d+ ?[-–] ?\d+\)")  # such as "(1-5)"
 _MARKS: Final = frozenset("✓✔√☑✅/xXüP")  # The last two are ticks in the Wingdings fonts.
 TICKED: Final = _MARKS | {"1", "TRUE", "True", "true"}
 TICK_OPTIONS: Final[tuple[str, ...]] = ("เลือก", "ไม่เลือก")
@@ -129,19 +129,20 @@ def _header_range(sheet: Sheet, rows: Sequence[Sequence[str]]) -> tuple[int, int
 
 
 def _starts_with_units(rows: Sequence[Sequence[str]]) -> bool:
-    """Return whether the first row has only units and scales, such as "(1-5)", and no answer.
+    """Return whether the first row has a unit or a scale such as "(1-5)", and otherwise only hints in brackets.
 
     A word such as "ไร่" can also be an answer, so it is a unit only above a column that has numbers.
     """
 
-    def is_note(index: int, cell: str) -> bool:
+    def is_unit_or_scale(index: int, cell: str) -> bool:
         rest, named_unit = split_unit(cell)
         is_unit_alone = is_unit(cell.strip("()")) or (named_unit is not None and not rest)
         is_unit_alone = is_unit_alone or _SCALE.fullmatch(cell) is not None
         return is_unit_alone and any(reply[index][:1].isdigit() for reply in rows)
 
     first = rows[0] if rows else ()
-    return any(first) and all(is_note(index, cell) for index, cell in enumerate(first) if cell)
+    others = [cell for index, cell in enumerate(first) if cell and not is_unit_or_scale(index, cell)]
+    return len(others) < sum(map(bool, first)) and all(cell[0] + cell[-1] == "()" for cell in others)
 
 
 def _column_headings(upper: Sequence[str], lower: Sequence[str]) -> list[tuple[str, str]]:
