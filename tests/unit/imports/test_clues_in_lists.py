@@ -212,6 +212,8 @@ def test_a_note_that_calls_another_office_responsible_is_asked_about_or_reported
     assert read(read_projects, ("กองช่าง",), HEAD, *ROWS, note, answer="กองคลัง").lines[0].unit == "กองคลัง"
     findings = read(read_projects, ("หน่วยงาน: กองช่าง",), HEAD, *ROWS, note).findings
     assert ("row_unused", note[0]) in [(finding.code, finding.text) for finding in findings]
+    short = ("หมายเหตุ: หน่วยงานรับผิดชอบ: ททท.",)
+    assert unused(read(read_projects, ("หน่วยงาน: กองช่าง",), HEAD, *ROWS, short)) == [short[0]]
     duty = ("หมายเหตุ: หน่วยงานรับผิดชอบ ต้องรายงานผลทุกไตรมาส",)
     assert "row_unused" not in [finding.code for finding in read(read_projects, HEAD, *ROWS, duty).findings]
 
@@ -227,7 +229,12 @@ def test_names_and_offices_tell_the_province_of_a_list_without_locations(provinc
 
 @pytest.mark.parametrize(
     "title",
-    ["บัญชีโครงการ {} ปีงบประมาณ พ.ศ. 2571", "โครงการของ{} พ.ศ. 2571", "บัญชีโครงการ ปี 2571 ({})"],
+    [
+        "บัญชีโครงการ {} ปีงบประมาณ พ.ศ. 2571",
+        "โครงการของ{} พ.ศ. 2571",
+        "บัญชีโครงการ ปี 2571 ({})",
+        "บัญชีโครงการ {} จำนวน 2 โครงการ",
+    ],
 )
 def test_an_office_within_a_title_is_used_without_a_question(title) -> None:
     reading = read(read_projects, (title.format(LIVESTOCK),), HEAD, *ROWS)
@@ -240,6 +247,13 @@ def test_an_office_with_another_role_in_a_title_is_reported(title) -> None:
     reading = read(read_projects, (title,), HEAD, *ROWS)
 
     assert (reading.lines[0].unit, asked(reading), unused(reading)) == (None, [], [title])
+
+
+@pytest.mark.parametrize(
+    "title", [f"ผู้รวบรวม: {LIVESTOCK}", "แบบฟอร์มของสำนักงบประมาณ", "บัญชีโครงการของเทศบาลและองค์การบริหารส่วนตำบล"]
+)
+def test_a_compiler_or_a_group_of_offices_is_not_the_owner(title):
+    assert read(read_projects, (title,), HEAD, *ROWS).lines[0].unit is None
 
 
 def test_an_office_within_a_title_yields_to_its_division_and_conflicts_with_its_peer() -> None:
@@ -308,3 +322,11 @@ def test_a_date_below_a_progress_sheet_counts_like_one_in_its_title():
 
     assert ({str(line.as_of) for line in alone.lines}, asked(alone)) == ({"2027-12-30"}, [])
     assert [question.reason for question in contradicted.interpretation.questions] == ["two_progress_periods"]
+
+
+def test_a_corrected_year_drops_a_date_before_that_year():
+    rows = [YEAR, ("ข้อมูล ณ วันที่ 31 มกราคม 2571",), ("ชื่อโครงการ", "เบิกจ่าย (บาท)"), *ROWS]
+
+    reading = read_progress(workbook(*rows), province="TH-52", choices={"period": "2029"})
+
+    assert {line.as_of for line in reading.lines} == {None}

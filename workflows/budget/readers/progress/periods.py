@@ -307,13 +307,16 @@ def _period_text(year: int | None, month: int | None, day: dt.date | None) -> st
 def _parse_period(value: str, stated: ReportingPeriod) -> ReportingPeriod:
     """Parse the period that the user entered.
 
-    A year alone keeps the file's date, month or quarter. A month or quarter keeps a date that lies within it.
+    A year alone keeps the file's month or quarter, and a date that is not before that year. A month or quarter keeps a
+    date that lies within it.
     """
     year, _dash, part = value.partition("-")
     if not year.isdecimal():
         return ReportingPeriod()
     if not part:
-        return ReportingPeriod(int(year), stated.day or (month_end(int(year), stated.month) if stated.month else None))
+        if stated.day:
+            return ReportingPeriod(int(year), stated.day if common_fiscal_year(stated.day) >= int(year) else None)
+        return ReportingPeriod(int(year), month_end(int(year), stated.month) if stated.month else None)
     month = quarter_month(part)
     day = month_end(int(year), month) if month else PartialDate.of_month(int(year), int(part)).last
     first = (month_end(int(year), month - 2) if month else day).replace(day=1)

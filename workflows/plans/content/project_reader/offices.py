@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from itertools import takewhile
 from typing import Final
 
 from workflows.imports.readers.interpretation.clues import Clue
@@ -20,7 +21,9 @@ _RESPONSIBLE: Final = re.compile(r"(?:หมายเหตุ|[\s:*])*(?=หน
 # Words such as "district" and "committee", which begin a title that does not name the responsible office.
 _NO_OFFICE: Final = re.compile(r"อำเภอ|อ\.|จังหวัด|กลุ่ม(?!งาน)|ส่วน|หน่วย|งาน|คณะกรรมการ|กองทุน")
 _AFTER_OFFICE: Final = re.compile(r" (?:อำเภอ|อ\.|จังหวัด|จ\.|ประจำปี|ปีงบ|โทร).*")
-_AFTER_NAME: Final = re.compile(r" ?[()].*| (?:ปี|พ\.? ?ศ|งบ|ข้อมูล|ณ |ไตรมาส|รอบ|ครั้งที่|ฉบับ).*")
+# Within a title, a name goes on after a space only with its parent office, its place or its number.
+_NAME_GOES_ON: Final = re.compile(r"(?:ตำบล|ต\.|เขต|ที่$|\d{1,2}$)")
+_PROJECT_LIST: Final = re.compile(r"(?:บัญชี|รายชื่อ|รายการ|รายละเอียด|สรุป|แผน|โครงการ)[^:]*")
 # A relative clause or a word such as "all". ที่ is no pronoun in an ordinal number or in a noun such as ที่ดิน (land).
 _DESCRIPTION: Final = re.compile(
     r"(?<!พื้น)(?<!สถาน)(?<!หน้า)(?<!ท้อง)(?<!แผน)(?<!เคลื่อน)ที่(?!ดิน|ทำการ|ว่าการ|ปรึกษา|ยว| ?\d|$)"
@@ -56,17 +59,19 @@ def office_within(title: str) -> str | None:
         return None
     rests = (title[start.start() :] for start in _WORD_START.finditer(title))
     rest = next((rest for rest in rests if is_office(rest) and not _NO_OFFICE.match(rest)), "")
-    return _AFTER_NAME.sub("", _AFTER_OFFICE.sub("", rest)) or None
+    first, *others = re.split(r"[()]", _AFTER_OFFICE.sub("", rest))[0].split(" ")
+    return " ".join([first, *takewhile(lambda word: is_office(word) or _NAME_GOES_ON.match(word), others)]) or None
 
 
 def owner_within(title: str, areas: AreaLookup) -> str | None:
-    """Return the office within a title if it is one local office, and no word gives it another role."""
+    """Return the office within the title of a list of projects, if it is one local office without another role."""
     office = office_within(title)
     if not office or _is_national(office) or not _KIND_OF_OFFICE.match(expand_abbreviations(office)):
         return None
     before = title[: title.index(office)]
-    has_other_role = _OTHER_ROLE.search(before) or _SOURCE_LABEL.match(before)
-    return office if is_certain_name(office, areas) and not (has_other_role or describes_rows(title)) else None
+    is_owner = _PROJECT_LIST.fullmatch(before) and not _OTHER_ROLE.search(before)
+    is_several = any(_KIND_OF_OFFICE.match(part) for part in office.split("และ")[1:])
+    return office if is_owner and is_certain_name(office, areas) and not (is_several or describes_rows(title)) else None
 
 
 def office_in_source(note: str) -> str | None:
@@ -78,8 +83,9 @@ def office_in_source(note: str) -> str | None:
 def office_in_note(note: str) -> str | None:
     """Return the office that a note calls responsible. Any other office below a list may only have compiled it."""
     label = _RESPONSIBLE.match(note)
-    office = office_in(note[label.end() :]) if label else None
-    return office if office and is_office(office) else None
+    labelled = note[label.end() :] if label else ""
+    office = office_in(labelled)
+    return office if office and (":" in labelled or is_office(office)) else None
 
 
 def describes_rows(title: str) -> bool:
