@@ -25,7 +25,6 @@ from typing import Final
 from workflows.core.thai import canonical
 from workflows.data.imports.reader.area_codes import CodeEvidence, code_evidence
 from workflows.data.imports.reader.area_labels import LabelledAreas, labels_follow_levels, labels_group_areas
-from workflows.data.imports.reader.clues.statuses import FINAL_WORDS
 from workflows.data.imports.reader.headings import (
     AREA_CODE,
     AREA_FIELDS,
@@ -58,6 +57,7 @@ from workflows.data.imports.reader.locations import (
 )
 from workflows.data.imports.reader.measures import RANK, is_unit, shared_unit, split_mark, split_unit
 from workflows.data.imports.reader.periods import period_in_column, split_period
+from workflows.data.imports.reader.statuses import FINAL_WORDS
 from workflows.imports.readers.columns import IGNORE
 from workflows.imports.readers.figures import OF_DISTRICT, OF_PROVINCE, OF_TAMBON, PLACE, REMARK, ROW_NUMBER, YEAR
 from workflows.imports.readers.non_data_rows import TOTAL, is_note

@@ -17,8 +17,6 @@ from functools import cache
 from typing import Final
 
 from workflows.core.thai import canonical
-from workflows.data.imports.reader.clues.statuses import Remark
-from workflows.data.imports.reader.clues.unit_clues import MAX_NAME_LENGTH_IN_KEY, rival_units, units_in
 from workflows.data.imports.reader.context import FileContext, TitleCorrection
 from workflows.data.imports.reader.headings import MEASURE, UNIT
 from workflows.data.imports.reader.layout import Layout
@@ -26,6 +24,7 @@ from workflows.data.imports.reader.measures import Title, read_titles, split_uni
 from workflows.data.imports.reader.periods import is_only_dates
 from workflows.data.imports.reader.series import ValueRow, ValueSubject
 from workflows.data.imports.reader.sheet_context import SheetContext, title_cell
+from workflows.data.imports.reader.statuses import Remark
 from workflows.data.imports.reader.subjects import (
     is_quantity,
     is_sibling,
@@ -36,6 +35,7 @@ from workflows.data.imports.reader.subjects import (
     subject_of_sheet,
     words_not_in,
 )
+from workflows.data.imports.reader.unit_clues import MAX_NAME_LENGTH_IN_KEY, rival_units, units_in
 from workflows.imports.readers.figures import unused_row
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.choices import (

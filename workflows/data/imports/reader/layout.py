@@ -17,8 +17,6 @@ from itertools import pairwise
 from typing import Final
 
 from workflows.core.thai import canonical
-from workflows.data.imports.reader.clues.statuses import with_weighed_marks
-from workflows.data.imports.reader.clues.unit_clues import with_weighed_units
 from workflows.data.imports.reader.column_meanings import ColumnMeanings
 from workflows.data.imports.reader.equal_headings import column_qualifiers
 from workflows.data.imports.reader.headings import (
@@ -54,6 +52,8 @@ from workflows.data.imports.reader.periods import (
     periods_of_dates,
     split_span,
 )
+from workflows.data.imports.reader.statuses import with_weighed_marks
+from workflows.data.imports.reader.unit_clues import with_weighed_units
 from workflows.imports.readers.columns import IGNORE
 from workflows.imports.readers.figures import OF_TAMBON, YEAR
 from workflows.imports.readers.findings import Code, ReaderFinding

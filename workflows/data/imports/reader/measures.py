@@ -14,7 +14,6 @@ from functools import lru_cache
 from typing import Final, NamedTuple
 
 from workflows.core.thai import canonical
-from workflows.data.imports.reader.clues.title_periods import PeriodClue, agreed_period, clues_in_line, rival_periods
 from workflows.data.imports.reader.divisions import split_division
 from workflows.data.imports.reader.locations import locate
 from workflows.data.imports.reader.periods import (
@@ -28,6 +27,7 @@ from workflows.data.imports.reader.periods import (
     split_span,
     without_months,
 )
+from workflows.data.imports.reader.title_periods import PeriodClue, agreed_period, clues_in_line, rival_periods
 from workflows.imports.readers.non_data_rows import is_note
 from workflows.imports.readers.sheets import normalize_full_width
 from workflows.imports.readers.values.amounts import is_blank_cell, scale_of

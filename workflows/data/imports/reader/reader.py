@@ -21,7 +21,6 @@ from workflows.core.thai import tidy
 from workflows.data.imports.garbage_collection import collector_paused
 from workflows.data.imports.reader.checks import check_values, is_additive
 from workflows.data.imports.reader.context import FileContext
-from workflows.data.imports.reader.default_area import with_default_area
 from workflows.data.imports.reader.examples import TableFacts
 from workflows.data.imports.reader.headings import (
     CATEGORY_LABEL,
@@ -42,6 +41,7 @@ from workflows.data.imports.reader.periods import Frequency, ParsedPeriod, split
 from workflows.data.imports.reader.rows import DataSheetReader
 from workflows.data.imports.reader.series import IndicatorLine, ValueCell, ValueRow, build_series, group_duplicates
 from workflows.data.imports.reader.subjects import subject_of, words_not_in
+from workflows.data.imports.reader.table.default_area import with_default_area
 from workflows.imports.readers.columns import ColumnFields
 from workflows.imports.readers.figures import TABLE_TITLE, figures_table_kind, read_figures, unused_row
 from workflows.imports.readers.findings import Code, ReaderFinding

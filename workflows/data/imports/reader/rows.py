@@ -11,11 +11,7 @@ from dataclasses import replace
 from itertools import groupby
 from typing import NamedTuple
 
-from workflows.data.imports.reader.clues.statuses import Remark, ValueStatuses
-from workflows.data.imports.reader.clues.table_areas import TableAreas
-from workflows.data.imports.reader.clues.table_periods import TablePeriods
 from workflows.data.imports.reader.context import FileContext
-from workflows.data.imports.reader.default_area import UNSTATED_AREA
 from workflows.data.imports.reader.description import TableDescription
 from workflows.data.imports.reader.equal_headings import with_qualifiers
 from workflows.data.imports.reader.examples import TableFacts
@@ -51,6 +47,10 @@ from workflows.data.imports.reader.series import (
     ValueRow,
 )
 from workflows.data.imports.reader.sheet_context import SheetContext
+from workflows.data.imports.reader.statuses import Remark, ValueStatuses
+from workflows.data.imports.reader.table.areas import TableAreas
+from workflows.data.imports.reader.table.default_area import UNSTATED_AREA
+from workflows.data.imports.reader.table.periods import TablePeriods
 from workflows.imports.readers.figures import OF_PROVINCE, ROW_NUMBER, YEAR, RowCells, RowReader, unused_row
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.choices import CellRef

@@ -6,13 +6,13 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from workflows.core.thai import canonical
-from workflows.data.imports.reader.clues.statuses import Remark
 from workflows.data.imports.reader.context import FileContext
 from workflows.data.imports.reader.locations import (
     Location,
     area_in_title,
 )
 from workflows.data.imports.reader.measures import CONTINUED, Title, read_titles
+from workflows.data.imports.reader.statuses import Remark
 from workflows.data.imports.reader.subjects import subject_of_sheet
 from workflows.imports.readers.interpretation.choices import (
     Aspect,

@@ -7,7 +7,6 @@ from collections.abc import Iterator
 from decimal import Context, Decimal
 from typing import Final
 
-from workflows.data.imports.reader.clues.statuses import ESTIMATE, FINAL, ValueStatuses
 from workflows.data.imports.reader.layout import Layout
 from workflows.data.imports.reader.measures import (
     shared_unit,
@@ -22,6 +21,7 @@ from workflows.data.imports.reader.series import (
     ValueRow,
 )
 from workflows.data.imports.reader.sheet_context import SheetContext
+from workflows.data.imports.reader.statuses import ESTIMATE, FINAL, ValueStatuses
 from workflows.imports.readers.figures import RowCells
 from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.readers.tables import SheetTable

@@ -11,8 +11,6 @@ from dataclasses import replace
 from typing import Final, NamedTuple
 
 from workflows.core.thai import canonical
-from workflows.data.imports.reader.clues.statuses import mark_in_status_cell
-from workflows.data.imports.reader.clues.table_periods import TablePeriods
 from workflows.data.imports.reader.headings import (
     MONTH,
     STATUS,
@@ -24,6 +22,8 @@ from workflows.data.imports.reader.measures import (
 )
 from workflows.data.imports.reader.periods import NO_PERIOD, ParsedPeriod, combine_periods, split_period
 from workflows.data.imports.reader.sheet_context import SheetContext
+from workflows.data.imports.reader.statuses import mark_in_status_cell
+from workflows.data.imports.reader.table.periods import TablePeriods
 from workflows.imports.readers.figures import YEAR, RowCells, unused_row
 from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.readers.non_data_rows import TOTAL

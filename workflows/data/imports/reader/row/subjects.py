@@ -9,7 +9,6 @@ from collections.abc import Mapping
 from typing import NamedTuple
 
 from workflows.core.thai import canonical
-from workflows.data.imports.reader.clues.table_areas import TableAreas
 from workflows.data.imports.reader.headings import (
     CATEGORY_LABEL,
     DIMENSION,
@@ -40,6 +39,7 @@ from workflows.data.imports.reader.series import (
     ValueSubject,
 )
 from workflows.data.imports.reader.sheet_context import SheetContext
+from workflows.data.imports.reader.table.areas import TableAreas
 from workflows.imports.readers.non_data_rows import TOTAL
 from workflows.imports.readers.values.areas import PROVINCE
 

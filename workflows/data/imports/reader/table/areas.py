@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from workflows.data.imports.reader.default_area import UNSTATED_AREA, assign_area, lacks_area
 from workflows.data.imports.reader.headings import AREA_CODE, REGION
 from workflows.data.imports.reader.layout import Layout
 from workflows.data.imports.reader.locations import (
@@ -22,6 +21,7 @@ from workflows.data.imports.reader.locations import (
 from workflows.data.imports.reader.measures import read_titles
 from workflows.data.imports.reader.series import ValueRow
 from workflows.data.imports.reader.sheet_context import SheetContext, header_row, title_cell
+from workflows.data.imports.reader.table.default_area import UNSTATED_AREA, assign_area, lacks_area
 from workflows.imports.readers.figures import OF_PROVINCE, OF_TAMBON
 from workflows.imports.readers.interpretation.choices import (
     Aspect,

@@ -9,11 +9,11 @@ from typing import Final
 
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.thai import canonical
-from workflows.data.imports.reader.clues.title_periods import PeriodClue
 from workflows.data.imports.reader.layout import Layout
 from workflows.data.imports.reader.measures import FORECAST, Title
 from workflows.data.imports.reader.periods import ParsedPeriod, combine_periods, split_period
 from workflows.data.imports.reader.sheet_context import SheetContext, header_row, title_cell
+from workflows.data.imports.reader.title_periods import PeriodClue
 from workflows.imports.readers.interpretation.choices import (
     Aspect,
     CellRef,

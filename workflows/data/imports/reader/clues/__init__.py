@@ -1,1 +1,0 @@
-"""Collects what a statistical table says about its areas, periods, units and statuses, and asks when it disagrees."""
