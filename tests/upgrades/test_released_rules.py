@@ -16,6 +16,7 @@ from workflows.install import deploy_definitions
 from workflows.notifications.models import Notification
 
 WITH_RULES = [version for version, manifest in MANIFESTS.items() if "steps" in manifest]
+_WITH_EARLIER_MONEY_RULES = {"2fb75b350"}  # The upgrade converts their totals and accepted offers.
 _CORRECTED_BAHT = {
     "2fb75b350": {
         "late-contract": {"committed": 3_900_000, "carried": 3_900_000, "lapsed": 100_000},
@@ -77,6 +78,8 @@ def test_contracts_beside_sheets_keep_their_amounts_or_get_a_task(released, open
     }
     assert office.engine.incidents() == []
 
+    if released.folder.name not in _WITH_EARLIER_MONEY_RULES:
+        return
     # The office typed 750,000 beside this contract. Its total must not keep the contract after a withdrawal.
     with office.work() as uow:
         contract = uow.session.scalars(select(ContractVersion).filter_by(number="2/2570")).one()
@@ -102,5 +105,6 @@ def test_accepted_offers_keep_their_amounts_and_events(released, open_office):
         **{name: ["funded_by_nobody"] for name in ("raised", "declined")},
     }
     assert found["tasks"] == ["province_strategy@TH-55"]
-    (notice,) = (row for row in office.rows(Notification) if "pickable" in row.facts)
-    assert 'requested twice · marked · with a ministry"' in notice.facts
+    notices = [row.facts for row in office.rows(Notification) if "pickable" in row.facts]
+    expected_notices = [True] if released.folder.name in _WITH_EARLIER_MONEY_RULES else []
+    assert ['requested twice · marked · with a ministry"' in facts for facts in notices] == expected_notices
