@@ -10,6 +10,7 @@ import datetime as dt
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from functools import cache
 from typing import Any, Final
 
 from sqlalchemy import ColumnElement, Integer, Select, and_, bindparam, func, or_, select, union
@@ -176,16 +177,15 @@ class TaskLists:
         """
         page_size = bounded_page_size(self._tx, limit)
         if order == "created" and after is None and _names_only_candidates(wanted):
-            conditions: Sequence[ColumnElement[bool]] = [_TASK.id.in_(_oldest_of_candidates(wanted, page_size))]
-        else:
-            conditions = self._where(wanted)
-        statement = _ordered(select(TaskRow.__table__).where(*conditions), order)
+            parameters = {"names": _candidates(wanted), "most": page_size}
+            return self._select(_first_page_of_candidates(unassigned=wanted.unassigned), parameters)
+        statement = _ordered(select(TaskRow.__table__).where(*self._where(wanted)), order)
         if after is not None:
             statement = statement.where(self._after_task(after, order))
         return self._select(statement.limit(page_size))
 
-    def _select(self, statement: Select[Any]) -> list[Task]:
-        result = self._tx.connection.execute(statement)
+    def _select(self, statement: Select[Any], parameters: Mapping[str, object] | None = None) -> list[Task]:
+        result = self._tx.connection.execute(statement, parameters)
         columns = tuple(result.keys())
         # A dictionary is much faster to read than SQLAlchemy's row mapping.
         return task_views(self._tx, [dict(zip(columns, row, strict=True)) for row in result.all()])
@@ -342,15 +342,17 @@ def _names_only_candidates(criteria: TaskFilter) -> bool:
     return rest != criteria and rest in (TaskFilter(), TaskFilter(unassigned=True))
 
 
-def _oldest_of_candidates(criteria: TaskFilter, page_size: int) -> Select[Any]:
-    """Select the IDs of a first page from the candidates' rows alone, which exist only for open tasks.
+@cache
+def _first_page_of_candidates(*, unassigned: bool) -> Select[Any]:
+    """Select the `most` oldest tasks of the candidates in `names`, whose rows exist only for open tasks.
 
     With the limit outside, PostgreSQL walks through all tasks in the order of their IDs until the page is full.
     """
-    ids = select(_CANDIDATE.task_id).where(_CANDIDATE.candidate.in_(_candidates(criteria) or ()))
-    if criteria.unassigned:
+    ids = select(_CANDIDATE.task_id).where(_CANDIDATE.candidate.in_(bindparam("names", expanding=True)))
+    if unassigned:
         ids = ids.where(_CANDIDATE.assignee == NO_ASSIGNEE)
-    return ids.distinct().order_by(_CANDIDATE.task_id).limit(page_size)
+    oldest = ids.distinct().order_by(_CANDIDATE.task_id).limit(bindparam("most"))
+    return select(TaskRow.__table__).where(_TASK.id.in_(oldest)).order_by(_TASK.id)
 
 
 def _candidates(criteria: TaskFilter) -> list[str] | None:
