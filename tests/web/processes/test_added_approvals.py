@@ -199,6 +199,7 @@ def test_notices_open_the_finished_case_and_reopening_withdraws_them(product):
 
 
 def test_a_request_for_the_work_is_shown_before_and_after_completion(product):
+    request(product, "earlier", PLANNER, [GOVERNOR])  # The request must not be the database's first task.
     (task,) = request(product, "asked", PLANNER, [HEAD])
     product.engine.claim(task.id, product.holder(HEAD).actor)
     planner = browser(product, PLANNER)
@@ -412,7 +413,8 @@ def test_a_request_for_time_ends_when_a_migration_gives_the_task_to_another_role
         version = product.engine.task(task.id).version
         product.engine.migrate(product.engine.plan_migration("timed", version, version + 1), task.instance_id)
         with product.engine.reading() as read:
-            return len(asked_of(read.session, product.holder(HEAD).actor.id, [HEAD]))
+            asked = asked_of(read.session, product.holder(HEAD).actor.id, [HEAD])
+            return sum(str(entry.note.task_id) == task.id for entry in asked)
 
     deploy(PLANNER)
     with product.engine.unit_of_work(product.holder(PLANNER).actor) as uow:

@@ -93,6 +93,11 @@ class Slots:
         """The titles of the details that have content, by name."""
         return {name: title for name, title in DETAILS.items() if self.sections[name]}
 
+    @property
+    def first_answers_code(self) -> str:
+        """The code of the first fact that has an earlier step's answers, which is usually the request, or ""."""
+        return next((fact.code for fact in self.facts if fact.code.startswith("answers-")), "")
+
     def fact(self, code: str, url: str = "", *, essential: bool = False, caller: Body) -> str:
         """Add a line that the person must know. Of several facts with one code, the first is kept.
 
