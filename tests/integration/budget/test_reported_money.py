@@ -213,7 +213,7 @@ def test_a_late_report_reopens_a_lapsed_project(office):
         settle_year(uow, 1, unknown_is_zero=True)
     values = answer(expected_end="ธ.ค. 70", total_1="5000000", paid_1="4000000", total_2="2000000")
     page = agency.post(f"{RECORD}?project=1", values)
-    assert "เงินพับ" in find(page, "string(//*[@id='report-1-paid-1-error'])")
+    assert "พ้นกำหนดใช้จ่าย" in find(page, "string(//*[@id='report-1-paid-1-error'])")
     agency.post(RECORD, values | {"sure": find(page, "string(//*[@name='sure']/@value)")})
     assert (ledger(office).total.paid, ledger(office).total.lapsed) == (4 * MILLION, 5 * MILLION)
     text = summary(planner)

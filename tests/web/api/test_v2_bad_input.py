@@ -106,9 +106,9 @@ def test_the_longest_names_fit_into_an_index(api):
 @pytest.mark.both_databases
 def test_a_variable_that_is_too_long_to_index_is_not_reported_as_an_outage(api, database_url):
     api.engine.deploy(files())
-    for process_id, name, unindexed_status in (("review", "unit", 400), ("payment", "order", 200)):
-        body = {"processDefinitionId": process_id, "variables": {name: NOISE}}
-        post(api.client(), "process-instances", unindexed_status if database_url.startswith("sqlite") else 413, **body)
+    order_status = 200 if database_url.startswith("sqlite") else 413
+    for process_id, name, status in (("review", "unit", 400), ("payment", "order", order_status)):
+        post(api.client(), "process-instances", status, processDefinitionId=process_id, variables={name: NOISE})
 
 
 def test_a_client_is_told_to_repeat_a_deployment_while_the_scanner_is_down(api, monkeypatch):
