@@ -28,6 +28,7 @@ def machine(containers):
         f"apt-get update && apt-get install --yes --no-install-recommends {PACKAGES} && useradd --create-home officer"
     )
     containers.run(name, ["sh", "-c", prepare])
+    containers.run(name, ["sh", "-c", "! python3 -c 'import ensurepip'"])  # The set-up must work without it.
     containers.buildah("copy", "--chown", "officer:officer", name, source, "/home/officer/saanphaen")
     return name
 
@@ -36,7 +37,6 @@ def test_make_run_serves_the_demo(containers, machine):
     port = free_port()
     with containers.running(machine, ["make", "run", f"PORT={port}"], *AS_USER) as log:
         wait_for(lambda: re.search(r"Saanphaen is ready|make: \*\*\*", log.read_text()), "the demo", 1800)
-        assert "has no ensurepip" in log.read_text()
         assert "Saanphaen is ready" in log.read_text()
         for page in ("/sign-in", "/help", "/p/TH-52"):
             assert Browser(port, "", keep_alive=False).get(page).status in {HTTPStatus.OK, HTTPStatus.FOUND}

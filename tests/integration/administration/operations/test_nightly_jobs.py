@@ -7,8 +7,11 @@ import os
 import re
 import shutil
 import subprocess
+import time
+from contextlib import ExitStack
 from pathlib import Path
 
+import psutil
 import pytest
 
 from engine import SystemClock
@@ -59,7 +62,10 @@ def test_cron_that_was_stopped_and_jobs_that_were_taken_away_are_found(machine: 
     assert told.endswith("As root: `service cron start`")
 
     shutil.copy("/bin/sleep", machine / "cron-of-a-test")
-    with subprocess.Popen([machine / "cron-of-a-test", "600"]) as cron:
+    with subprocess.Popen([machine / "cron-of-a-test", "600"]) as cron, ExitStack() as cleanup:
+        cleanup.callback(cron.kill)
+        while psutil.Process(cron.pid).name() != "cron-of-a-test":  # The kernel renames it just after the start.
+            time.sleep(0.01)
         found = nightly(Settings(backup_dir=machine))
         assert found.status == "good"
         assert (next_night(found).hour, next_night(found).minute) == (2, 15)
@@ -68,7 +74,6 @@ def test_cron_that_was_stopped_and_jobs_that_were_taken_away_are_found(machine: 
             jobs.write_text("\n".join(lines) + "\n")
             status, told = look(machine)
             assert (status, missed in told) == ("warning", True)
-        cron.kill()
 
 
 def test_systemd_is_asked_for_its_timers(machine: Path, monkeypatch: pytest.MonkeyPatch) -> None:
