@@ -250,7 +250,25 @@ def test_an_office_with_another_role_in_a_title_is_reported(title) -> None:
 
 
 @pytest.mark.parametrize(
-    "title", [f"ผู้รวบรวม: {LIVESTOCK}", "แบบฟอร์มของสำนักงบประมาณ", "บัญชีโครงการของเทศบาลและองค์การบริหารส่วนตำบล"]
+    "title",
+    [f"สรุปโครงการตามหนังสือ {LIVESTOCK}", f"บัญชีโครงการ {LIVESTOCK} (ผู้รวบรวม)", f"บัญชีโครงการ {LIVESTOCK} {FISHERIES}"],
+)
+def test_an_office_among_other_words_is_asked_about(title):
+    assert asked(read(read_projects, (title,), HEAD, *ROWS)) == ["title_office"]
+    assert read(read_projects, (title,), HEAD, *ROWS, answer="none").lines[0].unit is None
+
+
+@pytest.mark.parametrize(
+    "title",
+    [
+        f"ผู้รวบรวม: {LIVESTOCK}",
+        f"บัญชีโครงการ ผู้จัดทำ {LIVESTOCK}",
+        f"บัญชีโครงการ (ไม่รวมโครงการของ{LIVESTOCK})",
+        "บัญชีโครงการตามแบบฟอร์มของสำนักงบประมาณ",
+        "บัญชีโครงการของเทศบาลและองค์การบริหารส่วนตำบล",
+        f"บัญชีโครงการ {LIVESTOCK} ร่วมกับ{FISHERIES}",
+        f"บัญชีโครงการ {LIVESTOCK}, {FISHERIES}",
+    ],
 )
 def test_a_compiler_or_a_group_of_offices_is_not_the_owner(title):
     assert read(read_projects, (title,), HEAD, *ROWS).lines[0].unit is None
@@ -322,6 +340,28 @@ def test_a_date_below_a_progress_sheet_counts_like_one_in_its_title():
 
     assert ({str(line.as_of) for line in alone.lines}, asked(alone)) == ({"2027-12-30"}, [])
     assert [question.reason for question in contradicted.interpretation.questions] == ["two_progress_periods"]
+
+
+@pytest.mark.parametrize(
+    ("title", "sheet", "note", "day", "is_asked"),
+    [
+        ("", "Sheet1", "ที่มา: ระบบ GFMIS ณ วันที่ 15 มีนาคม 2571", "2028-03-15", False),
+        ("", "Sheet1", "หมายเหตุ : 1. ข้อมูล ณ 15 มีนาคม 2571 ไม่รวมเงินกันปี 2570", "2028-03-15", False),
+        ("", "Sheet1", "หมายเหตุ ณ วันที่ 15 มกราคม 2571 โครงการที่ 2 ยังไม่ลงนามสัญญา", "None", False),
+        ("ไตรมาสที่ 2", "Sheet1", "หมายเหตุ ณ วันที่ 15 กุมภาพันธ์ 2571", "2028-02-15", False),
+        ("ไตรมาสที่ 4", "Sheet1", "ข้อมูล ณ วันที่ 5 ตุลาคม 2571", "2028-09-30", False),
+        ("ไตรมาสที่ 1", "Sheet1", "ข้อมูล ณ วันที่ 30 มิถุนายน 2571", "2027-12-31", True),
+        ("ไตรมาสที่ 2", "Sheet1", "ข้อมูล ณ วันที่ 30 ธันวาคม 2570", "2028-03-31", True),
+        ("", "มี.ค. 71", "ข้อมูล ณ วันที่ 31 มกราคม 2571", "2028-03-31", True),
+    ],
+)
+def test_a_note_supplies_the_day_but_does_not_replace_a_stated_period(title, sheet, note, day, is_asked):
+    rows = [(f"รายงานผลการเบิกจ่าย {title}",), ("ชื่อโครงการ", "เบิกจ่าย (บาท)"), *ROWS, (note,)]
+
+    reading = read_progress(workbook(*rows, sheet=sheet), province="TH-52", fiscal_year=2028)
+
+    assert {str(line.as_of) for line in reading.lines} == {day}
+    assert asked(reading) == ["two_progress_periods"] * is_asked
 
 
 def test_a_corrected_year_drops_a_date_before_that_year():

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import datetime as dt
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from typing import Final, NamedTuple
 
 from workflows.core.fiscal_years import (
@@ -30,7 +30,12 @@ from workflows.imports.readers.values.dates import read_date_cell
 from workflows.imports.readers.values.years import read_year, short_year_of_sheet
 from workflows.plans.content.project_reader.suggested_choices import TableGuesses
 
-_AS_OF: Final = re.compile(r"\W*(?:หมายเหตุ\W*)?(?:(?:ข้อมูล\s*)?ณ\s*วันที่|(?:data )?as of)", re.IGNORECASE)
+# A note that dates the data or their source system, or is only a date. A remark about one project does not match.
+_DATING_NOTE: Final = re.compile(
+    r"\W*(?:หมายเหตุ\W*)?(?:\d[.)] ?)?(?:(?:แหล่ง)?ที่มา\W*)?"
+    r"(?:(?:ข้อมูล|ระบบ|GFMIS|data)(?:(?!โครงการ).){0,60}?(?:ณ|as of) ?(?:วันที่|\d)|(?:ณ|as of).{3,35}\d\W*$)",
+    re.IGNORECASE,
+)
 _QUARTER: Final = re.compile(r"(?:ไตรมาส(?:ที่)?|\bq(?:uarter)?) ?(?:[1-3] ?[-–] ?)?([1-4])(?!\d)", re.IGNORECASE)
 _YEAR: Final = re.compile(
     r"(?:(?:ปี|เงินกัน|\bfy|fiscal year)(?:งบ|ประมาณ|[ .ฯพคศ]){0,12}|(?:ไตรมาส|\bq)\D{0,6}[1-4]/)"
@@ -111,14 +116,17 @@ def table_period(
 ) -> ReportingPeriod:
     """Return the period from the titles and the sheet's name, and ask if they contradict each other or the rows.
 
-    `row_years` holds the years that the rows name. A note such as "ข้อมูล ณ วันที่ …" (as of) counts like a last title.
+    `row_years` holds the years that the rows name. A note such as "ข้อมูล ณ วันที่ …" (as of) can supply the day, but
+    never replaces a stated period.
     """
     table = guesses.table
-    dated_notes = {
-        note: day for note in notes if _AS_OF.match(note.text) and (day := _day_in(canonical(note.text[:300])))
-    }
-    title_period, source = _period_from_titles(guesses, paid_columns, dated_notes)
+    title_period, source = _period_from_titles(guesses, paid_columns)
     sheet_period = _period_from_sheet_name(table.sheet.name or "")
+    noted_days = _noted_days(notes)
+    for note, noted in noted_days.items():
+        if _supplies_day(noted, title_period if title_period.day or title_period.month else sheet_period):
+            title_period = title_period._replace(day=noted)
+            source = source or note.source
     is_dated = bool(title_period.day or title_period.month)
     dated_period = title_period if is_dated else sheet_period
     is_from_name = (not is_dated and bool(sheet_period.day or sheet_period.month)) or (
@@ -135,13 +143,13 @@ def table_period(
         *_rival_headings(guesses, paid_columns, ReportingPeriod(None if row_years else year, month=dated_period.month)),
         *(
             Clue(_period_text(common_fiscal_year(noted), None, noted), note.source, note.text)
-            for note, noted in dated_notes.items()
-            if day and (noted.year, noted.month) != (day.year, day.month)
+            for note, noted in noted_days.items()
+            if day and _note_conflicts(noted, day, is_period_end=not title_period.day)
         ),
     ]
     if target_year not in (None, year) or any(rival.value[:4] != proposed[:4] for rival in rivals):
         source = next((cell for text, cell in titles_of(table) if named_year(text[:300]) == year), source)
-    clues = [Clue(proposed, *_support(guesses, source, year if row_years else None)), *rivals]
+    clues = [Clue(proposed, *_support(guesses, notes, source, year if row_years else None)), *rivals]
     if year and target_year and year != target_year:
         target = _period_text(target_year, dated_period.month, None)
         dates = _dates_in_year(guesses, target_year)
@@ -161,6 +169,26 @@ def table_period(
         if answer == proposed
         else _parse_period(answer, dated_period)
     )
+
+
+def _noted_days(notes: Sequence[Title]) -> dict[Title, dt.date]:
+    """Return the notes that date the whole table, with their days."""
+    texts = {note: canonical(note.text[:300]) for note in notes}
+    return {note: day for note, text in texts.items() if _DATING_NOTE.match(text) and (day := _day_in(text))}
+
+
+def _supplies_day(noted: dt.date, stated: ReportingPeriod) -> bool:
+    """Return whether the stated period has no day, and the note's day is in its quarter if it names one."""
+    if stated.day or not stated.month:
+        return not stated.day
+    is_same_year = stated.year in (None, common_fiscal_year(noted))
+    return is_same_year and fiscal_quarter(noted.month) == fiscal_quarter(stated.month)
+
+
+def _note_conflicts(noted: dt.date, day: dt.date, *, is_period_end: bool) -> bool:
+    """Return whether a note names another month. A report on a period may be made in the month after its end."""
+    months_later = 12 * (noted.year - day.year) + noted.month - day.month
+    return months_later not in ((0, 1) if is_period_end else (0,))
 
 
 def _dates_in_year(guesses: TableGuesses, year: int) -> list[Title]:
@@ -214,28 +242,30 @@ def _rival_headings(
     return [Clue(_period_text(max(columns), proposed.month, None), guesses.heading_of(latest), latest.heading)]
 
 
-def _support(guesses: TableGuesses, source: CellRef | None, row_year: int | None) -> tuple[CellRef, str]:
+def _support(
+    guesses: TableGuesses, notes: Sequence[Title], source: CellRef | None, row_year: int | None
+) -> tuple[CellRef, str]:
     """Return the cell and text from which the proposed period comes."""
     table = guesses.table
     if row_year:
         column = [*table.columns_with_field(YEAR), *table.columns_with_field("month"), 0][0]
         return table.heading_cell(column), str(to_buddhist_year(row_year))
     texts = {guesses.heading_of(column): column.heading for column in table.columns}
-    texts |= {cell: text for text, cell in titles_of(table)}
+    texts |= {cell: text for text, cell in (*titles_of(table), *notes)}
     cell = source or table.heading_cell(0)
     return cell, texts.get(cell, "")
 
 
 def _period_from_titles(
-    guesses: TableGuesses, paid_columns: Sequence[SheetColumn], dated_notes: Iterable[Title]
+    guesses: TableGuesses, paid_columns: Sequence[SheetColumn]
 ) -> tuple[ReportingPeriod, CellRef | None]:
-    """Return the period in the titles, headings and notes, and the first cell that states any of it."""
+    """Return the period in the titles and headings, and the first cell that states any of it."""
     table = guesses.table
     empty_columns = [column for column in table.columns if not guesses.sample(column.at) and not column.field]
     titles = [title for title in titles_of(table) if title.source.row]
     titles += [Title(column.heading, guesses.heading_of(column)) for column in (*empty_columns, *paid_columns[-1:])]
     year = month = day = source = None
-    for title, cell in (*titles, *dated_notes):
+    for title, cell in titles:
         text = canonical(title[:300])
         year = year or named_year(text)
         day = day or _day_in(text)

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from itertools import takewhile
+from itertools import combinations, takewhile
 from typing import Final
 
 from workflows.imports.readers.interpretation.clues import Clue
@@ -38,12 +38,22 @@ _PLACE: Final = re.compile(r"(?:จังหวัด|อำเภอ|ตำบ�
 _IN_AREA: Final = re.compile(r"(?<!ภาย)ใน ?(?:เขต|พื้นที่|จังหวัด|อำเภอ|ตำบล|[จอต]\.)")
 _SOURCE_LABEL: Final = re.compile(r"[\s*]*(?:(?:แหล่ง)?ที่มา(?:ของข้อมูล)?|แหล่งข้อมูล)[\s:]*")
 _WORD_START: Final = re.compile(r"(?<=[ (])|(?<=ของ)")
-# The words before a funder, an addressee, an author or a location.
-_OTHER_ROLE: Final = re.compile(r"(?:จาก|โดย|ต่อ|เสนอ|ส่ง|เรียน|ถึง|แก่|ให้|กับ|และ| ณ|ใน|เขต|พื้นที่|สังกัด)[ :(]*$")
+# The words before a funder, an addressee, an author, a location or an exception.
+_OTHER_ROLE: Final = re.compile(
+    r"(?:จาก|โดย|ต่อ|เสนอ|ส่ง|เรียน|ถึง|แก่|ให้|กับ|และ| ณ|ใน|เขต|พื้นที่|สังกัด|รวบรวม|จัดทำ|ที่มา)[ :(]*$|ไม่รวม|ยกเว้น"
+)
+_AND: Final = re.compile(r"(?:และ|ร่วมกับ|[,/]) ?")
+# The words that name a list, its plan, its years and its size. They give an office beside them no other role.
+_PLAIN_WORD: Final = re.compile(
+    r"บัญชี|รายชื่อ|รายการ|รายละเอียด|สรุป|แผน|งาน|ปฏิบัติ|ราชการ|การ|พัฒนา|กลุ่ม|ท้องถิ่น|โครงการ|กิจกรรม|ข้อเสนอ|คำขอ"
+    r"|(?:จังหวัด|อำเภอ)[ก-๙]*|งบประมาณ|ตาม|ภายใต้|ประจำ|ปี|พ\.ศ|ของ|และ|จำนวน|[\d ./()–-]"
+)
 _MAX_TITLE_LENGTH: Final = 300
 WITHIN_TITLE: Final = "within title"
 """The kind of a clue that is only a part of its title."""
-_NATIONAL: Final = re.compile(r"กระทรวง|แห่งชาติ|นายกรัฐมนตรี|^กรม|^สำนักงาน(?:ปลัด|คณะกรรมการ)")
+AMONG_OTHER_WORDS: Final = "among other words"
+"""The kind of such a clue if the rest of the title could give the office another role. The user is asked about it."""
+_NATIONAL: Final = re.compile(r"กระทรวง|แห่งชาติ|นายกรัฐมนตรี|^กรม|^สำนักงบประมาณ|^สำนักงาน(?:ปลัด|คณะกรรมการ)")
 
 
 def office_in(title: str) -> str | None:
@@ -68,10 +78,17 @@ def owner_within(title: str, areas: AreaLookup) -> str | None:
     office = office_within(title)
     if not office or _is_national(office) or not _KIND_OF_OFFICE.match(expand_abbreviations(office)):
         return None
-    before = title[: title.index(office)]
+    before, _office, after = title.partition(office)
     is_owner = _PROJECT_LIST.fullmatch(before) and not _OTHER_ROLE.search(before)
-    is_several = any(_KIND_OF_OFFICE.match(part) for part in office.split("และ")[1:])
+    is_several = any(is_office(part) and not _NO_OFFICE.match(part) for part in _AND.split(office + after)[1:])
     return office if is_owner and is_certain_name(office, areas) and not (is_several or describes_rows(title)) else None
+
+
+def kind_within(title: str, office: str) -> str:
+    """Return the kind of clue that an office within a title is, which decides whether the user is asked."""
+    other_words = _PLAIN_WORD.sub("", title.replace(office, " "))
+    has_rivals = any(_are_rivals(*names) for names in combinations(office.split(), 2))
+    return AMONG_OTHER_WORDS if other_words or has_rivals else WITHIN_TITLE
 
 
 def office_in_source(note: str) -> str | None:
@@ -117,7 +134,7 @@ def office_clues(stated: Sequence[Clue]) -> list[Clue]:
     which the local one is proposed. An office on a line of its own is proposed before one within a longer title.
     """
     names = [clue for clue in reversed(stated) if not describes_rows(clue.text)]
-    names.sort(key=lambda clue: (_is_national(clue.value), clue.kind == WITHIN_TITLE))
+    names.sort(key=lambda clue: (_is_national(clue.value), clue.kind == AMONG_OTHER_WORDS, clue.kind == WITHIN_TITLE))
     if not names:
         return [Clue(NONE, stated[-1].source, stated[-1].text), stated[-1]]
     return [names[0], *(clue for clue in names[1:] if _are_rivals(names[0].value, clue.value))]

@@ -21,8 +21,8 @@ from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.context import district_in, year_in
 from workflows.plans.content.project_reader.drafts import Clues, ProjectDraft
 from workflows.plans.content.project_reader.offices import (
-    WITHIN_TITLE,
     describes_rows,
+    kind_within,
     office_in,
     office_in_note,
     owner_within,
@@ -80,7 +80,7 @@ class ProjectSheetOutline:
                 self._context = self._context | {key: (*adjacent, Clue(str(value), source, text))}
                 self._stated_at[key] = self._group_starts["title"] = count
         if source.row and (office := owner_within(text, self._areas)):
-            self._add_office_within_title(Clue(office, source, office, WITHIN_TITLE))
+            self._add_office_within_title(Clue(office, source, office, kind_within(text, office)))
 
     def _add_office_within_title(self, clue: Clue) -> None:
         """Add a clue behind those of adjacent titles. A title that is repeated on each page changes nothing."""

@@ -23,7 +23,7 @@ from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.context import names_fiscal_year, single_years_in, year_in
 from workflows.plans.content.project_reader.drafts import Clues, ProjectDraft
 from workflows.plans.content.project_reader.layout import Layout
-from workflows.plans.content.project_reader.offices import is_certain_name, office_clues
+from workflows.plans.content.project_reader.offices import AMONG_OTHER_WORDS, is_certain_name, office_clues
 
 # Keys of a draft's context.
 AREA = "area"
@@ -222,13 +222,17 @@ def assign_offices(
         stated = titles if titles and section else (*first.context.get(SHEET_OFFICE, ()), *titles)
         if not stated:
             office = guesses.decide(Aspect.CONTEXT, NONE, None, subject=subject) if is_chosen else NONE
-        elif len(clues := office_clues(stated)) > 1 or is_certain_name(clues[0].text, areas):
+        elif len(clues := office_clues(stated)) > 1 or _is_certain(clues[0], areas):
             reason = "title_describes_rows" if clues[0].value == NONE else CLUES_DIFFER
             office = guesses.weigh(Aspect.CONTEXT, clues, reason, subject=subject)
         else:
             office = guesses.ask_text("title_office", clues[0].value, clues[0].source, subject=subject)
         for draft in title_drafts if office != NONE else ():
             draft.texts[headings.OFFICE] = office
+
+
+def _is_certain(office: Clue, areas: AreaLookup) -> bool:
+    return office.kind != AMONG_OTHER_WORDS and is_certain_name(office.text, areas)
 
 
 def _by_clues(drafts: Sequence[ProjectDraft], layout: Layout, field: str) -> Mapping[Clues, Sequence[ProjectDraft]]:
