@@ -25,6 +25,11 @@ class Fact:
     url: str = ""
     code: str = ""
 
+    @property
+    def has_answers(self) -> bool:
+        """Whether the fact shows what was entered in an earlier step. Templates begin such codes with `answers-`."""
+        return self.code.startswith("answers-")
+
 
 @dataclass(frozen=True, slots=True)
 class Concern:

@@ -96,16 +96,18 @@ class Slots:
     @property
     def first_answers_code(self) -> str:
         """The code of the first fact that has an earlier step's answers, which is usually the request, or ""."""
-        return next((fact.code for fact in self.facts if fact.code.startswith("answers-")), "")
+        return next((fact.code for fact in self.facts if fact.has_answers), "")
 
     def fact(self, code: str, url: str = "", *, essential: bool = False, caller: Body) -> str:
         """Add a line that the person must know. Of several facts with one code, the first is kept.
 
-        If the list above the form is full, an `essential` fact takes the place of its last line.
+        If the list above the form is full, an `essential` fact takes the place of its last line, or of the last
+        answers of an earlier step if it shows several.
         """
         if all(fact.code != code for fact in (*self.facts, *self.more_facts)):
             if essential and len(self.facts) == MAX_FACTS:
-                self.more_facts.insert(0, self.facts.pop())
+                answers = [index for index, fact in enumerate(self.facts) if fact.has_answers]
+                self.more_facts.insert(0, self.facts.pop(answers[-1] if len(answers) > 1 else -1))
             target = self.facts if len(self.facts) < MAX_FACTS else self.more_facts
             target.append(Fact(caller().strip(), url, code))
         return ""

@@ -47,5 +47,6 @@ def test_the_action_plan_s_signer_sees_the_resolution_and_each_added_approval(sq
 
     (resolution,) = texts(page, RESOLUTION)
     assert "ก.บ.จ.: เห็นชอบ" in resolution
+    assert any("บาท" in fact for fact in texts(page, "//*[@data-facts]/li"))
     facts = " ".join(texts(page, "//*[@data-facts or starts-with(@id, 'more-facts')]"))
     assert [facts.count(f"กลั่นกรอง {number}") for number in range(count)] == [1] * count
