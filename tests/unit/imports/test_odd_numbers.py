@@ -55,6 +55,7 @@ def test_numbers_that_fit_their_column_are_not_reported(read, cells) -> None:
 @pytest.mark.parametrize("read", HEADINGS)
 def test_a_corrected_number_is_no_longer_reported(read):
     assert reported(read, "บาท", ("48,500", "1,250,000", "236.000", "92,300"), choices={"cell:B4": "236,000"}) == []
+    assert reported(read, "บาท", ("48,500", "1,250,000", "236.000", "92,300"), choices={"cell:B4": "keep"})
 
 
 def test_a_row_of_rates_among_counts_is_not_reported() -> None:

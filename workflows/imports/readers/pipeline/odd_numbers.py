@@ -45,7 +45,7 @@ def odd_numbers(
     corrected = {
         choice.source
         for choice in result.choices
-        if choice.aspect is Aspect.CELL and choice.origin is ChoiceOrigin.USER
+        if choice.aspect is Aspect.CELL and choice.origin is ChoiceOrigin.USER and choice.value != "keep"
     }
     reported = {(finding.at, finding.text) for finding in findings if finding.code is Code.UNREADABLE}
     sheets = {sheet.name: sheet.rows for sheet in opened.sheets}
