@@ -109,14 +109,23 @@ def test_every_layout_gives_the_same_replies(layout):
 
 
 @pytest.mark.parametrize(
-    "units", ["|ปี|บาท/เดือน|", "|(ปี)|(บาทต่อเดือน)|(1-5)", "||หน่วย: บาท|คะแนน", "||(โดยประมาณ)|(คะแนน 1-5)"]
+    "units",
+    [
+        "|ปี|บาท/เดือน|",
+        "|(ปี)|(บาทต่อเดือน)|(1-5)",
+        "||หน่วย: บาท|คะแนน",
+        "||(โดยประมาณ)|(คะแนน 1-5)",
+        "|ปี|บาท|1-5",
+        "|||(1-5 คะแนน)",
+        "|||(1=น้อย 5=มาก)",
+    ],
 )
 def test_a_row_of_units_is_not_a_reply(units):
     file = read_replies(typed(f"ที่|อายุ|รายได้|พอใจ¶{units}¶1|30|9000|5¶2|41|12000|4"))
     assert [column.cells for column in file.columns] == [["30", "41"], ["9000", "12000"], ["5", "4"]]
 
 
-@pytest.mark.parametrize("first", ["ไร่|", "|ไม่ทราบ", "(2)|", "(ก)|(ข)", "(/)|( )", "|(ไม่ระบุ)"])
+@pytest.mark.parametrize("first", ["ไร่|", "|ไม่ทราบ", "(2)|", "(ก)|(ข)", "(/)|( )", "|(ไม่ระบุ)", "|1-5"])
 def test_a_first_reply_that_resembles_units_is_kept(first):
     assert len(read_replies(typed(f"ที่ดิน|อายุ¶{first}¶นา|41")).keys) == 2
 

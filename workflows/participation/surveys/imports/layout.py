@@ -27,7 +27,9 @@ SUMMARY: Final = re.compile(
 )
 """The plain label of a row or column that is calculated from the replies."""
 _DISTRICT_ROW: Final = re.compile(r"(?:อำเภอ|อ\.) ?\S+")
-_SCALE: Final = re.compile(r"\(\D*\d+ ?[-–] ?\d+\)")  # such as "(1-5)"
+# Such as "(1-5 คะแนน)" or "(1=น้อย 5=มาก)". Without brackets, a range can be an answer, unless it is called a score.
+_SCALE: Final = re.compile(r"\(\D*\d+ ?(?:(?:[-–]|ถึง) ?\d+\D*|=.*\d ?=.*)\)|คะแนน ?\d+ ?[-–] ?\d+")
+_RANGE: Final = re.compile(r"[01] ?[-–] ?\d+")
 _MARKS: Final = frozenset("✓✔√☑✅/xXüP")  # The last two are ticks in the Wingdings fonts.
 TICKED: Final = _MARKS | {"1", "TRUE", "True", "true"}
 TICK_OPTIONS: Final[tuple[str, ...]] = ("เลือก", "ไม่เลือก")
@@ -129,7 +131,7 @@ def _header_range(sheet: Sheet, rows: Sequence[Sequence[str]]) -> tuple[int, int
 
 
 def _starts_with_units(rows: Sequence[Sequence[str]]) -> bool:
-    """Return whether the first row has a unit or a scale such as "(1-5)", and otherwise only hints in brackets.
+    """Return whether the first row has a unit or a scale such as "(1-5)", and otherwise only hints or ranges.
 
     A word such as "ไร่" can also be an answer, so it is a unit only above a column that has numbers.
     """
@@ -142,7 +144,9 @@ def _starts_with_units(rows: Sequence[Sequence[str]]) -> bool:
 
     first = rows[0] if rows else ()
     others = [cell for index, cell in enumerate(first) if cell and not is_unit_or_scale(index, cell)]
-    return len(others) < sum(map(bool, first)) and all(cell[0] + cell[-1] == "()" for cell in others)
+    return len(others) < sum(map(bool, first)) and all(
+        cell[0] + cell[-1] == "()" or _RANGE.fullmatch(cell) for cell in others
+    )
 
 
 def _column_headings(upper: Sequence[str], lower: Sequence[str]) -> list[tuple[str, str]]:
