@@ -232,6 +232,7 @@ def test_names_and_offices_tell_the_province_of_a_list_without_locations(provinc
     [
         "บัญชีโครงการ {} ปีงบประมาณ พ.ศ. 2571",
         "โครงการของ{} พ.ศ. 2571",
+        "บัญชีโครงการ{} ปีงบประมาณ 2571",
         "บัญชีโครงการ ปี 2571 ({})",
         "บัญชีโครงการ {} จำนวน 2 โครงการ",
     ],
@@ -240,6 +241,14 @@ def test_an_office_within_a_title_is_used_without_a_question(title) -> None:
     reading = read(read_projects, (title.format(LIVESTOCK),), HEAD, *ROWS)
 
     assert (reading.lines[0].unit, asked(reading), unused(reading)) == (LIVESTOCK, [], [])
+
+
+@pytest.mark.parametrize("title", ["{}", "บัญชีโครงการของ{} ปีงบประมาณ 2571"])
+@pytest.mark.parametrize(("name", "is_office"), [("โครงการชลประทานลำปาง", True), ("โครงการชลประทานขนาดเล็ก", False)])
+def test_a_provincial_irrigation_project_is_an_office(title, name, is_office):
+    reading = read(read_projects, (title.format(name),), HEAD, *ROWS)
+
+    assert (reading.lines[0].unit, asked(reading)) == (name if is_office else None, [])
 
 
 @pytest.mark.parametrize("title", [f"บัญชีโครงการ เสนอต่อ {LIVESTOCK}", "บัญชีโครงการ กระทรวงมหาดไทย"])
@@ -251,7 +260,12 @@ def test_an_office_with_another_role_in_a_title_is_reported(title) -> None:
 
 @pytest.mark.parametrize(
     "title",
-    [f"สรุปโครงการตามหนังสือ {LIVESTOCK}", f"บัญชีโครงการ {LIVESTOCK} (ผู้รวบรวม)", f"บัญชีโครงการ {LIVESTOCK} {FISHERIES}"],
+    [
+        "บัญชีโครงการสำนักงานสีเขียว",
+        f"สรุปโครงการตามหนังสือ {LIVESTOCK}",
+        f"บัญชีโครงการ {LIVESTOCK} (ผู้รวบรวม)",
+        f"บัญชีโครงการ {LIVESTOCK} {FISHERIES}",
+    ],
 )
 def test_an_office_among_other_words_is_asked_about(title):
     assert asked(read(read_projects, (title,), HEAD, *ROWS)) == ["title_office"]

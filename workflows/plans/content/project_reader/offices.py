@@ -12,7 +12,7 @@ from typing import Final
 
 from workflows.imports.readers.interpretation.clues import Clue
 from workflows.imports.readers.pipeline.validation import NONE
-from workflows.imports.readers.values.areas import AreaLookup, thai_area_name
+from workflows.imports.readers.values.areas import AreaLookup, is_province, thai_area_name
 from workflows.imports.readers.values.office_headings import is_office
 from workflows.organization.structure.abbreviations import expand_abbreviations
 
@@ -32,12 +32,14 @@ _DESCRIPTION: Final = re.compile(
 # The kinds of office that a title does not use as common nouns, unlike "school" or "association".
 _KIND_OF_OFFICE: Final = re.compile(
     r"สำนักงาน|สำนัก|ที่ทำการ|ที่ว่าการ|กอง|กรม|กระทรวง|เทศบาล|องค์การบริหาร|แขวง|ฝ่าย|กลุ่มงาน|ตำรวจ|การไฟฟ้า|การประปา"
+    r"|โครงการชลประทาน"
 )
+_IRRIGATION_OFFICE: Final = re.compile(r"โครงการชลประทาน([ก-๙]+)")
 _PLACE: Final = re.compile(r"(?:จังหวัด|อำเภอ|ตำบล|บ้าน|วัด|[จอต]\.)[ก-๙]")
 # "In" before a kind of area. ภายใน (internal) is part of the names of some offices.
 _IN_AREA: Final = re.compile(r"(?<!ภาย)ใน ?(?:เขต|พื้นที่|จังหวัด|อำเภอ|ตำบล|[จอต]\.)")
 _SOURCE_LABEL: Final = re.compile(r"[\s*]*(?:(?:แหล่ง)?ที่มา(?:ของข้อมูล)?|แหล่งข้อมูล)[\s:]*")
-_WORD_START: Final = re.compile(r"(?<=[ (])|(?<=ของ)")
+_WORD_START: Final = re.compile(r"(?:[ (]|ของ|(?:บัญชี|รายชื่อ|สรุป)โครงการ)(?! )")
 # The words before a funder, an addressee, an author, a location or an exception.
 _OTHER_ROLE: Final = re.compile(
     r"(?:จาก|โดย|ต่อ|เสนอ|ส่ง|เรียน|ถึง|แก่|ให้|กับ|และ| ณ|ใน|เขต|พื้นที่|สังกัด|รวบรวม|จัดทำ|ที่มา)[ :(]*$|ไม่รวม|ยกเว้น"
@@ -56,19 +58,26 @@ AMONG_OTHER_WORDS: Final = "among other words"
 _NATIONAL: Final = re.compile(r"กระทรวง|แห่งชาติ|นายกรัฐมนตรี|^กรม|^สำนักงบประมาณ|^สำนักงาน(?:ปลัด|คณะกรรมการ)")
 
 
+def _begins_with_office(text: str) -> bool:
+    """Return whether a text begins with an office. A province's irrigation office is called a project (โครงการ)."""
+    if irrigation := _IRRIGATION_OFFICE.match(text):
+        return is_province(irrigation[1])
+    return is_office(text) and not _NO_OFFICE.match(text)
+
+
 def office_in(title: str) -> str | None:
     """Return the office that a title consists of, or names after a label."""
     if label := _OFFICE_LABEL.match(title):
         return _AFTER_OFFICE.sub("", title[label.end() :]).strip(" .…") or None
-    return _AFTER_OFFICE.sub("", title) if is_office(title) and not _NO_OFFICE.match(title) else None
+    return _AFTER_OFFICE.sub("", title) if _begins_with_office(title) else None
 
 
 def office_within(title: str) -> str | None:
     """Return the first office that a title mentions after other words, with the rest of its name."""
     if office_in(title) or len(title) > _MAX_TITLE_LENGTH:
         return None
-    rests = (title[start.start() :] for start in _WORD_START.finditer(title))
-    rest = next((rest for rest in rests if is_office(rest) and not _NO_OFFICE.match(rest)), "")
+    rests = (title[start.end() :] for start in _WORD_START.finditer(title))
+    rest = next((rest for rest in rests if _begins_with_office(rest)), "")
     first, *others = re.split(r"[()]", _AFTER_OFFICE.sub("", rest))[0].split(" ")
     return " ".join([first, *takewhile(lambda word: is_office(word) or _NAME_GOES_ON.match(word), others)]) or None
 
@@ -80,7 +89,7 @@ def owner_within(title: str, areas: AreaLookup) -> str | None:
         return None
     before, _office, after = title.partition(office)
     is_owner = _PROJECT_LIST.fullmatch(before) and not _OTHER_ROLE.search(before)
-    is_several = any(is_office(part) and not _NO_OFFICE.match(part) for part in _AND.split(office + after)[1:])
+    is_several = any(_begins_with_office(part) for part in _AND.split(office + after)[1:])
     return office if is_owner and is_certain_name(office, areas) and not (is_several or describes_rows(title)) else None
 
 
@@ -88,7 +97,8 @@ def kind_within(title: str, office: str) -> str:
     """Return the kind of clue that an office within a title is, which decides whether the user is asked."""
     other_words = _PLAIN_WORD.sub("", title.replace(office, " "))
     has_rivals = any(_are_rivals(*names) for names in combinations(office.split(), 2))
-    return AMONG_OTHER_WORDS if other_words or has_rivals else WITHIN_TITLE
+    may_name_project = f"โครงการ{office}" in title and not _PLACE.search(office)  # as in "green office project"
+    return AMONG_OTHER_WORDS if other_words or has_rivals or may_name_project else WITHIN_TITLE
 
 
 def office_in_source(note: str) -> str | None:
