@@ -5,10 +5,13 @@ from contextlib import closing
 import pytest
 from lxml import html
 
-from tests.support.budget.ledger import MILLION
+from engine import SYSTEM
+from tests.support.budget.ledger import DAY, MILLION
 from tests.support.budget.project_changes import CUT, ChangeOffice
 from tests.support.budget.summary import record_spending
 from tests.support.plans.data_requests import texts_at_xpath
+from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from workflows.budget.ledger.states import StatementKind
 from workflows.budget.project_changes.models import ProjectChange
 from workflows.budget.project_changes.proposals import ProjectEdit
 from workflows.budget.project_changes.values import ProjectChangeStep
@@ -127,6 +130,21 @@ def test_both_confirmations_show_the_amount(office):
     page = planner.post(form.action, dict(form.form_values()) | typed)
     assert "data-confirmation" in page.text
     assert "(บาท): 1,000,000" in page.text
+    assert "8,000,000 → 7,000,000" in " ".join(texts_at_xpath(page, "//*[@data-facts]"))
+
+
+@pytest.mark.parametrize(("committed", "warnings"), [(4 * MILLION, 0), (4 * MILLION + 30_000_000, 1)])
+def test_the_transfer_warns_if_the_reserved_money_was_used_after_the_request(office, committed, warnings):
+    change = office.send(CUT)
+    office.approve(change, until=ProjectChangeStep.TRANSFER)
+    shares = {office.year.activities["paving"]: 6 * MILLION}
+    line = NewLine("ถนน", 6 * MILLION, committed=committed, paid=MILLION, shares=shares)
+    with office.engine.unit_of_work(SYSTEM) as uow:
+        record_statement(uow, office.year_id, NewStatement(StatementKind.SPENDING, DAY, [line]))
+
+    page = office.browser("planner").get(f"/tasks/{office.task_of(change).id}")
+
+    assert [" 300,000 บาท" in text for text in texts_at_xpath(page, "//*[@data-used-reservation]")] == [True] * warnings
 
 
 def test_the_order_form_shows_the_whole_condition_of_the_committee(office):

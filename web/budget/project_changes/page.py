@@ -28,7 +28,7 @@ from workflows.budget.project_changes.fund_sources import readable_sources
 from workflows.budget.project_changes.models import ProjectChange
 from workflows.budget.project_changes.notifications import SUBJECT
 from workflows.budget.project_changes.projects import find_project
-from workflows.budget.project_changes.queries import change_decisions_by_step, readable_projects
+from workflows.budget.project_changes.queries import change_decisions_by_step, readable_projects, used_reservations
 from workflows.budget.project_changes.values import BODIES, ProjectChangeStep
 from workflows.organization.approvals.queries import may_read, waiting_request_about
 from workflows.organization.custom_cases import parse_case_key
@@ -110,6 +110,7 @@ def _change_panel(read: Reading, task: Task) -> Contribution | None:
     context = {
         "page": page,
         "paper": page.paper_route(task) if is_open else None,
+        "used": used_reservations(read.session, change) if is_open else {},
         "revises": is_open and CHANGE.action_of(read, task) == REVISE,
     }
     return Contribution("project_changes/slots/change.html", context)

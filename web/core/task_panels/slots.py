@@ -8,6 +8,7 @@ Any other output of that template is discarded, so a feature cannot add a panel 
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Final, NamedTuple
@@ -30,6 +31,8 @@ DETAILS: Final = {
     "about": _l("Assignment, deadline and legal basis"),
 }
 """The parts that load on demand, in the order of the page."""
+
+_SUBJECT_CODE: Final = re.compile(r"edition|sends|change-case|changed-project-\d+")
 
 Body = Callable[[], str]
 
@@ -94,9 +97,10 @@ class Slots:
         return {name: title for name, title in DETAILS.items() if self.sections[name]}
 
     @property
-    def first_answers_code(self) -> str:
-        """The code of the first fact that has an earlier step's answers, which is usually the request, or ""."""
-        return next((fact.code for fact in self.facts if fact.has_answers), "")
+    def subject_facts(self) -> list[Fact]:
+        """The facts that say what is decided on. Of earlier steps' answers, that is the first, usually the request."""
+        request = next((fact for fact in self.facts if fact.has_answers), None)
+        return [fact for fact in self.facts if fact is request or _SUBJECT_CODE.fullmatch(fact.code)]
 
     def fact(self, code: str, url: str = "", *, essential: bool = False, caller: Body) -> str:
         """Add a line that the person must know. Of several facts with one code, the first is kept.
