@@ -232,7 +232,7 @@ def test_names_and_offices_tell_the_province_of_a_list_without_locations(provinc
     [
         "บัญชีโครงการ {} ปีงบประมาณ พ.ศ. 2571",
         "โครงการของ{} พ.ศ. 2571",
-        "บัญชีโครงการ{} ปีงบประมาณ 2571",
+        "บัญชีโครงการ {} จ.ลำปาง ปีงบฯ 2571 (ฉบับทบทวน)",
         "บัญชีโครงการ ปี 2571 ({})",
         "บัญชีโครงการ {} จำนวน 2 โครงการ",
     ],
@@ -251,6 +251,13 @@ def test_a_provincial_irrigation_project_is_an_office(title, name, is_office):
     assert (reading.lines[0].unit, asked(reading)) == (name if is_office else None, [])
 
 
+@pytest.mark.parametrize("offices", [["โครงการชลประทานลำปาง", LIVESTOCK], [LIVESTOCK, "โครงการชลประทานลำปาง"]])
+def test_an_irrigation_office_heads_its_projects_like_other_offices(offices):
+    rows = [("ที่", *HEAD), (None, offices[0]), (1, *ROWS[0]), (None, offices[1]), (2, *ROWS[1])]
+
+    assert [line.unit for line in read(read_projects, *rows).lines] == offices
+
+
 @pytest.mark.parametrize("title", [f"บัญชีโครงการ เสนอต่อ {LIVESTOCK}", "บัญชีโครงการ กระทรวงมหาดไทย"])
 def test_an_office_with_another_role_in_a_title_is_reported(title) -> None:
     reading = read(read_projects, (title,), HEAD, *ROWS)
@@ -261,7 +268,9 @@ def test_an_office_with_another_role_in_a_title_is_reported(title) -> None:
 @pytest.mark.parametrize(
     "title",
     [
-        "บัญชีโครงการสำนักงานสีเขียว",
+        f"บัญชีโครงการ{LIVESTOCK} ปีงบประมาณ 2571",
+        f"บัญชีโครงการสถานีสูบน้ำ {LIVESTOCK}",
+        f"บัญชีโครงการจังหวัดลำปางตามหนังสือของ{LIVESTOCK}",
         f"สรุปโครงการตามหนังสือ {LIVESTOCK}",
         f"บัญชีโครงการ {LIVESTOCK} (ผู้รวบรวม)",
         f"บัญชีโครงการ {LIVESTOCK} {FISHERIES}",
@@ -353,7 +362,9 @@ def test_a_date_below_a_progress_sheet_counts_like_one_in_its_title():
     contradicted = read(read_progress, YEAR, ("ข้อมูล ณ วันที่ 31 มีนาคม 2571",), *rows)
 
     assert ({str(line.as_of) for line in alone.lines}, asked(alone)) == ({"2027-12-30"}, [])
-    assert [question.reason for question in contradicted.interpretation.questions] == ["two_progress_periods"]
+    assert asked(contradicted) == ["two_progress_periods"]
+    answered = read(read_progress, YEAR, ("ข้อมูล ณ วันที่ 31 มีนาคม 2571",), *rows, answer="2027-12")
+    assert str(answered.lines[0].as_of) == "2027-12-30"
 
 
 @pytest.mark.parametrize(
@@ -363,6 +374,11 @@ def test_a_date_below_a_progress_sheet_counts_like_one_in_its_title():
         ("", "Sheet1", "หมายเหตุ : 1. ข้อมูล ณ 15 มีนาคม 2571 ไม่รวมเงินกันปี 2570", "2028-03-15", False),
         ("", "Sheet1", "หมายเหตุ ณ วันที่ 15 มกราคม 2571 โครงการที่ 2 ยังไม่ลงนามสัญญา", "None", False),
         ("ไตรมาสที่ 2", "Sheet1", "หมายเหตุ ณ วันที่ 15 กุมภาพันธ์ 2571", "2028-02-15", False),
+        ("", "Sheet1", "หมายเหตุ ณ วันที่ 15 มีนาคม 2571 เวลา 16.30 น.", "2028-03-15", False),
+        ("", "Sheet1", "หมายเหตุ: ข้อมูลงบประมาณที่ได้รับจัดสรร ณ วันที่ 1 ตุลาคม 2570", "None", False),
+        ("", "มี.ค. 71", "ข้อมูล ณ วันที่ 15 มีนาคม 2571", "2028-03-15", False),
+        ("", "15 มี.ค. 71", "ข้อมูล ณ วันที่ 25 เมษายน 2571", "2028-03-15", True),
+        ("ประจำเดือนมีนาคม 2571", "Sheet1", "ข้อมูล ณ วันที่ 5 เมษายน 2571", "2028-03-31", False),
         ("ไตรมาสที่ 4", "Sheet1", "ข้อมูล ณ วันที่ 5 ตุลาคม 2571", "2028-09-30", False),
         ("ไตรมาสที่ 1", "Sheet1", "ข้อมูล ณ วันที่ 30 มิถุนายน 2571", "2027-12-31", True),
         ("ไตรมาสที่ 2", "Sheet1", "ข้อมูล ณ วันที่ 30 ธันวาคม 2570", "2028-03-31", True),

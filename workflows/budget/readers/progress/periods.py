@@ -30,10 +30,13 @@ from workflows.imports.readers.values.dates import read_date_cell
 from workflows.imports.readers.values.years import read_year, short_year_of_sheet
 from workflows.plans.content.project_reader.suggested_choices import TableGuesses
 
-# A note that dates the data or their source system, or is only a date. A remark about one project does not match.
+# Words for a project, a contract or an allotment, which has a date of its own.
+_OTHER_SUBJECT: Final = r"โครงการ|สัญญา|จัดสรร|อนุมัติ"
+# A note that dates the data or their source system, or begins with a date.
 _DATING_NOTE: Final = re.compile(
-    r"\W*(?:หมายเหตุ\W*)?(?:\d[.)] ?)?(?:(?:แหล่ง)?ที่มา\W*)?"
-    r"(?:(?:ข้อมูล|ระบบ|GFMIS|data)(?:(?!โครงการ).){0,60}?(?:ณ|as of) ?(?:วันที่|\d)|(?:ณ|as of).{3,35}\d\W*$)",
+    r"\W*(?:หมายเหตุ\W*)?(?:\d[.)] ?)?"
+    rf"(?:(?:(?:แหล่ง)?ที่มา\W*(?:ข้อมูล|ระบบ|GFMIS)|ข้อมูล|(?:ระบบ ?)?GFMIS|data)(?:(?!{_OTHER_SUBJECT}).){{0,60}}?"
+    rf"|(?!.*(?:{_OTHER_SUBJECT})))(?:ณ|as of) ?(?:วันที่|\d)",
     re.IGNORECASE,
 )
 _QUARTER: Final = re.compile(r"(?:ไตรมาส(?:ที่)?|\bq(?:uarter)?) ?(?:[1-3] ?[-–] ?)?([1-4])(?!\d)", re.IGNORECASE)
@@ -124,7 +127,7 @@ def table_period(
     sheet_period = _period_from_sheet_name(table.sheet.name or "")
     noted_days = _noted_days(notes)
     for note, noted in noted_days.items():
-        if _supplies_day(noted, title_period if title_period.day or title_period.month else sheet_period):
+        if _supplies_day(noted, title_period, sheet_period):
             title_period = title_period._replace(day=noted)
             source = source or note.source
     is_dated = bool(title_period.day or title_period.month)
@@ -138,14 +141,15 @@ def table_period(
     year = target_year if target_year in row_years else max(row_years, default=stated_year or target_year)
     day = dated_period.day or (month_end(year, dated_period.month) if year and dated_period.month else None)
     proposed = _period_text(year, dated_period.month, day if is_from_name else None)
+    rival_notes = {
+        Clue(_period_text(common_fiscal_year(noted), None, noted), note.source, note.text): noted
+        for note, noted in noted_days.items()
+        if day and _note_conflicts(noted, day)
+    }
     rivals = [
         *_rival_clues(guesses, ReportingPeriod(year, day, dated_period.month), title_period, row_years),
         *_rival_headings(guesses, paid_columns, ReportingPeriod(None if row_years else year, month=dated_period.month)),
-        *(
-            Clue(_period_text(common_fiscal_year(noted), None, noted), note.source, note.text)
-            for note, noted in noted_days.items()
-            if day and _note_conflicts(noted, day, is_period_end=not title_period.day)
-        ),
+        *rival_notes,
     ]
     if target_year not in (None, year) or any(rival.value[:4] != proposed[:4] for rival in rivals):
         source = next((cell for text, cell in titles_of(table) if named_year(text[:300]) == year), source)
@@ -164,11 +168,10 @@ def table_period(
         answer = guesses.weigh(Aspect.PERIOD, clues, "two_progress_periods")
     else:
         answer = guesses.decide(Aspect.PERIOD, proposed, source or (table.heading_cell(0) if row_years else None))
-    return (
-        ReportingPeriod(year, day, None if day else dated_period.month)
-        if answer == proposed
-        else _parse_period(answer, dated_period)
-    )
+    if answer == proposed:
+        return ReportingPeriod(year, day, None if day else dated_period.month)
+    chosen_day = next((noted for clue, noted in rival_notes.items() if clue.value == answer), None)
+    return _parse_period(answer, ReportingPeriod(day=chosen_day) if chosen_day else dated_period)
 
 
 def _noted_days(notes: Sequence[Title]) -> dict[Title, dt.date]:
@@ -177,18 +180,27 @@ def _noted_days(notes: Sequence[Title]) -> dict[Title, dt.date]:
     return {note: day for note, text in texts.items() if _DATING_NOTE.match(text) and (day := _day_in(text))}
 
 
-def _supplies_day(noted: dt.date, stated: ReportingPeriod) -> bool:
-    """Return whether the stated period has no day, and the note's day is in its quarter if it names one."""
-    if stated.day or not stated.month:
-        return not stated.day
+def _supplies_day(noted: dt.date, title_period: ReportingPeriod, sheet_period: ReportingPeriod) -> bool:
+    """Return whether the titles give no day, and the note's day is in the month or quarter that is stated."""
+    if title_period.day:
+        return False
+    stated = title_period if title_period.month else sheet_period
+    if stated.day:
+        return _months_between(stated.day, noted) == 0
+    if not stated.month:
+        return True
     is_same_year = stated.year in (None, common_fiscal_year(noted))
     return is_same_year and fiscal_quarter(noted.month) == fiscal_quarter(stated.month)
 
 
-def _note_conflicts(noted: dt.date, day: dt.date, *, is_period_end: bool) -> bool:
-    """Return whether a note names another month. A report on a period may be made in the month after its end."""
-    months_later = 12 * (noted.year - day.year) + noted.month - day.month
-    return months_later not in ((0, 1) if is_period_end else (0,))
+def _note_conflicts(noted: dt.date, day: dt.date) -> bool:
+    """Return whether a note names another month. A report on a whole month may be made in the next one."""
+    is_month_end = day == PartialDate.of_month(day.year, day.month).last
+    return _months_between(day, noted) not in ((0, 1) if is_month_end else (0,))
+
+
+def _months_between(first: dt.date, last: dt.date) -> int:
+    return 12 * (last.year - first.year) + last.month - first.month
 
 
 def _dates_in_year(guesses: TableGuesses, year: int) -> list[Title]:

@@ -28,7 +28,7 @@ SUMMARY: Final = re.compile(
 """The plain label of a row or column that is calculated from the replies."""
 _DISTRICT_ROW: Final = re.compile(r"(?:อำเภอ|อ\.) ?\S+")
 # Such as "(1-5 คะแนน)" or "(1=น้อย 5=มาก)". Without brackets, a range can be an answer, unless it is called a score.
-_SCALE: Final = re.compile(r"\(\D*\d+ ?(?:(?:[-–]|ถึง) ?\d+\D*|=.*\d ?=.*)\)|คะแนน ?\d+ ?[-–] ?\d+")
+_SCALE: Final = re.compile(r"\(\D*\d+ ?(?:(?:[-–]|ถึง) ?\d+\D*|=[^=]*=.*)\)|คะแนน ?\d+ ?[-–] ?\d+")
 _RANGE: Final = re.compile(r"[01] ?[-–] ?\d+")
 _MARKS: Final = frozenset("✓✔√☑✅/xXüP")  # The last two are ticks in the Wingdings fonts.
 TICKED: Final = _MARKS | {"1", "TRUE", "True", "true"}

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from itertools import combinations, takewhile
+from itertools import chain, combinations, takewhile
 from typing import Final
 
 from workflows.imports.readers.interpretation.clues import Clue
@@ -39,18 +39,22 @@ _PLACE: Final = re.compile(r"(?:จังหวัด|อำเภอ|ตำบ�
 # "In" before a kind of area. ภายใน (internal) is part of the names of some offices.
 _IN_AREA: Final = re.compile(r"(?<!ภาย)ใน ?(?:เขต|พื้นที่|จังหวัด|อำเภอ|ตำบล|[จอต]\.)")
 _SOURCE_LABEL: Final = re.compile(r"[\s*]*(?:(?:แหล่ง)?ที่มา(?:ของข้อมูล)?|แหล่งข้อมูล)[\s:]*")
-_WORD_START: Final = re.compile(r"(?:[ (]|ของ|(?:บัญชี|รายชื่อ|สรุป)โครงการ)(?! )")
+_WORD_START: Final = re.compile(r"(?<=[ (])|(?<=ของ)")
+# An office can follow these words without a space, but so can a programme's name, such as สำนักงานสีเขียว (green office).
+_LIST_NAME: Final = re.compile(r"(?:บัญชี|รายชื่อ|สรุป)โครงการ(?! )")
 # The words before a funder, an addressee, an author, a location or an exception.
 _OTHER_ROLE: Final = re.compile(
     r"(?:จาก|โดย|ต่อ|เสนอ|ส่ง|เรียน|ถึง|แก่|ให้|กับ|และ| ณ|ใน|เขต|พื้นที่|สังกัด|รวบรวม|จัดทำ|ที่มา)[ :(]*$|ไม่รวม|ยกเว้น"
 )
 _AND: Final = re.compile(r"(?:และ|ร่วมกับ|[,/]) ?")
-# The words that name a list, its plan, its years and its size. They give an office beside them no other role.
+# The words that name a list, its plan, its area, its years and its size. They give an office no other role.
 _PLAIN_WORD: Final = re.compile(
     r"บัญชี|รายชื่อ|รายการ|รายละเอียด|สรุป|แผน|งาน|ปฏิบัติ|ราชการ|การ|พัฒนา|กลุ่ม|ท้องถิ่น|โครงการ|กิจกรรม|ข้อเสนอ|คำขอ"
-    r"|(?:จังหวัด|อำเภอ)[ก-๙]*|งบประมาณ|ตาม|ภายใต้|ประจำ|ปี|พ\.ศ|ของ|และ|จำนวน|[\d ./()–-]"
+    r"|(?:จังหวัด|อำเภอ|[จอต]\.)(?:(?!ตาม)[ก-๙])*|งบ|ประมาณ|ตาม|ภายใต้|ประจำ|ปี|พ\.ศ|ของ|และ|จำนวน|ดำเนิน|ฉบับ|ทบทวน"
+    r"|เพิ่มเติม|สำคัญ|ต่อ|ครั้งที่|หน่วย|ส่วน|บาท|โทร|[\d ฯ:./()–-]"
 )
 _MAX_TITLE_LENGTH: Final = 300
+_PREFIX_LENGTH: Final = 3
 WITHIN_TITLE: Final = "within title"
 """The kind of a clue that is only a part of its title."""
 AMONG_OTHER_WORDS: Final = "among other words"
@@ -65,6 +69,11 @@ def _begins_with_office(text: str) -> bool:
     return is_office(text) and not _NO_OFFICE.match(text)
 
 
+def office_prefix(name: str) -> str:
+    """Return the first letters of an office's name, which its peers share. An irrigation office is one of สำนักงาน."""
+    return ("สำนักงาน" if _IRRIGATION_OFFICE.match(name) else name)[:_PREFIX_LENGTH]
+
+
 def office_in(title: str) -> str | None:
     """Return the office that a title consists of, or names after a label."""
     if label := _OFFICE_LABEL.match(title):
@@ -76,7 +85,7 @@ def office_within(title: str) -> str | None:
     """Return the first office that a title mentions after other words, with the rest of its name."""
     if office_in(title) or len(title) > _MAX_TITLE_LENGTH:
         return None
-    rests = (title[start.end() :] for start in _WORD_START.finditer(title))
+    rests = (title[start.end() :] for start in chain(_WORD_START.finditer(title), _LIST_NAME.finditer(title)))
     rest = next((rest for rest in rests if _begins_with_office(rest)), "")
     first, *others = re.split(r"[()]", _AFTER_OFFICE.sub("", rest))[0].split(" ")
     return " ".join([first, *takewhile(lambda word: is_office(word) or _NAME_GOES_ON.match(word), others)]) or None
@@ -97,7 +106,7 @@ def kind_within(title: str, office: str) -> str:
     """Return the kind of clue that an office within a title is, which decides whether the user is asked."""
     other_words = _PLAIN_WORD.sub("", title.replace(office, " "))
     has_rivals = any(_are_rivals(*names) for names in combinations(office.split(), 2))
-    may_name_project = f"โครงการ{office}" in title and not _PLACE.search(office)  # as in "green office project"
+    may_name_project = f"โครงการ{office}" in title
     return AMONG_OTHER_WORDS if other_words or has_rivals or may_name_project else WITHIN_TITLE
 
 

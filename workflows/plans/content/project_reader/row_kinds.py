@@ -23,7 +23,7 @@ from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.budgets import RowMoney
 from workflows.plans.content.project_reader.context import year_in
 from workflows.plans.content.project_reader.layout import Layout
-from workflows.plans.content.project_reader.offices import office_in
+from workflows.plans.content.project_reader.offices import office_in, office_prefix
 from workflows.plans.content.project_reader.stated_totals import parse_stated_figures
 
 CARRIED_FORWARD: Final = re.compile(r"(?:รวม|ยอด| )*ยก(?:ยอด)?(?:ไป|มา)(?:$|[ (]|จาก|หน้า)")
@@ -42,7 +42,6 @@ _YEAR_HEADING: Final = re.compile(r"(?:โครงการ ?)?(?:ประจ�
 _PAGE_NUMBER: Final = re.compile(r"\d{1,3}")
 _OFFICE_OR_DISTRICT_NAME: Final = re.compile(r"[\d.) ]*(?:อำเภอ|สำนักงาน|ที่ทำการ|เทศบาล|องค์การ) ?\S+")
 _NUMBERED_GROUP: Final = re.compile(r"\S+ ?(?:ที่ ?\d|:)")
-_OFFICE_PREFIX_LENGTH: Final = 3  # letters that offices of one kind share
 _MAX_DECLARATION_LENGTH: Final = 40
 
 
@@ -185,10 +184,8 @@ class RowClassifier:
         if len(entry.cells.texts) > 1:
             group = None if entry.is_wrapped else headings.parse_group_heading(name)
             entry.group = group if group and _NUMBERED_GROUP.match(name) else None
-        elif (self._project_number is None or name[:_OFFICE_PREFIX_LENGTH] in self._office_prefixes) and office_in(
-            name
-        ) == name:
-            self._office_prefixes.add(name[:_OFFICE_PREFIX_LENGTH])
+        elif (self._project_number is None or office_prefix(name) in self._office_prefixes) and office_in(name) == name:
+            self._office_prefixes.add(office_prefix(name))
             entry.group = headings.OFFICE, name
         return entry.group is not None
 
