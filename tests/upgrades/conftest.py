@@ -29,7 +29,7 @@ MANIFESTS = {
 }
 VERSIONS = [version for version, manifest in MANIFESTS.items() if "supplements" not in manifest]
 """The complete fixtures. A supplement holds only what its commit offers and stores beyond another fixture."""
-BRIEF = ["c1dc1fab1", "1.0.0"]
+BRIEF = ["c1dc1fab1", "1.0.0", "1.1.0"]
 """The releases that run only the tests that name them, because the other tests would repeat an earlier release's."""
 IN_DEPTH = [version for version in VERSIONS if version not in BRIEF]
 WITH_CASES = [version for version in IN_DEPTH if "cases" in MANIFESTS[version]]
