@@ -355,7 +355,7 @@ def test_a_progress_sheet_of_another_year_offers_both_and_keeps_its_date(sheet, 
     assert (line.year, str(line.as_of)) == (2027, "2026-12-25")
 
 
-def test_a_date_below_a_progress_sheet_counts_like_one_in_its_title():
+def test_a_date_below_a_progress_sheet_is_used_or_offered_beside_the_title_s_date():
     rows = [("ชื่อโครงการ", "เบิกจ่าย (บาท)"), *ROWS, ("ข้อมูล ณ วันที่ 30 ธ.ค. 70",)]
 
     alone = read(read_progress, YEAR, *rows)
