@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
@@ -113,6 +113,7 @@ def prepare_service(settings: Settings) -> None:
 
     account = switch_to_service_account(settings)
     ensure_installed(settings.database_url)
+    adopt_data_folder(settings)
     if settings.sign_in_providers:
         from web.cli.sign_in_upgrade import upgrade_sign_in
 
@@ -122,6 +123,14 @@ def prepare_service(settings: Settings) -> None:
     configure_logging(settings)
     if account is not None:
         log.info("account_changed", account=account)
+
+
+def adopt_data_folder(settings: Settings) -> None:
+    """Record the installation's identity in its data folder, before the first upload arrives there."""
+    from web.administration.backups.data_folder import DataFolder, identity_at
+
+    with suppress(OSError):  # `doctor` reports a folder that cannot be written.
+        DataFolder(settings.data_dir).adopt(identity_at(settings.database_url))
 
 
 def settings_file() -> SettingsFile | None:

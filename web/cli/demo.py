@@ -102,11 +102,14 @@ def _reserve_port(host: str, port: int) -> socket.socket:
 
 def _ensure_demo_data(settings: Settings, *, fresh: bool) -> None:
     """Load the demo data atomically, unless it already exists."""
-    from web.core.config.databases import sqlite_file
+    from web.administration.backups.data_folder import DEMO_IDENTITY, DatabaseIdentity, DataFolder
+    from web.core.config.databases import read_schema_revision, sqlite_file
 
     path = sqlite_file(settings.database_url)
     if fresh:
         _delete_demo_database(settings, path)
+    if read_schema_revision(settings.database_url) is None:
+        DataFolder(settings.data_dir).adopt(DatabaseIdentity(DEMO_IDENTITY))
     if path is None or path.exists():
         _load(settings, settings.database_url)
         return
@@ -160,7 +163,11 @@ def _forget_earlier_demo(settings: Settings) -> None:
 
 def _load(settings: Settings, url: str) -> None:
     """Generate the demo's records in a database unless it has them, and prepare its accounts and search index."""
+    from sqlalchemy import update
+
     from engine import SystemClock
+    from web.administration.backups.data_folder import DEMO_IDENTITY
+    from web.administration.backups.models import Installation
     from web.cli import demo_processes
     from web.core.demo_clock import DemoClock
     from web.organization.accounts.demo import create_demo_accounts
@@ -183,6 +190,8 @@ def _load(settings: Settings, url: str) -> None:
     try:
         create_demo_accounts(engine)
         if is_new:
+            with engine.unit_of_work() as uow:
+                uow.session.execute(update(Installation).values(id=DEMO_IDENTITY))
             add_sample_import(engine)
             add_sample_proposal(engine)
         search_indexer(engine, translate_text).run_due()
@@ -191,6 +200,7 @@ def _load(settings: Settings, url: str) -> None:
 
 
 def _delete_demo_database(settings: Settings, path: Path | None) -> None:
+    from web.administration.backups.data_folder import DEMO_IDENTITY, DataFolder, belong_together
     from workflows.install import open_engine
     from workflows.simulation.demo.marker import DemoRefused, is_demo
 
@@ -206,6 +216,8 @@ def _delete_demo_database(settings: Settings, path: Path | None) -> None:
             raise DemoRefused
     finally:
         engine.close()
+    if belong_together(settings.database_url, settings.data_dir):
+        DataFolder(settings.data_dir).assign(DEMO_IDENTITY)
     _remove_sqlite_files(path)
 
 

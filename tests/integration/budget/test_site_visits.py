@@ -139,6 +139,7 @@ def test_backups_and_the_sweep_keep_photographs_until_the_visit_is_withdrawn(off
         assert named == {path.name for path in store_of(office).stored_paths()}
         return len(named)
 
+    assert kept() == 0
     office.run(commands.record_visit, 1, NEW)
     office.run(commands.assign_follow_up, 1, "ซ่อม", dt.date(2027, 3, 1))
     upload(office, phone_photo(size=(800, 600)))

@@ -12,6 +12,7 @@ from typing import Final
 
 from engine import AuditFinding, SystemClock
 from web.administration.backups.archive import DUMPS, BackupWriter, ProgressCallback, open_archive, write_archive
+from web.administration.backups.data_folder import identity_at
 from web.administration.backups.database_kinds import store_at
 from web.administration.backups.disk_space import refuse_if_disk_full
 from web.administration.backups.errors import BackupRefused
@@ -88,6 +89,7 @@ def make_backup(
             store=dump.store,
             store_version=dump.store_version,
             client_version=dump.client_version,
+            installation=identity_at(database_url).id,
             revision=dump.revision,
             audit=dump.audit,
             counts=dump.counts,

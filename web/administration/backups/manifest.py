@@ -48,6 +48,7 @@ class Manifest:
     store: str  # sqlite or postgresql
     store_version: str
     client_version: str = ""  # pg_dump's version; empty for SQLite
+    installation: str = ""  # the installation's identity; empty in a backup of 1.1.0 or earlier
     revision: str  # the database's schema revision
     audit: AuditState
     counts: Mapping[str, int]  # rows by table
@@ -103,6 +104,7 @@ class Manifest:
                 store=str(fields["store"]),
                 store_version=str(fields["store_version"]),
                 client_version=str(fields.get("client_version", "")),
+                installation=str(fields.get("installation", "")),
                 revision=str(fields["revision"]),
                 audit=AuditState(**fields["audit"]),
                 counts={str(name): int(rows) for name, rows in fields["counts"].items()},

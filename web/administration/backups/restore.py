@@ -9,6 +9,7 @@ from typing import Final
 
 from engine import head_revision, knows_revision, open_database
 from web.administration.backups.archive import BackupReader, ProgressCallback, open_archive
+from web.administration.backups.data_folder import DataFolder
 from web.administration.backups.database_kinds import store_at
 from web.administration.backups.disk_space import refuse_if_disk_full
 from web.administration.backups.errors import BackupRefused, NewerBackup, NoBackup, StoredFilesMissing, TargetNotEmpty
@@ -71,6 +72,7 @@ def restore_backup(
     """
     store = store_at(database_url)
     stored = FileStore(path.parent).files if file_store is None else UploadFolder(file_store)
+    folder = DataFolder(data_dir)
     files = FileRestorer(data_dir, report_progress)
     with open_archive(path) as backup:
         manifest = backup.manifest
@@ -84,6 +86,7 @@ def restore_backup(
         hashes = backup.stored_hashes()
         with store.target() as target:
             _ensure_replaceable(target, database_url, force=force)
+            is_folder_free = not folder.has_uploads()
             if not despite_missing_files:
                 _refuse_if_missing(files.find_unavailable(hashes, stored), stored)
             with (
@@ -99,6 +102,8 @@ def restore_backup(
                 if not despite_missing_files:
                     _refuse_if_missing(missing, stored)
                 previous_database_note = target.load(dump, manifest, report_progress)
+    if is_folder_free and manifest.installation:
+        folder.assign(manifest.installation)
     is_moved = manifest.store != store.name
     if not is_moved:  # A move has compared everything before its commit.
         _verify_restored_database(manifest, database_url, report_progress)

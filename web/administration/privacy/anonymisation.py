@@ -21,6 +21,7 @@ from web.administration.privacy.models import PrivacyAction
 from web.administration.privacy.person import DataSubject, PersonUnknown
 from web.administration.privacy.table_descriptions import ColumnKind, TableDescription, Treatment
 from workflows.core.errors import N_, REASON_FIELDS, DomainError
+from workflows.core.files.erasure import erase_files
 from workflows.core.search.indexing import remove_name_from_index
 from workflows.organization.name_order import name_order
 from workflows.organization.positions.capacities import capacities_of
@@ -298,6 +299,8 @@ def _delete_rows(uow: UnitOfWork, description: TableDescription, subject: DataSu
     """Delete the person's own rows, and replace their name in other people's rows."""
     session = uow.session
     condition = _own_rows(uow, description, subject)
+    if condition is not None and description.table == "case_file":
+        erase_files(uow, session.scalars(select(rows.table_of(description).c.sha256).where(condition)))
     if condition is not None and description.table not in _SIGN_IN_TABLES:
         session.execute(delete(rows.table_of(description)).where(condition))
     _replace_names(session, description, subject, reference)

@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Final
 
 from sqlalchemy import ColumnElement, and_, delete, func, select, tuple_
@@ -16,30 +15,24 @@ from web.administration.privacy.index_cleanup import clean_after_purge
 from web.administration.privacy.models import PrivacyAction
 from web.administration.privacy.sections import sections
 from web.administration.privacy.tables import table
+from web.administration.privacy.unused_files import count_expired_files, purge_files
 from web.core.config.settings import Settings
 from web.core.http import post_redirect_get
 from web.core.http.address_log import expired_address_logs
-from workflows.budget.monitoring.visits.queries import unused_by_visits
+from workflows.core.files.erasure import erase_files
 from workflows.core.files.store import DirectoryStore
-from workflows.deadlines.conversation.queries import unused_by_notes
 from workflows.imports.store import IMPORT_RETENTION
 from workflows.participation.committees.agenda import PACK_RETENTION
 from workflows.participation.invitations.contacts import expired_contacts, expired_walk_ins
 from workflows.participation.opinions.contacts import expired_opinion_contacts
 from workflows.participation.partnerships.offers import expired_offers
-from workflows.participation.partnerships.queries import unused_by_partnerships
 from workflows.participation.stakeholders.queries import has_unused_contact
 from workflows.participation.surveys.replies import TEXT_RETENTION
-from workflows.plans.content.storage.image_uses import unused_images
 from workflows.plans.content.storage.images import UPLOAD_RETENTION
 from workflows.plans.documents.book_jobs import DRAFT_BOOK_RETENTION
-from workflows.plans.editions.files import unreferenced_hashes
 
 _ROWS_PER_BATCH: Final = 1_000
-_FILES_PER_BATCH: Final = 200
 _ADDRESS_LOGS: Final = "address_log_files"
-UNUSED_FOR: Final = dt.timedelta(days=1)
-"""How long an unreferenced file is kept, so that an upload in progress has time to store its reference."""
 Progress = Callable[[int, int], None]
 
 
@@ -105,7 +98,7 @@ def count_expired(engine: ProcessEngine, settings: Settings, store: DirectorySto
             ExpiredCount(rule.section or rule.table, _count(read.session, rule)) for rule in rules(settings, read.now)
         ]
     counts.append(ExpiredCount(_ADDRESS_LOGS, len(expired_address_logs(settings.data_dir, SystemClock().now()))))
-    return [*counts, ExpiredCount("files", sum(len(paths) for paths in _unused_file_batches(engine, store)))]
+    return [*counts, ExpiredCount("files", count_expired_files(engine, store))]
 
 
 def purge_expired(
@@ -130,10 +123,7 @@ def purge_expired(
         path.unlink(missing_ok=True)
     counts.append(ExpiredCount(_ADDRESS_LOGS, len(address_logs)))
     clean_after_purge(engine)
-    removed_files = 0
-    for paths in _unused_file_batches(engine, store):
-        removed_files += len(store.remove_unused(paths, before=_file_cutoff()))
-    return [*counts, ExpiredCount("files", removed_files)]
+    return [*counts, ExpiredCount("files", purge_files(engine, store))]
 
 
 def _rule(name: str, column: str, before: dt.datetime) -> RetentionRule:
@@ -179,9 +169,11 @@ def _delete_batch(engine: ProcessEngine, rule: RetentionRule) -> int:
             _log_read_purge(uow.session, rule, len(keys), uow.now)
         if keys:
             in_batch = tuple_(*key).in_(keys) if len(key) > 1 else key[0].in_([row[0] for row in keys])
-            uow.session.execute(
-                delete(sql_table).where(in_batch, rule.expired_condition)
-            )  # a row may be in use again by now
+            statement = delete(sql_table).where(in_batch, rule.expired_condition)  # a row may be in use again by now
+            if rule.table == "content_image":  # The period applies to the image itself.
+                erase_files(uow, uow.session.scalars(statement.returning(sql_table.c.sha256)))
+            else:
+                uow.session.execute(statement)
         return len(keys)
 
 
@@ -200,28 +192,3 @@ def _log_read_purge(session: Session, rule: RetentionRule, count: int, now: dt.d
         )
     )
     session.flush()
-
-
-def _unused_file_batches(engine: ProcessEngine, store: DirectoryStore) -> Iterator[list[Path]]:
-    """Yield the stored files that nothing refers to in batches, followed by the abandoned uploads."""
-    batch: list[Path] = []
-    for path in store.stored_paths():
-        batch.append(path)
-        if len(batch) == _FILES_PER_BATCH:
-            yield _unreferenced(engine, batch)
-            batch = []
-    yield _unreferenced(engine, batch)
-    yield [path for path in store.unfinished_uploads() if path.stat().st_mtime < _file_cutoff()]
-
-
-def _unreferenced(engine: ProcessEngine, paths: Sequence[Path]) -> list[Path]:
-    with engine.reading() as read:
-        unused = unused_images(read.session, unreferenced_hashes(read.session, [path.name for path in paths]))
-        unused = frozenset(unused_by_visits(read.session, unused))
-        unused = frozenset(unused_by_partnerships(read.session, unused))
-        unused = unused_by_notes(read.session, unused)
-    return [path for path in paths if path.name in unused and path.stat().st_mtime < _file_cutoff()]
-
-
-def _file_cutoff() -> float:
-    return (SystemClock().now() - UNUSED_FOR).timestamp()  # File times follow the real clock.

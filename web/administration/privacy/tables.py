@@ -7,6 +7,7 @@ from typing import Final
 from sqlalchemy import Table
 
 from engine import Base
+from web.administration.backups import models as backups
 from web.administration.operations import models as operations
 from web.administration.privacy import models as privacy
 from web.core.http import models as core
@@ -18,6 +19,7 @@ from workflows.budget.monitoring.national import models as national
 from workflows.budget.monitoring.releases import models as delivery
 from workflows.budget.project_changes import models as project_changes
 from workflows.core.calendar import models as calendar
+from workflows.core.files import models as files
 from workflows.data.releases import models as releases
 from workflows.data.subscriptions import models as subscriptions
 from workflows.deadlines.conversation import models as conversation
@@ -41,6 +43,8 @@ from workflows.simulation.test_runs import models as trials
 
 MODEL_MODULES: Final = (
     accounts,
+    backups,
+    files,
     operations,
     privacy,
     processes,

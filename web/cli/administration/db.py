@@ -25,7 +25,7 @@ def upgrade(revision: str) -> None:
     """Upgrade the database schema to this version of Saanphaen. In an empty database, create the tables."""
     from engine import current_revision, has_only_engine_tables, head_revision
     from engine import upgrade as upgrade_schema
-    from web.cli.context import read_settings
+    from web.cli.context import adopt_data_folder, read_settings
     from web.core.config.databases import create_sqlite_folder
 
     url = _database_url()
@@ -40,6 +40,8 @@ def upgrade(revision: str) -> None:
 
         upgrade_sign_in(read_settings(), from_revision=before)
         _add_shipped_positions(url)
+    if (settings := read_settings()).data_dir.is_dir():
+        adopt_data_folder(settings)
     if before == after:
         print_line(f"Nothing to do: the database is at {after}.")
     else:

@@ -32,12 +32,14 @@ from engine import (
 from web.administration.audit.anchors.delivery import RETRY_DELAY, anchor_delivery_channels
 from web.administration.audit.anchors.export_folder import is_export_folder_unavailable
 from web.administration.audit.anchors.latest import count_undelivered_anchors, has_unanchored_entries, latest_anchor_at
+from web.administration.backups.data_folder import DatabaseIdentity, read_identity
 from web.administration.operations.models import WorkerSign
 from web.administration.operations.restart_advice import NO_ADMINISTRATOR_EMAIL, how_to_start_a_worker
 from web.administration.operations.worker import LATE_AFTER
 from web.cli.doctor.allotments import allotment_letters
 from web.cli.doctor.backup_client import backup_client
 from web.cli.doctor.calendar import holiday_calendar
+from web.cli.doctor.data_folder import installation_identity
 from web.cli.doctor.database_access import diagnose_access_error
 from web.cli.doctor.findings import DoctorFinding, Status, failing, good, warning
 from web.cli.doctor.office_key import office_key
@@ -78,6 +80,7 @@ def check_database(settings: Settings) -> Iterator[DoctorFinding]:
     try:
         if read_schema_revision(settings.database_url, timeout=timeout) is None:
             yield failing("database", _l("There is no installation in this database: `saanphaen init` creates one."))
+            yield from installation_identity(DatabaseIdentity(""), settings)
             return
         database = open_database(settings.database_url, patience=timeout)
     except (DatabaseUnavailable, DBAPIError) as error:
@@ -114,6 +117,7 @@ def _check_open_database(settings: Settings, database: Engine) -> Iterator[Docto
     yield _check_clock(database)
     yield _check_search_index(database)
     with database.connect() as connection:
+        yield from installation_identity(read_identity(connection), settings)
         yield from backup_client(connection, settings)
         yield from recovery(connection, settings)
     engine = ProcessEngine.open(settings.database_url)

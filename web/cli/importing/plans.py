@@ -150,13 +150,14 @@ def _read_file(path: Path, limit: int) -> ListFile:
 def _store_book(name: str, data: bytes) -> Attachment:
     from io import BytesIO
 
-    from web.cli.context import read_settings
+    from web.cli.context import adopt_data_folder, read_settings
     from web.core.composition import file_store
     from workflows.core.errors import DomainError
     from workflows.core.files.kinds import KIND_OF_TYPE
     from workflows.core.files.names import clean_name
     from workflows.organization.approvals.commands import Attachment
 
+    adopt_data_folder(read_settings())
     try:
         incoming = file_store(read_settings()).receive(BytesIO(data), name=name)
     except DomainError as error:

@@ -14,8 +14,10 @@ import click
 from flask_babel import gettext as _
 from sqlalchemy.exc import OperationalError
 
+from web.administration.backups.data_folder import DatabaseIdentity, DataFolder, identity_at
 from web.administration.operations.restart_advice import NO_ADMINISTRATOR_EMAIL
 from web.cli.administration.scope import apply_scope, describe_scope
+from web.cli.doctor.data_folder import describe_mismatch
 from web.cli.doctor.report_email import addresses_of_administrators
 from web.cli.init import folders
 from web.cli.init.administrator import (
@@ -121,7 +123,9 @@ def _initialise_and_invite(
     """Initialise the database, invite the administrator if they have never signed in, and print the next steps."""
     with acting_as(service), _private_umask():
         is_new = read_schema_revision(settings.database_url) is None
+        _ensure_own_data_folder(settings, is_new_database=is_new)
         with open_or_initialise(settings.database_url) as engine:
+            DataFolder(settings.data_dir).adopt(identity_at(settings.database_url))
             _report_file(_("Database"), describe_database(settings.database_url), is_new=is_new)
             _report_scope(apply_scope(engine, served_unit), settings)
             _make_office_key(office_seal(engine, settings))
@@ -180,6 +184,13 @@ def _initialise_and_invite(
         _("Use this link to set the password. It is valid once, until %(day)s, and replaces earlier links:", day=until)
     )
     click.echo(one_time_link_url(invitation.token, site))
+
+
+def _ensure_own_data_folder(settings: Settings, *, is_new_database: bool) -> None:
+    """Refuse another installation's data folder. The settings exist by now, because a restore needs them."""
+    identity = DatabaseIdentity("") if is_new_database else identity_at(settings.database_url)
+    if not DataFolder(settings.data_dir).belongs_to(identity):
+        raise InstallationRefused(str(describe_mismatch(identity, settings)))
 
 
 def _report_scope(unit: str, settings: Settings) -> None:

@@ -87,7 +87,7 @@ class DirectoryStore:
         kinds: Sequence[FileKind] = chosen_kinds(DEFAULT_KINDS),
         scanner: Scanner | None = None,
     ) -> None:
-        self._root = root
+        self.root = root
         self._limits = limits or Limits()
         self._kinds = kinds
         self._scanner = scanner or NoScanner()
@@ -149,7 +149,7 @@ class DirectoryStore:
         return OPAQUE
 
     def _receive(self, source: IO[bytes], inspect: Callable[[Path], str]) -> IncomingFile:
-        with _open_temporary_file(self._root) as target:
+        with _open_temporary_file(self.root) as target:
             path = Path(target.name)
             try:
                 sha256, size = self._copy(source, target)
@@ -185,16 +185,16 @@ class DirectoryStore:
 
     def path_of(self, sha256: str) -> Path:
         """Return the path of the file with this hash."""
-        return self._root / sha256[:2] / sha256[2:4] / sha256
+        return self.root / sha256[:2] / sha256[2:4] / sha256
 
     def stored_paths(self) -> Iterator[Path]:
         """Yield the paths of all stored files, ordered by hash."""
-        for folder in sorted(self._root.glob("[0-9a-f][0-9a-f]/[0-9a-f][0-9a-f]")):
+        for folder in sorted(self.root.glob("[0-9a-f][0-9a-f]/[0-9a-f][0-9a-f]")):
             yield from sorted(folder.iterdir())
 
     def unfinished_uploads(self) -> Iterator[Path]:
         """Yield the temporary files of uploads in progress, including those left behind by a crash."""
-        yield from self._root.glob(f"{_INCOMING}*")
+        yield from self.root.glob(f"{_INCOMING}*")
 
     def remove_unused(self, paths: Collection[Path], *, before: float) -> list[Path]:
         """Remove those of the given unreferenced files that were last uploaded before a Unix timestamp.
@@ -214,8 +214,8 @@ class DirectoryStore:
     @contextmanager
     def locked(self) -> Iterator[None]:
         """Keep other processes from adding to the store or removing from it."""
-        self._root.parent.mkdir(parents=True, exist_ok=True)
-        with self._root.with_name(f"{self._root.name}.lock").open("ab") as lock:
+        self.root.parent.mkdir(parents=True, exist_ok=True)
+        with self.root.with_name(f"{self.root.name}.lock").open("ab") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
             yield
 

@@ -23,6 +23,7 @@ from typing_extensions import override
 from engine import ProcessEngine, SigningKey, SystemClock, open_database
 from tests.support.engine.bpmn import process
 from tests.support.servers.fake_dns import refusing_port
+from web.administration.backups.data_folder import DataFolder, identity_at
 from web.administration.operations.worker import HeartbeatWriter
 from web.cli import cli
 from workflows.core.calendar import seed_holidays
@@ -78,6 +79,7 @@ class Installation:
 
     def upload(self, content: bytes) -> Path:
         """Keep a file as the application does, without a row that names it."""
+        DataFolder(self.data_dir).adopt(identity_at(self.url))
         name = hashlib.sha256(content).hexdigest()
         path = self.data_dir / "files" / name[:2] / name[2:4] / name
         path.parent.mkdir(parents=True, exist_ok=True)

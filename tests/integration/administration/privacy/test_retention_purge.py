@@ -9,11 +9,12 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from sqlalchemy import func, select
+from sqlalchemy import delete, func, select
 
 from engine import SYSTEM
 from tests.support.files.hostile_files import PDF, office
 from tests.support.product import Product
+from web.administration.backups.data_folder import DataFolder
 from web.administration.privacy import retention
 from web.administration.privacy.models import PrivacyAction
 from web.administration.privacy.worker import EVERY, DailyPurge
@@ -23,7 +24,7 @@ from workflows.core.files.store import DirectoryStore
 from workflows.notifications.models import Notification
 from workflows.plans.editions.files import add_file
 from workflows.plans.handover.file_copies import get_or_start_draft
-from workflows.plans.models import Document, FileRead
+from workflows.plans.models import Document, FileRead, PlanFile
 from workflows.plans.states import FileRole
 from workflows.processes.tasks.models import TaskDraft
 
@@ -115,26 +116,62 @@ def test_what_is_over_its_time_goes_and_the_rest_stays(product: Product, store: 
     assert product.engine.verify_audit().verified
 
 
-def test_bytes_in_use_stay_and_lost_ones_go_after_a_day(product: Product, store: DirectoryStore) -> None:
-    used, lost, fresh = (store.put(io.BytesIO(content)) for content in (PDF, office(), PDF + b"%%EOF"))
+def purged_files(product: Product, store: DirectoryStore, *, after_days: int = 0) -> int:
+    product.clock.advance(days=after_days)
+    shown = retention.count_expired(product.engine, Settings(), store)[-1]
+    assert retention.purge_expired(product.engine, Settings(), store)[-1] == shown
+    return shown.count
+
+
+def attach(product: Product, stored) -> None:
     with product.engine.unit_of_work(SYSTEM) as uow:
         document = uow.session.scalars(select(Document).where(Document.unit == "TH-52")).one()
         edition = get_or_start_draft(uow.session, document, actor=SYSTEM, now=uow.now)
         add_file(
-            uow.session, document, used, name="a.pdf", role=FileRole.PLAN, actor=SYSTEM, now=uow.now, edition=edition
+            uow.session,
+            document,
+            stored,
+            name=f"{stored.size}.pdf",
+            role=FileRole.ATTACHMENT,
+            actor=SYSTEM,
+            now=uow.now,
+            edition=edition,
         )
-    for stored in (used, lost):
-        age(store.path_of(stored.sha256))
+
+
+@pytest.mark.both_databases
+def test_a_file_goes_two_weeks_after_it_was_last_found_newly_unused(product: Product, store: DirectoryStore) -> None:
+    purged_files(product, store)  # The empty folder is adopted.
+    contents = (PDF, office(), PDF + b"%%EOF", PDF + b"\n%%EOF")
+    used, lost, sent_again, used_again = (store.put(io.BytesIO(content)) for content in contents)
+    attach(product, used)
     crashed = store.receive(io.BytesIO(office({"a.xml": b"<a/>"})))
-    (unfinished,) = store.unfinished_uploads()
-    age(unfinished)
+    for path in (*store.stored_paths(), *store.unfinished_uploads()):
+        age(path)
 
-    swept = {each.kind: each.count for each in retention.purge_expired(product.engine, Settings(), store)}
-
-    assert swept["files"] == 2
-    assert sorted(path.name for path in store.stored_paths()) == sorted([used.sha256, fresh.sha256])
+    assert purged_files(product, store) == 1
     assert list(store.unfinished_uploads()) == []
+    os.utime(store.path_of(sent_again.sha256), (1_100_000_000, 1_100_000_000))
+    attach(product, used_again)
+    assert purged_files(product, store, after_days=13) == 0
+    with product.engine.unit_of_work(SYSTEM) as uow:
+        uow.session.execute(delete(PlanFile).filter_by(sha256=used_again.sha256))
+    assert purged_files(product, store, after_days=1) == 1
+    assert not store.path_of(lost.sha256).exists()
+    assert purged_files(product, store, after_days=14) == 2
+    assert [path.name for path in store.stored_paths()] == [used.sha256]
     crashed.drop()
+
+
+@pytest.mark.parametrize("owner", ["", "another"])
+def test_a_wrong_database_deletes_no_file_even_after_an_upload(product: Product, store: DirectoryStore, owner) -> None:
+    theirs = store.put(io.BytesIO(office()))
+    if owner:
+        DataFolder(store.root.parent).assign(owner)
+    attach(product, store.put(io.BytesIO(PDF)))
+    age(store.path_of(theirs.sha256))
+
+    assert [purged_files(product, store, after_days=days) for days in (0, 15)] == [0, 0]
 
 
 def test_bytes_that_are_sent_again_meanwhile_are_not_taken_for_lost(store: DirectoryStore) -> None:

@@ -18,6 +18,7 @@ from tests.support.plans.rich_chapter import rich_blocks
 from tests.support.plans.seal_checks import alarmed
 from tests.support.plans.writing import DESK
 from tests.support.plans.writing_pages import AGRI, PUBLIC, newest_file, two, writer_browser
+from web.administration.backups.data_folder import DataFolder, identity_at
 from web.administration.backups.stores import referenced_upload_hashes
 from web.administration.privacy.retention import purge_expired
 from web.cli.doctor.database import chapter_images
@@ -113,8 +114,9 @@ def test_an_altered_image_breaks_the_seal(drafting):
 @pytest.mark.both_databases
 def test_clean_up_and_backups_keep_the_images_that_an_undo_needs(database_url, tmp_path):
     with closing(open_hearing(database_url, tmp_path)) as product:
-        (uid, image), unused = illustrated(product), stored(product, "green")
         store, settings = store_of(product), product.app.extensions[EXTENSION].settings
+        DataFolder(store.root.parent).assign(identity_at(database_url).id)
+        (uid, image), unused = illustrated(product), stored(product, "green")
         with product.engine.unit_of_work() as uow:
             commands.remove(uow, LAMPANG, uid, revision=1)
         for path in store.stored_paths():

@@ -90,6 +90,8 @@ TABLES: Final = (
         ("who verified or exported the audit trail", LEGAL_DUTY, "auditors", "for good, as proof"),
     ),
     table("job_queue", Treatment.NONE, "plain:kind,key,payload,error", NO_PERSONAL_DATA),
+    table("web_installation", Treatment.NONE, "plain:id,earlier_uploads", NO_PERSONAL_DATA),
+    table("unused_file", Treatment.NONE, "plain:sha256", NO_PERSONAL_DATA),
     table("web_worker", Treatment.NONE, "plain:name", NO_PERSONAL_DATA),
     table("web_anchor_delivery", Treatment.NONE, "plain:channel", NO_PERSONAL_DATA),
     table(

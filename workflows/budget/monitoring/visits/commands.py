@@ -29,6 +29,7 @@ from workflows.budget.monitoring.visits.tasks import VISIT
 from workflows.core.calendar.local_time import day_of
 from workflows.core.database.entry_notes.commands import note_withdrawal
 from workflows.core.database.ids import is_valid_id
+from workflows.core.files.erasure import erase_files
 from workflows.organization.positions.capacities import split_capacity
 from workflows.organization.structure.installation_scope import planner_of
 
@@ -128,6 +129,7 @@ def withdraw_visit(uow: UnitOfWork, year_id: int, visit_id: int, reason: str = "
     visit.withdrawn = True
     visit.changed_by = uow.actor.id
     visit.changed_at = uow.now
+    erase_files(uow, (sha256 for photo in visit.photos for sha256 in (photo.sha256, photo.small_sha256)))
     visit.photos.clear()
     note_withdrawal(uow, "visit", visit_id, reason)
     reschedule_checks(uow, year_id)

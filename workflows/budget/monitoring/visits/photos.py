@@ -18,6 +18,7 @@ from workflows.budget.monitoring.visits.models import Photo, Visit
 from workflows.budget.monitoring.visits.states import Location
 from workflows.core.calendar import day_of
 from workflows.core.charts.geometry import is_in_province
+from workflows.core.files.erasure import erase_files
 from workflows.core.files.errors import ImageRefused
 from workflows.core.files.kinds import PHOTOGRAPHS, chosen_kinds
 from workflows.core.files.photographs import Coordinates, Photograph
@@ -99,9 +100,11 @@ def withdraw_approval(uow: UnitOfWork, year_id: int, visit_id: int, photo_id: in
 
 
 def delete_photo(uow: UnitOfWork, year_id: int, visit_id: int, photo_id: int) -> None:
-    """Delete a photograph. The retention purge removes its files later."""
+    """Delete a photograph. The next purge removes its files."""
     _site, visit = editable_visit(uow, year_id, visit_id)
-    visit.photos.remove(get_visit_photo(visit, photo_id))
+    photo = get_visit_photo(visit, photo_id)
+    visit.photos.remove(photo)
+    erase_files(uow, (photo.sha256, photo.small_sha256))
 
 
 def _locate(site: Site, place: Coordinates | None) -> Location:

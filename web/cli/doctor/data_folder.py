@@ -1,0 +1,45 @@
+"""Checks that the data folder and the database belong to the same installation."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from flask_babel import LazyString
+from flask_babel import lazy_gettext as _l
+
+from web.administration.backups.data_folder import DatabaseIdentity, DataFolder
+from web.cli.doctor.findings import DoctorFinding, failing
+from web.core.config.databases import describe_database
+from web.core.config.settings import Settings
+
+
+def installation_identity(database: DatabaseIdentity, settings: Settings) -> Iterator[DoctorFinding]:
+    """Report a data folder that is not this database's. Otherwise there is no finding."""
+    folder = DataFolder(settings.data_dir)
+    try:
+        if not folder.belongs_to(database):
+            yield failing(
+                "identity", describe_mismatch(database, settings), database=database.id, folder=folder.owner()
+            )
+    except OSError as error:
+        yield failing("identity", _l("This could not be checked."), kind=type(error).__name__)
+
+
+def describe_mismatch(database: DatabaseIdentity, settings: Settings) -> LazyString:
+    """Explain that the data folder is another installation's, and name the remedies."""
+    names = {"folder": str(settings.data_dir), "database": describe_database(settings.database_url)}
+    if not database.id:
+        return _l(
+            "The data folder %(folder)s belongs to an installation that is not in the database %(database)s. Correct "
+            "SAANPHAEN_DATABASE_URL. If that database is lost, run `saanphaen restore` with a backup. For a new "
+            "installation, name another folder in SAANPHAEN_DATA_DIR.",
+            **names,
+        )
+    return _l(
+        "The data folder %(folder)s belongs to another installation than the database %(database)s, so no upload or "
+        "backup is deleted. Correct SAANPHAEN_DATABASE_URL or SAANPHAEN_DATA_DIR. Only if no other database needs the "
+        "folder's files, write %(identity)s into %(file)s.",
+        identity=database.id,
+        file=str(DataFolder(settings.data_dir).identity_file),
+        **names,
+    )
