@@ -150,7 +150,6 @@ def test_notifications_wait_until_the_provider_issues_a_token(sqlite_url, values
         ("smtp_oauth_token_url", "http://login.example/token"),
         ("smtp_oauth_token_url", "https://[::1"),
         ("smtp_url", ""),
-        ("smtp_url", "smtp://mail.example"),
         ("smtp_url", "smtps://user:password@mail.example"),
     ],
 )

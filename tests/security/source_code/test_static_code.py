@@ -109,6 +109,7 @@ ALLOWED = {
         "connects out",
     ): "looks up the addresses of a host for mail and for the guard; connects nowhere",
     ("web/core/outbound/smtp/connection.py", "connects out"): "the mail server, at the address of the settings",
+    ("web/core/outbound/smtp/starttls.py", "connects out"): "it only encrypts the connection to the mail server",
     (
         "web/core/outbound/http_client.py",
         "connects out",

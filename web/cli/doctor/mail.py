@@ -13,6 +13,7 @@ from web.core.config.settings import Settings
 from web.core.outbound.certificates import CERTIFICATE_REJECTED
 from web.core.outbound.smtp import MailUnavailable, check
 from web.core.outbound.smtp.connection import invalid_addresses
+from web.core.outbound.smtp.starttls import TLS_NOT_OFFERED
 from web.core.text.notifications import describe_delivery_failure
 from workflows.notifications.delivery.log import encode_failure
 
@@ -48,7 +49,7 @@ def _check_server(settings: Settings, *, knows_receivers: bool) -> DoctorFinding
             message = _l(
                 "The mail server %(server)s does not accept name and password: see SAANPHAEN_SMTP_URL.", **placeholders
             )
-        if error.reason.startswith(("oauth_", "proxy_", CERTIFICATE_REJECTED)):
+        if error.reason.startswith(("oauth_", "proxy_", TLS_NOT_OFFERED, CERTIFICATE_REJECTED)):
             message = LazyString(describe_delivery_failure, encode_failure(error.reason, error.answer))
         return failing("mail", message, configured=True, reason=error.reason)
     if not refused:

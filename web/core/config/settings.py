@@ -16,7 +16,7 @@ from web.core.config.providers import Provider, describe_missing_setting
 from web.core.config.setting_parsers import MIN_SECRET_LENGTH, SETTING_PARSERS
 from web.core.config.settings_file import MACHINE
 from web.core.config.settings_file import SETTINGS_FILE_VARIABLE as FILE_VARIABLE
-from web.core.outbound.host_resolution import is_public_name, is_this_machine
+from web.core.outbound.host_resolution import is_public_name
 from workflows.core.files.kinds import DEFAULT_KINDS
 
 if TYPE_CHECKING:
@@ -324,11 +324,8 @@ class Settings:
             return
         if missing := [PREFIX + name.upper() for name in ("smtp_url", *required) if not getattr(self, name)]:
             raise SettingsError(f"{', '.join(missing)}: expected a value, since email is set up to use OAuth")
-        server = self.mail_server
-        if server.password:
+        if self.mail_server.password:
             raise SettingsError("SAANPHAEN_SMTP_URL: expected no password, since email is set up to use OAuth")
-        if server.scheme == "smtp" and not is_this_machine(server.host):
-            raise SettingsError("SAANPHAEN_SMTP_URL: expected smtp+starttls:// or smtps://, to encrypt the OAuth token")
 
     @property
     def mail_server(self) -> SmtpServer:

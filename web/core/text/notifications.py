@@ -91,6 +91,10 @@ DELIVERY_TROUBLES: dict[str, LazyString] = {
         "is enabled for it."
     ),
     "oauth_not_offered": _l("The mail server does not offer XOAUTH2: see SAANPHAEN_SMTP_URL."),
+    "tls_not_offered": _l(
+        "The mail server does not offer encryption (STARTTLS), so neither a password nor email was sent. Ask its "
+        "operator to enable it, or use smtps:// in SAANPHAEN_SMTP_URL."
+    ),
     "muted": _l("The person has muted this plan."),
     "slow": _l("Earlier messages took too long. This one is next."),
     "other_key": _l("The worker and the web server have different secret keys: see SAANPHAEN_SECRET_KEY."),

@@ -33,6 +33,7 @@ _LASTING_FAILURES: Final = (
     "mail_policy",
     "no_access",
     "oauth_not_offered",
+    "tls_not_offered",
     "proxy_failed",
     "proxy_unsupported",
     "host_unchecked",

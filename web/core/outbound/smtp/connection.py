@@ -31,6 +31,7 @@ from web.core.outbound.smtp.reply_codes import (
     token_error,
 )
 from web.core.outbound.smtp.servers import SmtpServer
+from web.core.outbound.smtp.starttls import require_starttls, try_starttls
 
 if TYPE_CHECKING:
     from _typeshed import ReadableBuffer
@@ -217,14 +218,14 @@ class _SmtpClient(smtplib.SMTP):
 
     def __init__(self, server: SmtpServer, address: tuple[str, int], timeout: float) -> None:
         self._server = server
-        self._address = address
+        self.address = address
         self._reply_timeout = timeout
         self.is_used = False
         self.has_sent_content = False  # of the current email
         super().__init__(server.host, server.port, timeout=timeout)
 
     def _get_socket(self, _host: str, _port: int, timeout: float) -> socket.socket:
-        sock = socket.create_connection(self._address, min(timeout, _CONNECT_TIMEOUT))
+        sock = socket.create_connection(self.address, min(timeout, _CONNECT_TIMEOUT))
         sock.settimeout(timeout)
         if self._server.scheme == "smtps":
             return ssl.create_default_context().wrap_socket(sock, server_hostname=self._server.host)
@@ -255,8 +256,12 @@ def _open(server: SmtpServer, timeout: float, token: str = "") -> _SmtpClient:
     with ExitStack() as on_failure:
         smtp = _dial(server, timeout)
         on_failure.callback(smtp.close)
-        if server.scheme == "smtp+starttls":
-            smtp.starttls(context=ssl.create_default_context())
+        if server.needs_verified_starttls(smtp.address[0]):
+            require_starttls(smtp)
+        elif server.scheme == "smtp" and not try_starttls(smtp):
+            smtp.close()  # A failed handshake leaves the connection unusable.
+            smtp = _SmtpClient(server, smtp.address, timeout)
+            on_failure.callback(smtp.close)
         smtp.ehlo_or_helo_if_needed()
         if token:
             _xoauth2(smtp, server.user, token)

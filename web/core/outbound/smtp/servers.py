@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Final
 from urllib.parse import unquote, urlsplit
 
+from web.core.outbound.host_resolution import is_this_machine
 from web.core.outbound.smtp.oauth import OAuthClient
 
 _PORTS: Final = {"smtp": 25, "smtps": 465, "smtp+starttls": 587}
@@ -24,9 +25,18 @@ class SmtpServer:
     demo_dir: Path | None = None  # the demo stores emails there and connects to no server
     oauth: OAuthClient | None = None  # signs `user` in with XOAUTH2 instead of the password
 
+    def needs_verified_starttls(self, ip_address: str) -> bool:
+        """Return whether a connection to this address of the server must use STARTTLS with a trusted certificate.
+
+        With `smtp://`, that is so whenever credentials would leave this machine.
+        """
+        signs_in = bool(self.user or self.password or self.oauth)
+        is_loopback = is_this_machine(self.host) and is_this_machine(ip_address)
+        return self.scheme == "smtp+starttls" or (self.scheme == "smtp" and signs_in and not is_loopback)
+
 
 def read_address(url: str, *, allow_demo: bool = True) -> SmtpServer:
-    """Parse `smtp://[user:password@]host[:port]`. `smtps://` uses implicit TLS, `smtp+starttls://` STARTTLS.
+    """Parse `smtp://[user:password@]host[:port]`. `smtps://` uses TLS at once, and `smtp+starttls://` demands STARTTLS.
 
     Raises:
         ValueError: The URL does not have this form.
