@@ -38,6 +38,7 @@ from workflows.core.richtext.blocks import TEXT_KINDS
 from workflows.core.thai import shortened
 from workflows.organization.units import cluster_members_at
 from workflows.participation.opinions import public_queries
+from workflows.participation.opinions.contacts import has_contacts
 from workflows.participation.opinions.errors import RoundNotOpen
 from workflows.participation.opinions.intake import public_submission
 from workflows.participation.opinions.intake.rate_limits import SubmissionSource
@@ -106,12 +107,14 @@ def send(unit: str, cycle: str, number: int) -> Response:
 def privacy() -> Response:
     """Explain which data about a sender is stored, why and for how long."""
     settings = composition().settings
+    with reading() as read:
+        keeps_email_addresses = has_mail(settings) or has_contacts(read.session)
     return cacheable_response(
         render_template(
             "public/privacy.html",
-            has_mail=has_mail(settings),
+            keeps_email_addresses=keeps_email_addresses,
             retention_days=settings.keep_contacts.days,
-            address_log=settings.address_log,
+            addresses=address_log.kept_addresses(settings),
             address_log_days=address_log.RETENTION_DAYS,
         )
     )

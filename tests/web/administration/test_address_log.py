@@ -59,6 +59,26 @@ def test_the_log_and_the_notice_follow_the_setting(sqlite_url, tmp_path, setting
     assert (NOT_KEPT in page) == (setting != "everybody")
 
 
+@pytest.mark.parametrize("earlier", ["everybody", "staff"])
+@pytest.mark.parametrize("later", ["staff", "nobody"])
+def test_the_notice_mentions_the_files_of_an_earlier_setting_until_they_are_deleted(
+    sqlite_url, tmp_path, earlier, later
+):
+    of_visitors, of_staff = "ระบบเคยบันทึกหมายเลข IP ของผู้เข้าชม", "หมายเลข IP ของเจ้าหน้าที่ที่เข้าสู่ระบบ"
+    with closing(Product(sqlite_url, tmp_path, address_log=earlier)) as product:
+        product.browser(product.holder(NESDC).actor.id).get("/tasks")
+        product.app.test_client().get("/p/privacy")
+
+    with closing(Product(sqlite_url, tmp_path, prepared=True, address_log=later)) as product:
+        while_kept = product.app.test_client().get("/p/privacy").text
+        for path in tmp_path.glob("address-log/*"):
+            path.unlink()
+        afterwards = product.app.test_client().get("/p/privacy").text
+
+    assert (of_visitors in while_kept, of_staff in while_kept) == (earlier == "everybody", earlier == "staff")
+    assert (of_visitors in afterwards, of_staff in afterwards) == (False, later == "staff")
+
+
 def test_the_api_is_logged_and_a_log_that_cannot_be_written_stops_no_page(sqlite_url, tmp_path):
     with closing(Product(sqlite_url, tmp_path, address_log="everybody", api=True)) as product:
         (tmp_path / "address-log").touch()

@@ -61,6 +61,11 @@ def store_contact(session: Session, opinion: Opinion, contact: EncryptedContact,
     )
 
 
+def has_contacts(session: Session) -> bool:
+    """Return whether any sender's email address is stored."""
+    return session.scalar(select(Contact.opinion_id).limit(1)) is not None
+
+
 def queue_update(session: Session, group_ids: Collection[int], *, now: dt.datetime) -> None:
     """Queue an email that notifies the senders in these topics that the plan has changed since their answer."""
     members = select(Opinion.id).where(Opinion.group_id.in_(group_ids), IS_ADMITTED)

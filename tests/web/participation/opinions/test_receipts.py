@@ -175,6 +175,18 @@ def test_a_mailbox_is_told_once_without_a_word_of_the_sender_and_then_forgotten(
     assert (left_after(mailing, days=29), teller(mailing).send_due(), left_after(mailing, days=2)) == (4, 0, 0)
 
 
+def test_the_privacy_notice_mentions_stored_addresses_after_email_is_turned_off(mailing, monkeypatch):
+    def is_mentioned():
+        return "อีเมล หากท่านให้ไว้" in mailing.app.test_client().get("/p/privacy").text
+
+    receipt = send_public_opinion(mailing, WISH, {"email": "malee@example.com"})
+    monkeypatch.setattr("web.public.opinion_form.has_mail", lambda _settings: False)
+    while_stored = is_mentioned()
+    post(mailing, f"{receipt}/forget")
+
+    assert (while_stored, is_mentioned()) == (True, False)
+
+
 def test_a_sender_is_emailed_once_when_an_effect_is_lost_and_once_when_it_is_restored(mailing, office):
     receipt, *_others = (
         send_public_opinion(mailing, WISH, {"email": f"{name}@example.com"}) for name in ("malee", "old", "other")
