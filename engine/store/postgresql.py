@@ -220,6 +220,9 @@ class PostgresDialect(PGDialect_psycopg):
                 reason="encoding",
             )
         connection.disable_driver_prepare()
+        if not (connection.info.parameter_status("DateStyle") or "").startswith("ISO"):  # The driver reads no other.
+            connection.execute("SET DateStyle = ISO")  # PgBouncer keeps this setting for each client.
+            connection.commit()
         return connection
 
     @override

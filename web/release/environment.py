@@ -21,7 +21,9 @@ from typing import Final
 
 LOCK: Final = Path(__file__).resolve().parents[2] / "constraints.txt"
 NEWEST_TESTED: Final = (3, 13)
-_REMEDY: Final = "Check the internet connection, or ask an administrator to run: apt-get install python3-venv"
+# The distribution's pip may not run on a Python that was added later, so the remedy names this Python's own package.
+_VENV_PACKAGE: Final = f"python{sys.version_info.major}.{sys.version_info.minor}-venv"
+_REMEDY: Final = f"Check the internet connection, or ask an administrator to run: apt-get install {_VENV_PACKAGE}"
 
 
 def create(folder: Path) -> None:
@@ -56,7 +58,7 @@ def _distribution_wheel(folder: Path) -> Path:
     """Download and unpack the distribution's package of pip. The package lists are private, so it needs no root."""
     (folder / "lists" / "partial").mkdir(parents=True)
     apt = ("apt-get", "-qq", "-o", f"Dir::State::Lists={folder / 'lists'}", "-o", f"Dir::Cache={folder}")
-    _run(*apt, "update")
+    _run(*apt, "update", check=False)  # It fails if any source does, such as a DVD, although the needed list arrived.
     _run(*apt, "download", "python3-pip-whl", cwd=folder)
     _run("dpkg-deb", "--extract", next(folder.glob("python3-pip-whl*.deb")), folder / "package")
     return next(folder.glob("package/**/pip-*.whl"))

@@ -1,6 +1,9 @@
-"""`init` and `doctor` notice a PostgreSQL database that cannot store or index Thai."""
+"""`init` and `doctor` notice a PostgreSQL database that cannot store or index Thai, and any date style works."""
+
+import datetime as dt
 
 import pytest
+from sqlalchemy import make_url
 
 from engine import open_database
 from web.cli.doctor.database import _check_search_index, check_database
@@ -51,3 +54,16 @@ def test_the_doctor_checks_that_thai_is_indexed(create_database, locale, status)
     database.dispose()
 
     assert finding.status == status
+
+
+@pytest.mark.parametrize("style", ["SQL, DMY", "German", "Postgres, MDY"])
+def test_times_are_read_whatever_the_servers_date_style(postgres, create_database, style):
+    url = create_database("UTF8")
+    postgres._execute_statement(f"ALTER DATABASE {make_url(url).database} SET DateStyle = '{style}'")
+    database = open_database(url)
+    with database.connect() as connection:
+        connection.rollback()  # The setting must outlast a transaction.
+        moment = connection.exec_driver_sql("SELECT timestamptz '2027-01-05 09:30+07'").scalar()
+    database.dispose()
+
+    assert moment == dt.datetime(2027, 1, 5, 2, 30, tzinfo=dt.UTC)

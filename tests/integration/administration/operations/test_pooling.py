@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from sqlalchemy import make_url
 
 from engine import InvalidArgument, ProcessEngine, SigningKey, open_database
 from tests.integration.administration.operations.conftest import Installation
@@ -25,6 +26,8 @@ def pooled(postgres: Postgres) -> Iterator[str]:
     """An empty database behind a pool of two connections."""
     program("pgbouncer")
     url = postgres.create_empty()
+    # The driver cannot read this style, so each client of the pool must set its own.
+    postgres._execute_statement(f"ALTER DATABASE {make_url(url).database} SET DateStyle = 'SQL, DMY'")
     with tempfile.TemporaryDirectory() as folder:
         Path(folder).chmod(0o755)  # pgbouncer runs as another user
         with programs.pgbouncer(Path(folder) / "pgbouncer", url, port=free_port(), pool=2) as (_program, through):
