@@ -40,12 +40,14 @@ def _without_messages(error: BaseException, copies: dict[int, BaseException]) ->
         return copies[id(error)]
     kind = type(error)
     names = {"__module__": kind.__module__, "__qualname__": kind.__qualname__}
-    copy: BaseException
+    copy_class: type[BaseException]
     if isinstance(error, BaseExceptionGroup):
         members = [_without_messages(member, copies) for member in error.exceptions]
-        copy = type(kind.__name__, (ExceptionGroup,), names)("", members)
+        copy_class = type(kind.__name__, (ExceptionGroup,), names)
+        copy = copy_class("", members)
     else:
-        copy = type(kind.__name__, (Exception,), names)()
+        copy_class = type(kind.__name__, (Exception,), names)
+        copy = copy_class()
     copies[id(error)] = copy
     if error.__cause__ is not None:
         copy.__cause__ = _without_messages(error.__cause__, copies)

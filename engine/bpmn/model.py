@@ -80,7 +80,7 @@ class Expression:
 
 
 @dataclass(frozen=True, slots=True)
-class Mapping_:  # noqa: N801 - `Mapping` is taken by the standard library
+class Mapping_:
     """One zeebe:input or zeebe:output: the source is evaluated, the result goes to the target variable path."""
 
     source: Expression

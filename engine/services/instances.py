@@ -368,8 +368,8 @@ class Instances:
         counts: dict[int, dict[str, int]] = {}
         for row in self._tx.connection.execute(count_by_state):
             counts.setdefault(row.definition_id, {"incidents": 0})[row.state] = row.runs
-        for row in self._tx.connection.execute(count_with_incident):
-            counts.setdefault(row.definition_id, {})["incidents"] = row.runs
+        for definition_id, count in self._tx.connection.execute(count_with_incident):
+            counts.setdefault(definition_id, {})["incidents"] = count
         return counts
 
     def tokens(self, instance_id: str) -> list[Token]:

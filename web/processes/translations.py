@@ -129,7 +129,7 @@ def _validation_error(row: TranslationRow) -> str:
     return ""
 
 
-def _url(**changes: object) -> str:
+def _url(**changes: Any) -> str:
     query: dict[str, Any] = {
         name: getattr(TranslationsQuery(), name) for name in ("draft", "definition", "q", "all", "start")
     }

@@ -10,6 +10,7 @@ import io
 import re
 import sys
 from collections.abc import Iterator
+from contextlib import redirect_stderr
 from pathlib import Path
 
 from babel.messages.catalog import Catalog
@@ -95,10 +96,13 @@ def collect() -> Catalog:
     catalogue = Catalog(project="Saanphaen", charset="utf-8")
     with MAPPING.open(encoding="utf-8") as file:
         methods, options = parse_mapping_cfg(file)  # type: ignore[no-untyped-call]  # Babel types it in part
-    extracted = extract_from_dir(str(HERE), methods, options, keywords=KEYWORDS, comment_tags=("Translators:",))
+    # Babel warns about each f-string that fills a placeholder. Ruff already reports one that is itself the message.
+    with redirect_stderr(io.StringIO()):
+        extracted = list(extract_from_dir(str(HERE), methods, options, KEYWORDS, comment_tags=("Translators:",)))
+        marked_texts = [*in_f_strings(HERE), *_marked_texts(WORKFLOWS)]
     for _file, _line, message, comments, context in extracted:
         catalogue.add(message, None, auto_comments=comments, context=context)
-    for message in (*in_f_strings(HERE), *_marked_texts(WORKFLOWS)):
+    for message in marked_texts:
         catalogue.add(message, None)
     for rule in (*GATE_RULES.values(), *DOMAIN_RULES.values()):  # the pages translate their messages
         catalogue.add(rule.message, None)

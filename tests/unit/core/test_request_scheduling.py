@@ -71,7 +71,7 @@ def test_each_kind_of_caller_is_waited_for_as_long_as_it_may_need(
     house.answered(house.get("/quick"))
     house.call(b"")
     house.call(b"GET / HTTP/1.1\r\n")
-    house.call(b"POST / HTTP/1.1\r\nContent-Length: 9\r\n\r\nhalf")
+    house.call(b"POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n\r\nhalf")
     house.until(lambda: not any(line.requests for line in house.server.lines()))
     in_hand = house.get("/hold/a")
 
@@ -93,7 +93,9 @@ def test_a_stop_does_not_wait_long_for_who_has_nothing_to_ask(house: House, monk
 def test_of_too_many_slow_uploads_the_longest_silence_ends(house: House, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(serving, "_MAX_SLOW_UPLOADS", 1)
     house.open()
-    first, _second = (house.call(b"POST / HTTP/1.1\r\nContent-Length: 900000\r\n\r\n" + b"a" * 70_000) for _ in "ab")
+    first, _second = (
+        house.call(b"POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 900000\r\n\r\n" + b"a" * 70_000) for _ in "ab"
+    )
 
     assert [lines_after(house, seconds, monkeypatch) for seconds in (2, 11)] == [2, 1]
     house.until(lambda: first.recv(1) == b"")

@@ -24,8 +24,6 @@ from web.core.runtime.logs import log
 
 MAX_HEADER_BYTES: Final = 64 * 1024
 _FIRST_LINE: Final = re.compile(rb"[A-Z-]+ (?:/|\*|https?://)[^\x00-\x20\x7f]* HTTP/1\.[01]\r\n")
-_FOLDED_HEADER: Final = re.compile(rb"\r\n[ \t]")
-_TRANSFER_ENCODING: Final = re.compile(rb"\r\ntransfer-encoding:[ \t]*([^\r]*)")
 
 
 class StrictRequestParser(HTTPRequestParser):  # type: ignore[misc]  # waitress has no types
@@ -45,15 +43,14 @@ class StrictRequestParser(HTTPRequestParser):  # type: ignore[misc]  # waitress 
     @override
     def received(self, data: bytes) -> int:
         consumed = len(data)
+        head = b"" if self.headers_finished else self.header_plus + data  # waitress forgets a head that is too large
         try:
             consumed = super().received(data)
-        except ValueError:  # a number or host that Python cannot parse
-            self._refuse(HTTPStatus.BAD_REQUEST, "InvalidValue")
         except OSError:  # large bodies are kept in the temporary folder
             self._refuse(HTTPStatus.SERVICE_UNAVAILABLE, "NoRoomOnDisk")
         if not self.headers_finished and b"\n\n" in self.header_plus:
             self._refuse(HTTPStatus.BAD_REQUEST, "InvalidLineEnd")
-        if isinstance(self.error, RequestHeaderFieldsTooLarge) and b"\n" not in self.header_plus[:MAX_REQUEST_LINE]:
+        if isinstance(self.error, RequestHeaderFieldsTooLarge) and b"\n" not in head[:MAX_REQUEST_LINE]:
             self._refuse(HTTPStatus.REQUEST_URI_TOO_LONG, "LongRequestLine")
         if self.body_bytes_received > self._body_limit:
             self._refuse(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, "EndlessBody")
@@ -65,14 +62,11 @@ class StrictRequestParser(HTTPRequestParser):  # type: ignore[misc]  # waitress 
     @override
     def parse_header(self, header_plus: bytes) -> None:
         super().parse_header(header_plus)
-        codings = [coding.strip() for coding in _TRANSFER_ENCODING.findall(header_plus.lower())]
         if len(self.first_line) > MAX_REQUEST_LINE:
             self._refuse(HTTPStatus.REQUEST_URI_TOO_LONG, "LongRequestLine")
         elif not _FIRST_LINE.match(header_plus):
             self._refuse(HTTPStatus.BAD_REQUEST, "InvalidRequestLine")
-        elif _FOLDED_HEADER.search(header_plus) or "," in self.headers.get("HOST", ""):
-            self._refuse(HTTPStatus.BAD_REQUEST, "InvalidHeader")
-        elif codings and (codings != [b"chunked"] or not self.chunked or "CONTENT_LENGTH" in self.headers):
+        elif self.chunked and b"\r\ncontent-length:" in header_plus.lower():
             self._refuse(HTTPStatus.BAD_REQUEST, "TwoLengths")
         elif self.chunked or self.content_length > MAX_ORDINARY_BYTES:
             self._body_limit = self._body_limit_for(self.headers.get("COOKIE", ""))

@@ -157,13 +157,6 @@ class ResponseTask(WSGITask):  # type: ignore[misc]  # waitress has no types
             self.request.headers["CONNECTION"] = "close"
         return super().build_response_header()
 
-    @override
-    def set_close_on_finish(self) -> None:
-        """Keep the connection after status 204. waitress would close it, because the response states no length."""
-        may_stay_open = self.version == "1.1" and "close" not in self.request.headers.get("CONNECTION", "").lower()
-        if not (may_stay_open and self.status.startswith("204")):
-            super().set_close_on_finish()
-
 
 class ClientConnection(HTTPChannel):  # type: ignore[misc]  # waitress has no types
     """A client's connection.

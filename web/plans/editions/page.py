@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from functools import lru_cache
-from typing import Final, Generic, TypeVar
+from typing import Any, Final, Generic, TypeVar
 
 from flask import request, url_for
 from flask_babel import LazyString
@@ -134,7 +134,7 @@ def build_content_page(
 def object_url_in_edition(content: Content, file_id: int, uid: str) -> str:
     """Return the URL of an object on the page of a content file."""
     name, page = _object_locations(content)[uid]
-    parameters = plan_url_arguments(content.frame.plan) | ({name: page} if page > 1 else {})
+    parameters: dict[str, Any] = plan_url_arguments(content.frame.plan) | ({name: page} if page > 1 else {})
     return url_for("plans.content.show", file_id=file_id, _anchor=f"object-{uid}", **parameters)
 
 

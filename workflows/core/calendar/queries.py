@@ -131,4 +131,5 @@ def _count_by_revision(session: Session, column: Any, revision_ids: Sequence[int
 
 def _holiday_from_row(row: Row[Any]) -> StoredHoliday:
     values = {field.name: getattr(row, field.name) for field in fields(StoredHoliday)}
-    return StoredHoliday(**values | {"kind": HolidayKind(row.kind)})
+    values["kind"] = HolidayKind(row.kind)
+    return StoredHoliday(**values)

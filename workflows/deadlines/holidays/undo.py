@@ -105,7 +105,7 @@ def _inverse_change(session: Session, stored: StoredImport) -> ChangeCalendar:
     earlier = select(CalendarRevision.announced_until).where(CalendarRevision.id < revision.id)
     previous_until = session.scalar(earlier.order_by(CalendarRevision.id.desc()).limit(1))
     change = CalendarChange(
-        add=[SeedHoliday(**row._asdict() | {"kind": HolidayKind(row.kind)}) for row in replaced],
+        add=[SeedHoliday(**{**row._asdict(), "kind": HolidayKind(row.kind)}) for row in replaced],
         withdraw=session.scalars(added).all(),
         # Restore the date up to which holidays are announced only if the import was the last to change it.
         announced_until=previous_until

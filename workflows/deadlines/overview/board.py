@@ -6,9 +6,9 @@ import datetime as dt
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import Final
+from typing import Any, Final
 
-from sqlalchemy import bindparam, case, func, null, select
+from sqlalchemy import Select, bindparam, case, func, null, select
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import DaysOff, day_of, is_late_in_sql, late_from
@@ -115,7 +115,7 @@ class DeadlineBoard:
 
 _NOW: Final = bindparam("now", type_=_DEADLINE.due.type)
 _IS_LATE: Final = is_late_in_sql(_DEADLINE.due, _DEADLINE.started_at, _NOW)
-_TOTALS_BY_STEP: Final = select(
+_TOTALS_BY_STEP: Final[Select[*tuple[Any, ...]]] = select(
     _DEADLINE.unit,
     _DEADLINE.process_id,
     _DEADLINE.element_id,

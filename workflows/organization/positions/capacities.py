@@ -183,7 +183,7 @@ def _sorted_holders(rows: list[dict[str, Any]]) -> list[Holder]:
     """Convert rows to holders: appointments before acting orders, each oldest first."""
     # The key function also removes `id`, which is not a field of `Holder`.
     rows.sort(key=lambda row: (row["order"] is not None, row["valid_from"], row.pop("id")))
-    return [Holder(**row | {"kind": row["kind"] and ActingKind(row["kind"])}) for row in rows]
+    return [Holder(**{**row, "kind": row["kind"] and ActingKind(row["kind"])}) for row in rows]
 
 
 def _capacities_query(

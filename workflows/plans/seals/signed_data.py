@@ -28,7 +28,7 @@ def digest_of(algorithm: Any, parts: Iterable[bytes | memoryview], hashes: Colle
     Raises:
         ValueError: The algorithm is not one of `hashes`.
     """
-    name = algorithm["algorithm"].native
+    name: str = algorithm["algorithm"].native
     if name not in hashes:
         raise ValueError(f"Expected one of the hash algorithms {sorted(hashes)}, but got {name}.")
     digest = hashlib.new(name)

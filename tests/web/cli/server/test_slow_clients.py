@@ -261,7 +261,10 @@ def test_who_asks_first_is_told_to_go_on(site: Site) -> None:
         (FORM + b"Content-Length: 0\r\nTransfer-Encoding:\r\n\r\n", 400),
         (FORM + b"Content-Length: 1\r\nContent-Length: 2\r\n\r\nab", 400),
         (FORM + b"Content-Length: " + b"9" * 5000 + b"\r\n\r\n", 400),
-        (FORM + b"Transfer-Encoding: chunked, chunked\r\n\r\n0\r\n\r\n", 400),
+        (FORM + b"Transfer-Encoding: chunked, chunked\r\n\r\n0\r\n\r\n", 501),
+        (b"GET /?name=Somchai HTTP/1.1\r\n\r\n", 400),
+        (b"GET / HTTP/1.1\r\nHost: x\r\nX-A:" + b" " * 60_000 + b"\0Somchai\r\n\r\n", 400),
+        (b"GET /?name=Somchai" + b"i" * 70_000, 414),
         (FORM + b"Expect: 100-continue\r\nContent-Length: Somchai\r\n\r\n", 400),
         (b"POST / HTTP/1.0\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n", 400),
         (b"GET / HTTP/1.1\r\nHost: x\r\nHost: Somchai\r\n\r\n", 400),
@@ -284,6 +287,6 @@ def test_what_is_no_http_is_logged_without_what_was_said_or_who_said_it(site: Si
 
     log = Path(site.home / "serve.log").read_text("utf-8")
     told = [json.loads(line) for line in log.splitlines() if "request_unreadable" in line]
-    assert told[-1]["kind"] == "InvalidRequestLine"
+    assert told[-1]["kind"] == "BadRequest"
     assert "Somchai" not in log
     assert "127.0.0.1" not in log.partition('"serving"')[2].partition("\n")[2]

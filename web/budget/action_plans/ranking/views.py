@@ -264,7 +264,7 @@ def _is_projector() -> bool:
 
 def _url(endpoint: str, document_id: int, **query: Any) -> str:
     """Return a URL that keeps the chosen list and view."""
-    current_query = {
+    current_query: dict[str, Any] = {
         "list": "ministries" if _is_ministries() else None,
         "view": "projector" if _is_projector() else None,
     }

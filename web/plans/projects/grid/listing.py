@@ -53,7 +53,7 @@ class Facets(NamedTuple):
     offices: Mapping[str, str]  # The offices' names by code.
 
 
-def grid_url(endpoint: str = "projects.index", **changed: object) -> str:
+def grid_url(endpoint: str = "projects.index", **changed: Any) -> str:
     """Return a URL in the current plan that keeps the grid's filters, order and page."""
     grid = GridQuery()
     arguments = grid.filters | {"sort": grid.sort, "activities": grid.activities, "page": grid.page}

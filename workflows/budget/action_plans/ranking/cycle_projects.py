@@ -109,7 +109,7 @@ class CycleProjects:
         query = query.order_by(BudgetYear.unit, YearProject.rank.nulls_last(), YearProject.id)
         return self._session.execute(query.offset(offset).limit(limit)).all()
 
-    def _select(self, *columns: Any) -> Select[Any]:
+    def _select(self, *columns: Any) -> Select[*tuple[Any, ...]]:
         return (
             select(*columns)
             .select_from(Document)

@@ -38,5 +38,6 @@ def build_topic_model(session: Session, round_: Round) -> TopicMatcher:
         remaining_length -= len(text)
         if remaining_length < 0:
             break
+        assert group_id is not None  # Only the opinions in a topic were ranked.
         samples[group_id].append(text)
     return TopicMatcher(samples)

@@ -77,7 +77,7 @@ def _build_query() -> Executable:
     owner = aliased(Person)
     comments = (
         select(
-            literal_column("'comment'").label("sort"),
+            literal_column("'comment'", Text()).label("sort"),
             comment.id,
             comment.uid,
             comment.owner.label("person"),

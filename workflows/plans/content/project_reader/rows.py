@@ -208,7 +208,7 @@ class ProjectSheetReader:
             (
                 (
                     frozenset(clue.value for clue in declared),
-                    *(plain_heading(column.heading) for column in layout.money_columns),
+                    tuple(plain_heading(column.heading) for column in layout.money_columns),
                 ),
                 declared,
                 body,
