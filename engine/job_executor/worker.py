@@ -27,10 +27,18 @@ class Worker:
 
     It also runs the functions registered with `job`. A `with` block starts and stops the worker.
     `after_beat` is called with the current time after each poll, for example to record that the worker is alive.
+    The worker skips its hourly `ProcessEngine.tidy`, which deletes data by its age, while `may_tidy` returns false.
     """
 
-    def __init__(self, engine: ProcessEngine, *, after_beat: Callable[[dt.datetime], None] | None = None) -> None:
+    def __init__(
+        self,
+        engine: ProcessEngine,
+        *,
+        after_beat: Callable[[dt.datetime], None] | None = None,
+        may_tidy: Callable[[], bool] = lambda: True,
+    ) -> None:
         self._engine = engine
+        self._may_tidy = may_tidy
         self._after_beat = after_beat  # for liveness reports only, not for scheduled jobs
         self._stopping = threading.Event()
         self._heartbeat = Heartbeat(self._poll, max_interval=engine.config.heartbeat)
@@ -144,7 +152,8 @@ class Worker:
             earliest = self._engine.work(stopping=self._stopping.is_set).next_at
             now = self._engine.clock.now()
             if self._last_cleanup is None or time.monotonic() - self._last_cleanup >= _CLEANUP_INTERVAL.total_seconds():
-                self._engine.tidy()
+                if self._may_tidy():
+                    self._engine.tidy()
                 self._last_cleanup = time.monotonic()
             if self._after_beat is not None:
                 self._after_beat(now)

@@ -35,10 +35,10 @@ def open_office(server):
     return Office.opened(url, server.data_dir, SystemClock().now())
 
 
-def run_cron_lines(server, account):
+def run_cron_line(server, program):
     (table,) = blocks(PAGE, "4. Schedule the copies", "text")
-    (command,) = (line.split(maxsplit=6)[6] for line in table.splitlines()[1:] if line.split()[5] == account)
-    server.run(f"runuser -u {account} -- {command}")
+    (command,) = (line.split(maxsplit=6)[6] for line in table.splitlines()[1:] if program in line)
+    server.run(command)
 
 
 @pytest.fixture
@@ -76,7 +76,7 @@ def sign(server, year):
         office.play_to("record_letter")
         (file,) = office.rows(PlanFile, PlanFile.name == name)
     server.run("saanphaen audit anchor", "saanphaen audit export /mnt/anchors")
-    run_cron_lines(server, "root")
+    run_cron_line(server, "--files-only")
     return file.sha256
 
 
@@ -138,9 +138,9 @@ def test_a_lost_server_is_recovered_to_the_end_of_the_archive_after_old_base_bac
     first_base.rename(backups / "base-2001-01-01T030000")
     first_wal = min(backups.glob("wal/0*"))
     files = [sign(server, 2571)]
-    run_cron_lines(server, "postgres")
+    run_cron_line(server, "base-backup")
     max(backups.glob("base-*")).rename(backups / "base-2001-01-08T030000")
-    run_cron_lines(server, "postgres")
+    run_cron_line(server, "base-backup")
     max(backups.glob("base-*")).rename(backups / "base-2999-01-01T030000")  # The recovery must use the older one.
     assert sorted(path.name[:15] for path in backups.glob("base-*")) == ["base-2001-01-08", "base-2999-01-01"]
     assert not first_wal.exists()

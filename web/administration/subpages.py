@@ -23,6 +23,7 @@ SUBPAGES: Final = (
         Subpage("audit.budget", "audit log"),
         Subpage("audit.data", "audit log"),
         Subpage("audit.open_data", "audit log"),
+        Subpage("audit.server", "audit log clock time lost files นาฬิกา ไฟล์สูญหาย"),
         Subpage("privacy.mine", "privacy PDPA", template="privacy/mine.html"),
         Subpage("service_accounts.new", "add create API token key", template="service_accounts/new.html"),
     ),

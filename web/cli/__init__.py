@@ -22,6 +22,7 @@ else:
     from typing_extensions import override
 
 COMMAND_MODULES: Final = {
+    "accept-loss": "web.cli.administration.accept_loss",
     "analytics": "web.cli.processes.analytics",
     "audit": "web.cli.administration.audit",
     "backup": "web.cli.administration.backup",
@@ -55,6 +56,7 @@ COMMAND_MODULES: Final = {
     "service-accounts": "web.cli.administration.service_accounts",
     "signal": "web.cli.processes.signal",
     "start": "web.cli.processes.start",
+    "time": "web.cli.administration.system_time",
     "users": "web.cli.administration.users",
     "validate": "web.cli.processes.validate",
     "worker": "web.cli.worker",
@@ -65,7 +67,7 @@ The areas do not declare their commands, because reading a declaration imports F
 """
 HELP_GROUPS: Final = {
     "Try, install and look after Saanphaen": ("demo", "init", "doctor", "backup", "restore"),
-    "Run an installation": ("serve", "worker", "db", "scope", "secret"),
+    "Run an installation": ("serve", "worker", "db", "scope", "secret", "time", "accept-loss"),
     "Accounts, audit and personal data": ("users", "service-accounts", "audit", "documents", "privacy"),
     "Import data": (
         "read",

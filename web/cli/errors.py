@@ -10,6 +10,7 @@ from sqlalchemy.exc import ArgumentError, DBAPIError
 
 from engine import DatabaseUnavailable, DeploymentRejected, EngineError, sqlite3
 from web.administration.backups.errors import BackupRefused
+from web.administration.operations.errors import DeletionPaused, WrongDate
 from web.cli.init.errors import InstallationRefused
 from web.core.config.settings import SettingsError
 from web.core.config.settings_file import SettingsFileError
@@ -58,6 +59,8 @@ _ERROR_FORMATTERS: Final[tuple[tuple[type[Exception], Callable[[Any], str]], ...
     (SettingsFileError, str),
     (InstallationRefused, str),
     (BackupRefused, _message_or_docstring),
+    (DeletionPaused, str),
+    (WrongDate, str),
     (AssetsMissing, str),
     (DBAPIError, lambda error: f"Expected the database to answer, but it says: {_first_line(error.orig)}"),
     (sqlite3.Error, lambda error: f"Expected a sound database of SQLite, but it says: {_first_line(error)}"),

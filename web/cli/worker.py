@@ -24,7 +24,7 @@ import click
 if TYPE_CHECKING:
     from flask import Flask
 
-    from engine import Duty, ProcessEngine
+    from engine import Duty, ProcessEngine, Worker
     from web.core.config.settings import Settings
     from workflows.core.jobs.runner import Runner
 
@@ -49,7 +49,6 @@ def command(*, with_parent: bool) -> None:
     from web.cli.lean_log import load_lean_log
 
     load_lean_log()
-    from engine import Worker
     from web import create_app
     from web.administration.operations.worker import HeartbeatWriter
     from web.cli.context import open_installation, prepare_service, read_settings
@@ -61,7 +60,6 @@ def command(*, with_parent: bool) -> None:
     from web.notifications.delivery.worker import Courier
     from web.participation.invitations.worker import InvitationMailer
     from web.public.worker import Teller
-    from workflows.core.jobs.runner import poll_each
 
     settings = read_settings()
     prepare_service(settings)
@@ -83,7 +81,7 @@ def command(*, with_parent: bool) -> None:
         public_notifier = Teller(engine, app_settings, app)
         mailer = InvitationMailer(engine, app_settings, app)
         polled: list[_Polled] = [heartbeat, courier, public_notifier, mailer, *jobs, *_maintenance(engine, settings)]
-        worker = Worker(engine, after_beat=partial(poll_each, polled))
+        worker = _create_worker(engine, settings, polled)
         ended = threading.Event()
         gc.freeze()  # Printing triggers full collections, which need not scan the program each time.
         worker.start()
@@ -102,6 +100,15 @@ def command(*, with_parent: bool) -> None:
         heartbeat_thread.join()  # a late write would restore the heartbeat and keep the database open
         heartbeat.withdraw()
     exit_immediately()
+
+
+def _create_worker(engine: ProcessEngine, settings: Settings, polled: list[_Polled]) -> Worker:
+    from engine import Worker
+    from web.administration.operations.deletion_guard import may_delete
+    from workflows.core.jobs.runner import poll_each
+
+    may_tidy = partial(may_delete, engine, settings.data_dir, is_demo=settings.demo)
+    return Worker(engine, after_beat=partial(poll_each, polled), may_tidy=may_tidy)
 
 
 def _maintenance(engine: ProcessEngine, settings: Settings) -> list[_Polled]:

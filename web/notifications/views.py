@@ -318,7 +318,7 @@ def _position_url(facts: Mapping[str, object]) -> str:
         return url_for("staffing.offices")
     if "absence" in facts or (facts.get("unsignable") and facts["group"] == facts["position"]):
         return url_for("staffing.away")
-    if facts["group"] not in current_user.all_groups:
+    if facts["group"] not in current_user.all_groups or "clock_after" in facts:  # No page can confirm the time.
         return ""
     if "line_quota" in facts:
         return url_for("deliveries.index", channel=Channel.LINE.value)

@@ -20,6 +20,7 @@ from web.administration.audit.data_changes import DATA_CHANGES
 from web.administration.audit.data_releases import OPEN_DATA_LOG
 from web.administration.audit.forms import AuditCriteria, AuditSearchForm
 from web.administration.audit.histories import PROCESS_HISTORY_LOG
+from web.administration.audit.operator_actions import OPERATOR_LOG
 from web.administration.audit.search_results import AuditSearchResult, SearchableLog
 from web.administration.audit.verification_status import load_verification_status
 from web.core.composition import Reading, reading
@@ -48,6 +49,7 @@ SEARCHABLE_LOGS: Final = (
     DATA_CHANGES,
     OPEN_DATA_LOG,
     BUDGET_LEDGER_LOG,
+    OPERATOR_LOG,
 )
 blueprint = Blueprint("audit", __name__, url_prefix="/audit")
 set_access_heading(blueprint, "administration")
@@ -113,6 +115,14 @@ def open_data() -> ResponseReturnValue:
 def authority() -> ResponseReturnValue:
     """Search who changed appointments, acting orders and other authority."""
     return _search(AUTHORITY_LOG)
+
+
+@blueprint.get("/server")
+@requires_role(AUDITOR)
+@describe_route(_l("Confirmations on the server"), expect.AUDITORS_ONLY)
+def server() -> ResponseReturnValue:
+    """Search who confirmed the server's time or accepted the loss of an upload."""
+    return _search(OPERATOR_LOG)
 
 
 @blueprint.post("/search")

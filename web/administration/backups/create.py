@@ -5,18 +5,19 @@ from __future__ import annotations
 import importlib.metadata
 import tempfile
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import UTC
 from pathlib import Path
 from typing import Final
 
 from engine import AuditFinding, SystemClock
 from web.administration.backups.archive import DUMPS, BackupWriter, ProgressCallback, open_archive, write_archive
-from web.administration.backups.data_folder import identity_at
+from web.administration.backups.data_folder import connect, identity_at
 from web.administration.backups.database_kinds import store_at
 from web.administration.backups.disk_space import refuse_if_disk_full
 from web.administration.backups.errors import BackupRefused
 from web.administration.backups.file_store import FileStore, StoreUpdate
+from web.administration.backups.lost_uploads import accepted_losses
 from web.administration.backups.manifest import FILE_LIST_NAME, FORMAT, FORMAT_WITH_FILE_STORE, UPLOADS_PREFIX, Manifest
 from web.administration.backups.stores import Dump
 from web.administration.backups.upload_folder import UploadFolder, sha256_of
@@ -35,6 +36,7 @@ class BackupResult:
     size: int  # bytes of the file
     findings: tuple[AuditFinding, ...]  # the first failures of the audit log's verification
     referenced: frozenset[str]  # the uploaded files that the database names
+    accepted: frozenset[str]  # the uploaded files whose loss was accepted, even if they have returned since
     store_update: StoreUpdate | None
 
 
@@ -72,6 +74,8 @@ def make_backup(
                 f"Expected an installation, but the database {describe_database(database_url)} is empty:"
                 " nobody has an account and nothing was ever begun. Is it the right one?"
             )
+        with connect(database_url) as connection:
+            accepted = accepted_losses(connection)
         # Files are listed after the dump. A file is stored before the row that refers to it, so none can be missed.
         if file_store is None:
             update = None
@@ -98,11 +102,17 @@ def make_backup(
             stored_files=0 if file_store is None else len(present),
             format=FORMAT if file_store is None else FORMAT_WITH_FILE_STORE,
         )
+        manifest = replace(manifest, accepted=tuple(sorted(manifest.lost_files & accepted)))
         writer.close_with(manifest)
     with open_archive(path) as backup:
         backup.check(report_progress)
     return BackupResult(
-        manifest=manifest, size=path.stat().st_size, findings=dump.findings, referenced=dump.files, store_update=update
+        manifest=manifest,
+        size=path.stat().st_size,
+        findings=dump.findings,
+        referenced=dump.files,
+        accepted=accepted,
+        store_update=update,
     )
 
 

@@ -138,7 +138,7 @@ class FileStore:
 
         Args:
             source: The installation's uploads.
-            referenced: The files that the live database names.
+            referenced: The files that the live database names, except those whose loss is accepted.
             kept: The files that the kept backups list. If reading them fails, nothing is dropped.
             now: The current time.
             window: How far back the database can be recovered.

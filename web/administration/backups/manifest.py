@@ -54,6 +54,7 @@ class Manifest:
     counts: Mapping[str, int]  # rows by table
     members: tuple[Member, ...]
     missing: tuple[str, ...] = ()  # files that the database names and the backup does not have
+    accepted: tuple[str, ...] = ()  # the missing or altered files whose loss an operator has accepted
     stored_files: int = 0  # the number of its files that are in the file store
     format: str = field(default=FORMAT)
 
@@ -62,6 +63,11 @@ class Manifest:
         """The names of the uploaded files whose SHA-256 no longer equals their name."""
         uploaded = (member for member in self.members if member.name.startswith(UPLOADS_PREFIX))
         return tuple(name for member in uploaded if (name := member.name.rpartition("/")[2]) != member.sha256)
+
+    @property
+    def lost_files(self) -> frozenset[str]:
+        """The missing and altered files, except those whose loss is accepted."""
+        return frozenset((*self.missing, *self.altered)).difference(self.accepted)
 
     @property
     def uses_file_store(self) -> bool:
@@ -80,8 +86,8 @@ class Manifest:
 
     @property
     def is_intact(self) -> bool:
-        """Whether the audit log passed verification and no uploaded file is missing or altered."""
-        return self.audit.verified and not self.missing and not self.altered
+        """Whether the audit log passed verification and no uploaded file is lost, unless that was accepted."""
+        return self.audit.verified and not self.lost_files
 
     def encode(self) -> bytes:
         """Serialise the manifest to JSON for the archive."""
@@ -113,6 +119,7 @@ class Manifest:
                     for member in fields["members"]
                 ),
                 missing=tuple(str(name) for name in fields["missing"]),
+                accepted=tuple(str(name) for name in fields.get("accepted", ())),
                 stored_files=int(fields.get("stored_files", 0)),
                 format=fields["format"],
             )

@@ -2,6 +2,9 @@
 
 A backup that a pg_dump newer than the server made does not count as good, and never displaces a good one. The folder
 keeps as many of these as of good ones.
+
+A backup that is dated in the future is misdated. It does not count as good either, because its age is unknown. Pruning
+notes in a file beside it when it was found, so that it does not pass for the newest backup once its date has come.
 """
 
 from __future__ import annotations
@@ -13,20 +16,26 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
+from engine import SystemClock
 from web.administration.backups.errors import NoBackup
+from web.administration.backups.manifest import Manifest
 
 _BACKUP_PATTERN: Final = "saanphaen-*.backup"
 _ABANDONED_AFTER: Final = dt.timedelta(days=2)
+_MAX_CLOCK_SKEW: Final = dt.timedelta(minutes=5)
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, kw_only=True)
 class StoredBackup:
     """A backup in the folder."""
 
     path: Path
-    created_at: dt.datetime
+    created_at: dt.datetime  # for a misdated backup, the time at which it was first found so
     is_sound: bool
     is_intact: bool  # sound, except that a newer pg_dump than the server may have written it
+    is_misdated: bool
+    installation: str  # its identity; empty in a backup of 1.1.0 or earlier
+    lost_files: frozenset[str]  # the missing and altered uploads whose loss was not accepted
 
 
 def new_backup_path(folder: Path, now: dt.datetime) -> Path:
@@ -34,23 +43,49 @@ def new_backup_path(folder: Path, now: dt.datetime) -> Path:
     return folder / f"saanphaen-{now.astimezone():%Y-%m-%d-%H%M%S}.backup"
 
 
-def list_backups(folder: Path) -> list[StoredBackup]:
+def list_backups(folder: Path, *, installation: str = "") -> list[StoredBackup]:
     """Return the backups in a folder, newest first. Invalid, truncated and unreadable files are skipped.
+
+    With the identity of an `installation`, so are the backups that record another, such as those of a mistyped URL.
 
     Raises:
         OSError: The folder is not there, or cannot be read.
     """
     from web.administration.backups.archive import open_archive
 
+    now = SystemClock().now()
     backups = []
     for path in [path for path in folder.iterdir() if path.match(_BACKUP_PATTERN)]:
         try:
             with open_archive(path) as backup:
-                made_at = dt.datetime.fromisoformat(backup.manifest.made_at)
-                backups.append(StoredBackup(path, made_at, backup.manifest.is_sound, backup.manifest.is_intact))
+                backups.append(_describe_backup(path, backup.manifest, now))
         except (NoBackup, PermissionError):
             continue
+    if installation:
+        backups = [backup for backup in backups if backup.installation in {installation, ""}]
     return sorted(backups, key=lambda backup: backup.created_at, reverse=True)
+
+
+def _describe_backup(path: Path, manifest: Manifest, now: dt.datetime) -> StoredBackup:
+    made_at = dt.datetime.fromisoformat(manifest.made_at)
+    misdated_since: dt.datetime | None
+    try:
+        misdated_since = min(now, dt.datetime.fromisoformat(_misdated_note(path).read_text("ascii")))
+    except (FileNotFoundError, ValueError):
+        misdated_since = now if made_at - now > _MAX_CLOCK_SKEW else None
+    return StoredBackup(
+        path=path,
+        created_at=misdated_since or made_at,
+        is_sound=manifest.is_sound and misdated_since is None,
+        is_intact=manifest.is_intact and misdated_since is None,
+        is_misdated=misdated_since is not None,
+        installation=manifest.installation,
+        lost_files=manifest.lost_files,
+    )
+
+
+def _misdated_note(backup: Path) -> Path:
+    return backup.with_suffix(".misdated")
 
 
 def last_sound_backup_at(folder: Path | None) -> dt.datetime | None:
@@ -82,22 +117,27 @@ def files_of_kept_backups(folder: Path) -> Iterator[str]:
             ) from error
 
 
-def delete_old_backups(folder: Path, *, keep: int) -> list[Path]:
-    """Keep the latest `keep` good backups, delete all older backups, and return the deleted paths.
+def delete_old_backups(folder: Path, *, keep: int, just_made: Path, installation: str = "") -> list[Path]:
+    """Keep an installation's latest `keep` good backups, delete its older ones, and return the deleted paths.
 
-    Backups of a newer pg_dump than the server displace only each other, so that they neither push out a good one nor
-    fill the disk.
+    The backup that was just made counts as the latest, whatever the dates say, and is never deleted. Backups of a newer
+    pg_dump than the server displace only each other, so that they neither push out a good one nor fill the disk.
     """
-    backups = list_backups(folder)
-    good = [backup for backup in backups if backup.is_sound][:keep]
+    backups = sorted(list_backups(folder, installation=installation), key=lambda backup: backup.path != just_made)
+    for backup in backups:
+        if backup.is_misdated:
+            _misdated_note(backup.path).write_text(backup.created_at.isoformat(), "ascii")
+    sound = [backup for backup in backups if backup.is_sound]
     surplus = [backup for backup in backups if backup.is_intact and not backup.is_sound][keep:]
-    old = [
-        backup.path
-        for backup in backups
-        if backup in surplus or (len(good) == keep and backup.created_at < good[-1].created_at)
-    ]
+    if len(sound) >= keep:
+        oldest_kept = sound[keep - 1].created_at
+        surplus += sound[keep:] + [
+            backup for backup in backups if not backup.is_sound and backup.created_at < oldest_kept
+        ]
+    old = [backup.path for backup in backups if backup in surplus and backup.path != just_made]
     for path in old:
         path.unlink()
+        _misdated_note(path).unlink(missing_ok=True)
     return old
 
 

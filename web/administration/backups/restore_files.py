@@ -13,6 +13,7 @@ from engine import open_database
 from web.administration.backups.archive import BackupReader, ProgressCallback
 from web.administration.backups.disk_space import refuse_if_disk_full
 from web.administration.backups.errors import BackupRefused
+from web.administration.backups.lost_uploads import accepted_losses
 from web.administration.backups.stores import referenced_upload_hashes
 from web.administration.backups.upload_folder import UploadFolder
 from web.core.config.databases import ensure_installed
@@ -100,6 +101,7 @@ def restore_referenced_files(
     try:
         with database.connect() as connection:
             needed = sorted(referenced_upload_hashes(connection))
+            accepted = accepted_losses(connection)
     finally:
         database.dispose()
     restorer = FileRestorer(data_dir, report_progress)
@@ -107,5 +109,5 @@ def restore_referenced_files(
         f"Expected room for the uploaded files in {data_dir}, but the disk is full. Free some space and repeat the"
         " command."
     ):
-        missing = restorer.copy_from_store(needed, store)
+        missing = [name for name in restorer.copy_from_store(needed, store) if name not in accepted]
     return RestoredFiles(needed=len(needed), added=restorer.added, missing=tuple(missing))

@@ -1,4 +1,4 @@
-"""The tables for the workers' heartbeats (web_worker) and the audit log's verifications (web_audit_run)."""
+"""The tables for heartbeats, the latest time seen and the audit log's verifications."""
 
 from __future__ import annotations
 
@@ -19,6 +19,16 @@ class WorkerSign(Base):
     name: Mapped[str] = mapped_column(String(200), primary_key=True)  # host and process
     started_at: Mapped[dt.datetime] = mapped_column(UtcDateTime())
     seen_at: Mapped[dt.datetime] = mapped_column(UtcDateTime())
+
+
+class SeenTime(Base):
+    """The latest time that the system clock has shown. A migration adds the only row."""
+
+    __tablename__ = "web_clock"
+
+    id: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
+    latest_at: Mapped[Moment]  # It stands still after a jump.
+    jumped_to: Mapped[Moment | None]  # the first time after a jump, until an operator confirms the time
 
 
 class AuditRun(Base):

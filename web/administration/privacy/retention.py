@@ -11,11 +11,13 @@ from sqlalchemy import ColumnElement, and_, delete, func, select, tuple_
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, ProcessEngine, SystemClock
+from web.administration.operations.deletion_guard import ensure_may_delete
+from web.administration.operations.errors import DeletionPaused
 from web.administration.privacy.index_cleanup import clean_after_purge
 from web.administration.privacy.models import PrivacyAction
 from web.administration.privacy.sections import sections
 from web.administration.privacy.tables import table
-from web.administration.privacy.unused_files import count_expired_files, purge_files
+from web.administration.privacy.unused_files import count_expired_files, purge_erased_files, purge_files
 from web.core.config.settings import Settings
 from web.core.http import post_redirect_get
 from web.core.http.address_log import expired_address_logs
@@ -104,7 +106,17 @@ def count_expired(engine: ProcessEngine, settings: Settings, store: DirectorySto
 def purge_expired(
     engine: ProcessEngine, settings: Settings, store: DirectoryStore, *, progress: Progress | None = None
 ) -> list[ExpiredCount]:
-    """Delete expired rows and files. Each transaction deletes one small batch, so other writers wait only briefly."""
+    """Delete expired rows and files. Each transaction deletes one small batch, so other writers wait only briefly.
+
+    Raises:
+        DeletionPaused: Only erased files were deleted, because anything else could be a mistake.
+    """
+    try:
+        ensure_may_delete(engine, store.root.parent, is_demo=settings.demo)
+    except DeletionPaused:
+        purge_erased_files(engine, store)  # These two finish the erasures that people asked for.
+        clean_after_purge(engine)
+        raise
     with engine.reading() as read:
         retention_rules = rules(settings, read.now)
         total = sum(_count(read.session, rule) for rule in retention_rules)

@@ -8,7 +8,6 @@ from itertools import islice
 from pathlib import Path
 from typing import Final
 
-import structlog
 from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
@@ -22,7 +21,6 @@ from workflows.participation.partnerships.queries import unused_by_partnerships
 from workflows.plans.content.storage.image_uses import unused_images
 from workflows.plans.editions.files import unreferenced_hashes
 
-log = structlog.get_logger("web.privacy")
 GRACE: Final = dt.timedelta(days=14)
 """How long a file stays after it was first found unused, so that a wrong restore can still be taken back."""
 _UPLOAD_TIME: Final = dt.timedelta(days=1)
@@ -44,7 +42,6 @@ def count_expired_files(engine: ProcessEngine, store: DirectoryStore) -> int:
 def purge_files(engine: ProcessEngine, store: DirectoryStore) -> int:
     """Note which files are unused, delete the expired ones and abandoned uploads, and return how many were deleted."""
     if not DataFolder(store.root.parent).adopt(_identity(engine)):
-        log.error("data_folder_mismatch", folder=str(store.root.parent))
         return 0
     count = len(store.remove_unused(list(store.unfinished_uploads()), before=_upload_cutoff()))
     for paths in _batches(store):
@@ -54,11 +51,27 @@ def purge_files(engine: ProcessEngine, store: DirectoryStore) -> int:
             for file in unused.values():
                 uow.session.merge(file)
             expired = _expired(uow, unused, store)
-        if removed := store.remove_unused(expired, before=_upload_cutoff()):
-            with engine.unit_of_work(SYSTEM) as uow:
-                _forget(uow.session, [path.name for path in removed])
-        count += len(removed)
+        count += _remove(engine, store, expired)
     return count
+
+
+def purge_erased_files(engine: ProcessEngine, store: DirectoryStore) -> None:
+    """Delete only the unused files that were erased. That decision does not depend on the clock."""
+    if not DataFolder(store.root.parent).belongs_to(_identity(engine)):
+        return
+    with engine.reading() as read:
+        erased = read.session.scalars(select(UnusedFile.sha256).where(UnusedFile.uploaded_ns.is_(None))).all()
+    for start in range(0, len(erased), _FILES_PER_BATCH):
+        with engine.reading() as read:
+            unused = _unreferenced(read.session, erased[start : start + _FILES_PER_BATCH])
+        _remove(engine, store, [store.path_of(name) for name in unused])
+
+
+def _remove(engine: ProcessEngine, store: DirectoryStore, paths: Sequence[Path]) -> int:
+    if removed := store.remove_unused(paths, before=_upload_cutoff()):
+        with engine.unit_of_work(SYSTEM) as uow:
+            _forget(uow.session, [path.name for path in removed])
+    return len(removed)
 
 
 def _identity(engine: ProcessEngine) -> DatabaseIdentity:

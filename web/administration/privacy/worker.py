@@ -8,31 +8,53 @@ from typing import Final
 import structlog
 
 from engine import DatabaseUnavailable, ProcessEngine
+from web.administration.operations.deletion_guard import may_delete
+from web.administration.operations.errors import DeletionPaused
 from web.administration.privacy.retention import purge_expired
 from web.core.config.settings import Settings
 from workflows.core.files.store import DirectoryStore
 
 log = structlog.get_logger("web.privacy")
 EVERY: Final = dt.timedelta(days=1)
+_ASK_EVERY: Final = dt.timedelta(minutes=1)
 
 
 class DailyPurge:
-    """Purges expired data at the worker's first poll and then once a day. The worker calls it after every poll."""
+    """Purges expired data at the worker's first poll and then once a day. The worker calls it after every poll.
+
+    It also asks every minute whether deleting is paused, which records the time and notices a jump of the clock.
+    """
 
     def __init__(self, engine: ProcessEngine, settings: Settings, store: DirectoryStore) -> None:
         self._engine = engine
         self._settings = settings
         self._store = store
-        self._last: dt.datetime | None = None
+        self._asked_at: dt.datetime | None = None
+        self._purged_at: dt.datetime | None = None
+        self._was_paused = False
 
     def __call__(self, now: dt.datetime) -> None:
-        """Purge if a day has passed or the clock was set back. A failed purge is retried a day later."""
-        if self._last is not None and self._last <= now < self._last + EVERY:
+        """Purge if a day has passed, the clock was set back or a pause has ended. A failure is retried a day later."""
+        if _is_within(_ASK_EVERY, self._asked_at, now):
             return
-        self._last = now
+        self._asked_at = now
+        is_paused = not may_delete(self._engine, self._store.root.parent, is_demo=self._settings.demo)
+        has_changed = is_paused != self._was_paused
+        self._was_paused = is_paused
+        if has_changed or not _is_within(EVERY, self._purged_at, now):
+            self._purged_at = now
+            self._purge()
+
+    def _purge(self) -> None:
         try:
             counts = purge_expired(self._engine, self._settings, self._store)
+        except DeletionPaused as error:
+            log.warning("sweep_paused", reason=str(error))
         except (DatabaseUnavailable, OSError) as error:
             log.warning("sweep_failed", kind=type(error).__name__)
-            return
-        log.info("swept", **{expired.kind: expired.count for expired in counts if expired.count})
+        else:
+            log.info("swept", **{expired.kind: expired.count for expired in counts if expired.count})
+
+
+def _is_within(period: dt.timedelta, start: dt.datetime | None, now: dt.datetime) -> bool:
+    return start is not None and start <= now < start + period

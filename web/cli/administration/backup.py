@@ -2,17 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
+from contextlib import AbstractContextManager
 from dataclasses import asdict
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 import click
 
+from web.cli.administration.backup_upkeep import note_returned_files, prune_backups
 from web.cli.exit_process import unwind_when_terminated
 from web.cli.output import print_as_json, print_line, stage_progress
 
 if TYPE_CHECKING:
+    from sqlalchemy import Connection
+
     from web.administration.backups.create import BackupResult
     from web.administration.backups.file_store import StoreUpdate
     from web.core.config.settings import Settings
@@ -28,11 +32,14 @@ def command(ctx: click.Context, *, file: Path | None, as_json: bool, files_only:
 
     The command verifies the audit log in the copy and reads FILE back to check it. If the audit log is broken, an
     upload is missing or altered, or pg_dump is newer than the server, it still writes FILE, reports the problem and
-    exits with status 1. The backup does not contain the secret key or the audit signing key; store those separately.
+    exits with status 1. A loss that `saanphaen accept-loss` has recorded is no problem.
+
+    The backup does not contain the secret key or the audit signing key; store those separately.
     The office key is left out too. If you lose it, replace it with `saanphaen documents key`.
 
     Without FILE, it creates a nightly backup in SAANPHAEN_BACKUP_DIR and keeps the newest SAANPHAEN_BACKUPS_KEPT good
-    backups there. When root starts a nightly backup, it runs as the service account.
+    backups there. When root starts a nightly backup, it runs as the service account. It deletes nothing and exits
+    with status 1 while deleting is paused, as after a jump of the clock (see `saanphaen time`).
 
     With SAANPHAEN_BACKUP_FILE_STORE=1, nightly backups share one copy of each upload in the folder `file-store` beside
     them, and drop the files there that nothing needs. FILE always contains its uploads.
@@ -70,16 +77,18 @@ def command(ctx: click.Context, *, file: Path | None, as_json: bool, files_only:
         print_as_json(asdict(backup.manifest))
     else:
         _print_summary(file, backup)
-    problems = list(_problems_of(backup))
+    problems = list(_problems_of(backup, settings))
     for problem in problems:
         _print_problem(problem)
-    if folder is not None and backup.manifest.is_intact:
-        _delete_what_expired(folder, backup, settings)
+    if backup.accepted:
+        note_returned_files(settings)
+    if folder is not None:
+        prune_backups(file, backup, settings)
     ctx.exit(1 if problems or not backup.manifest.is_sound else 0)
 
 
 def _update_file_store(folder: Path, settings: Settings) -> bool:
-    """Copy new uploads to the file store without using the database. Return whether all is well."""
+    """Copy new uploads to the file store, and return whether all is well. Only a damaged one needs the database."""
     from web.administration.backups.errors import FileStoreBusy
     from web.administration.backups.file_store import FileStore
     from web.administration.backups.upload_folder import UploadFolder
@@ -94,23 +103,29 @@ def _update_file_store(folder: Path, settings: Settings) -> bool:
         print_line("Another backup is updating the file store, so there is nothing to do.")
         return True
     _print_update(update)
-    for name in update.altered:
-        _print_problem(_altered(name))
+    altered = set(update.altered) - _read_accepted_losses(settings) if update.altered else set()
+    for problem in _describe_lost_uploads(settings, altered=altered):
+        _print_problem(problem)
     if update.lacks_source:
         _print_problem(
             f"Expected uploaded files in {uploads.root}, but it is missing or empty. The file store keeps its files."
             " Check that the disk is mounted, or bring them back with `saanphaen restore --files-only`."
         )
-    return not update.altered and not update.lacks_source
+    return not altered and not update.lacks_source
 
 
 def _print_summary(file: Path, backup: BackupResult) -> None:
     manifest = backup.manifest
-    files = manifest.stored_files + sum(member.name.startswith("files/") for member in manifest.members)
+    if manifest.uses_file_store:
+        files = f"a list of {manifest.stored_files:,} uploaded files in the file store"
+    else:
+        files = f"{sum(member.name.startswith('files/') for member in manifest.members):,} uploaded files"
     rows = sum(manifest.counts.values())
-    print_line(f"{file}: {backup.size:,} bytes, {rows:,} rows, {files} uploaded files, revision {manifest.revision}.")
+    print_line(f"{file}: {backup.size:,} bytes, {rows:,} rows, {files}, revision {manifest.revision}.")
     audit = manifest.audit
     print_line(f"Audit trail: {audit.lines} lines in {audit.chains} chains, heads {audit.heads}.")
+    if manifest.accepted:
+        print_line(f"Lost files whose loss was accepted: {len(manifest.accepted):,}.")
     if backup.store_update is not None:
         _print_update(backup.store_update)
 
@@ -121,19 +136,24 @@ def _print_update(update: StoreUpdate) -> None:
         print_line(f"The store has a damaged copy of the deleted upload {name}, which earlier backups need.")
 
 
-def _problems_of(backup: BackupResult) -> Iterator[str]:
+def _problems_of(backup: BackupResult, settings: Settings) -> Iterator[str]:
     from web.administration.backups.postgresql_clients import installation_advice
     from web.administration.backups.postgresql_versions import major_version
 
     manifest = backup.manifest
     update = backup.store_update
-    altered = manifest.altered if update is None else update.altered
+    altered = set(manifest.altered if update is None else update.altered)
     for finding in backup.findings:
         yield f"chain {finding.instance_id}, line {finding.seq}: {finding.reason}"
-    for name in sorted(set(manifest.missing).difference(altered)):
-        yield f"uploaded file {name}: the database names it, but it is not in the data folder."
-    yield from map(_altered, altered)
-    if update is not None and (lost := update.held & (backup.referenced - update.uploads | set(altered))):
+    yield from _describe_lost_uploads(
+        settings, missing=manifest.lost_files - altered, altered=altered - backup.accepted
+    )
+    if manifest.lost_files:
+        yield (
+            "This backup does not count as good, so no old one is deleted. `saanphaen accept-loss --reason TEXT` brings"
+            " back the files that a nightly backup has, and lets you accept the loss of the others."
+        )
+    if update is not None and (lost := update.held & (backup.referenced - update.uploads | altered)):
         yield (
             f"The data folder has lost {len(lost):,} uploaded files that the file store still has. Check that its disk"
             " is mounted, or bring them back with `saanphaen restore --files-only`."
@@ -147,35 +167,40 @@ def _problems_of(backup: BackupResult) -> Iterator[str]:
         )
 
 
-def _altered(name: str) -> str:
-    return f"uploaded file {name}: its bytes are not those that were uploaded."
+def _connect(settings: Settings) -> AbstractContextManager[Connection]:
+    """Connect to the database, whichever release it is of."""
+    from web.administration.backups.data_folder import connect
+    from web.core.config.databases import ensure_installed, url_without_pooler
+
+    url = url_without_pooler(settings.database_url, settings.database_server)
+    ensure_installed(url)
+    return connect(url)
 
 
-def _delete_what_expired(folder: Path, backup: BackupResult, settings: Settings) -> None:
-    """Delete old backups, and prune the file store. Erasure must reach it even after it was turned off."""
-    from engine import SystemClock
-    from web.administration.backups.file_store import FileStore
-    from web.administration.backups.nightly_folder import (
-        delete_abandoned_work,
-        delete_old_backups,
-        files_of_kept_backups,
-    )
-    from web.administration.backups.upload_folder import UploadFolder
+def _read_accepted_losses(settings: Settings) -> frozenset[str]:
+    from web.administration.backups.lost_uploads import accepted_losses
 
-    delete_abandoned_work(folder, SystemClock().now())
-    for path in delete_old_backups(folder, keep=settings.backups_kept):
-        click.echo(f"Removed, since {settings.backups_kept} later ones are kept: {path}", err=True)
-    store = FileStore(folder)
-    if store.files.root.is_dir() and (
-        dropped := store.prune(
-            UploadFolder.of_installation(settings.data_dir),
-            referenced=backup.referenced,
-            kept=files_of_kept_backups(folder),
-            now=SystemClock().now(),
-            window=settings.recovery_window,
+    with _connect(settings) as connection:
+        return accepted_losses(connection)
+
+
+def _describe_lost_uploads(settings: Settings, *, altered: Collection[str], missing: Collection[str] = ()) -> list[str]:
+    from web.administration.backups.upload_names import describe_uploads
+
+    if not missing and not altered:
+        return []
+    with _connect(settings) as connection:
+        descriptions = describe_uploads(connection, {*missing, *altered})
+    return [
+        f"uploaded file {name}: "
+        + (
+            "its bytes are not those that were uploaded."
+            if name in altered
+            else "the database names it, but it is not in the data folder."
         )
-    ):
-        click.echo(f"Removed from the file store, since nothing needs them: {dropped:,} files", err=True)
+        + ("" if description == name else f" It is {description}.")
+        for name, description in descriptions.items()
+    ]
 
 
 def _print_problem(message: str) -> None:

@@ -107,25 +107,31 @@ def sweep(*, apply: bool) -> None:
     """List or delete expired data and unused files.
 
     The SAANPHAEN_KEEP_* settings define when data expires. A file is unused if no plan refers to it.
+
+    While deleting is paused, as after a jump of the clock, the command deletes nothing and exits with status 1.
     """
+    from web.administration.operations.deletion_guard import ensure_may_delete
     from web.administration.privacy import retention
     from web.cli.context import open_installation, read_settings
     from web.core.composition import file_store
 
     settings = read_settings()
     store = file_store(settings)
-    with open_installation() as engine, progress("Sweeping") as report_progress:
-        expired = (
-            retention.purge_expired(engine, settings, store, progress=report_progress)
-            if apply
-            else retention.count_expired(engine, settings, store)
+    with open_installation() as engine:
+        with progress("Sweeping") as report_progress:
+            expired = (
+                retention.purge_expired(engine, settings, store, progress=report_progress)
+                if apply
+                else retention.count_expired(engine, settings, store)
+            )
+        print_table(
+            "",
+            ("what", "removed" if apply else "over its time"),
+            [(category.kind, category.count) for category in expired],
+            right=("removed", "over its time"),
         )
-    print_table(
-        "",
-        ("what", "removed" if apply else "over its time"),
-        [(category.kind, category.count) for category in expired],
-        right=("removed", "over its time"),
-    )
+        if not apply:  # The list comes first, because it shows what the end of a pause would delete.
+            ensure_may_delete(engine, settings.data_dir, is_demo=settings.demo)
     if not apply and any(category.count for category in expired):
         print_line("Nothing was removed: saanphaen privacy sweep --apply does it; the worker does it once a day.")
 

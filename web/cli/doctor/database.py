@@ -1,13 +1,12 @@
 """The checks that `saanphaen doctor` runs against the database.
 
-They find out whether the database answers, whether it matches this version, which work is waiting, whether the clocks
-agree, and whether the file store has the images that chapters refer to.
+They find out whether the database answers, whether it matches this version and which work is waiting, and they run the
+other modules' checks that need it.
 """
 
 from __future__ import annotations
 
 import datetime as dt
-import os
 import time
 from collections.abc import Iterator
 from typing import Final
@@ -29,9 +28,6 @@ from engine import (
     open_database,
     words_are_indexed,
 )
-from web.administration.audit.anchors.delivery import RETRY_DELAY, anchor_delivery_channels
-from web.administration.audit.anchors.export_folder import is_export_folder_unavailable
-from web.administration.audit.anchors.latest import count_undelivered_anchors, has_unanchored_entries, latest_anchor_at
 from web.administration.backups.data_folder import DatabaseIdentity, read_identity
 from web.administration.operations.models import WorkerSign
 from web.administration.operations.restart_advice import NO_ADMINISTRATOR_EMAIL, how_to_start_a_worker
@@ -39,6 +35,7 @@ from web.administration.operations.worker import LATE_AFTER
 from web.cli.doctor.allotments import allotment_letters
 from web.cli.doctor.backup_client import backup_client
 from web.cli.doctor.calendar import holiday_calendar
+from web.cli.doctor.clock import SKEW, clock
 from web.cli.doctor.data_folder import installation_identity
 from web.cli.doctor.database_access import diagnose_access_error
 from web.cli.doctor.findings import DoctorFinding, Status, failing, good, warning
@@ -47,7 +44,9 @@ from web.cli.doctor.providers import emergency_account, single_sign_on
 from web.cli.doctor.queues import check_queues
 from web.cli.doctor.recovery import recovery
 from web.cli.doctor.report_email import addresses_of_administrators
-from web.core.composition import file_store
+from web.cli.doctor.stored_data.anchors import anchors
+from web.cli.doctor.stored_data.encrypted_secrets import stored_secrets
+from web.cli.doctor.stored_data.uploads import uploads
 from web.core.config.databases import is_read_only, read_schema_revision
 from web.core.config.settings import Settings
 from web.core.text.notifications import describe_delivery_failure
@@ -61,7 +60,6 @@ from workflows.notifications.new_tasks.unsignable import find_unsignable_tasks
 from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.safeguards.last_administrator import administrators
 from workflows.organization.safeguards.two_person_rule import relaxed_actions
-from workflows.plans.content.models import ContentImage
 from workflows.plans.tracking.waiting_for import find_pending_steps
 
 _SHOW_SECONDS_BELOW: Final = 120
@@ -70,8 +68,6 @@ _SHORT_DELAY: Final = dt.timedelta(minutes=2)
 _LONG_DELAY: Final = dt.timedelta(minutes=15)
 _MAX_MESSAGE_DELAY: Final = dt.timedelta(minutes=30)
 _MAX_WORKERS: Final = 100
-_SKEW: Final = dt.timedelta(seconds=5)
-_SKEW_HARMFUL: Final = dt.timedelta(minutes=1)
 
 
 def check_database(settings: Settings) -> Iterator[DoctorFinding]:
@@ -114,7 +110,6 @@ def _check_open_database(settings: Settings, database: Engine) -> Iterator[Docto
         yield failing("migrations", message, database=revision, product=head)
         return
     yield good("migrations", _l("The database schema is up to date."), database=revision, product=head)
-    yield _check_clock(database)
     yield _check_search_index(database)
     with database.connect() as connection:
         yield from installation_identity(read_identity(connection), settings)
@@ -123,6 +118,7 @@ def _check_open_database(settings: Settings, database: Engine) -> Iterator[Docto
     engine = ProcessEngine.open(settings.database_url)
     try:
         with engine.reading() as read:
+            yield clock(read.session, settings)
             # workers cannot record heartbeats in a read-only database
             if connection_finding.status is not Status.FAILING:
                 yield _check_heartbeats(read.session, read.now, start_advice=how_to_start_a_worker(settings))
@@ -134,14 +130,15 @@ def _check_open_database(settings: Settings, database: Engine) -> Iterator[Docto
                 yield _check_report_recipients(read.session, read.now)
             yield _report_two_person_approval(read.session, read.now, settings)
             yield office_key(read.session, read.now, settings)
-            yield from chapter_images(read.session, settings)
+            yield from stored_secrets(read.session, read.now, settings)
+            yield uploads(read.session.connection(), settings)
             yield from allotment_letters(read.session)
             yield from holiday_calendar(read.session, read.now)
             yield from single_sign_on(read.session, settings)
             if settings.emergency_account:
                 yield emergency_account(read.session, settings)
         if settings.audit_key is not None:
-            yield _check_anchors(engine, settings)
+            yield anchors(engine, settings)
     finally:
         engine.close()
 
@@ -198,41 +195,9 @@ def _check_connection(database: Engine) -> DoctorFinding:
     return good("database", _l("The database is responding."), **facts)
 
 
-def _check_clock(database: Engine) -> DoctorFinding:
-    """Compare this machine's clock with the database server's clock and with the latest heartbeat."""
-    from engine import SystemClock
-
-    with database.connect() as connection:
-        asked_at = SystemClock().now()
-        if connection.dialect.name == "postgresql":
-            database_time: dt.datetime = connection.execute(text("SELECT clock_timestamp()")).scalar_one()
-        else:
-            database_time = asked_at  # the same machine
-        answered_at = SystemClock().now()
-        latest = connection.execute(text("SELECT max(seen_at) FROM web_worker")).scalar()
-    skew = database_time - (asked_at + (answered_at - asked_at) / 2)
-    if isinstance(latest, str):
-        latest = dt.datetime.fromisoformat(latest).replace(tzinfo=dt.UTC)
-    seconds = round(abs(skew.total_seconds()), 1)
-    facts = {"skew_seconds": round(skew.total_seconds(), 3)}
-    if latest is not None and latest - answered_at > _SKEW_HARMFUL:
-        return failing("clock", _l("The clock went back: a worker's last heartbeat is in the future."), **facts)
-    if abs(skew) > _SKEW_HARMFUL:
-        return failing("clock", _describe_skew(seconds), **facts)
-    if abs(skew) > _SKEW:
-        return warning("clock", _describe_skew(seconds), **facts)
-    return good("clock", _l("The clocks of this machine and of the database agree."), **facts)
-
-
-def _describe_skew(seconds: float) -> LazyString:
-    return _l(
-        "The clocks of this machine and of the database differ by %(seconds)s s: set both by NTP.", seconds=seconds
-    )
-
-
 def _check_heartbeats(session: Session, now: dt.datetime, *, start_advice: LazyString) -> DoctorFinding:
     """Check for running workers. Heartbeats in the future are ignored, because the clock was set back since."""
-    query = select(WorkerSign.seen_at).where(WorkerSign.seen_at <= now + _SKEW).order_by(WorkerSign.seen_at.desc())
+    query = select(WorkerSign.seen_at).where(WorkerSign.seen_at <= now + SKEW).order_by(WorkerSign.seen_at.desc())
     heartbeats = session.scalars(query.limit(_MAX_WORKERS)).all()
     if not heartbeats:
         return failing(
@@ -336,52 +301,3 @@ def _check_deliveries(session: Session, now: dt.datetime) -> DoctorFinding:
         message = _l("The oldest message has been queued for %(minutes)s minutes.", minutes=minutes)
         return warning("messages", message, **facts)
     return good("messages", _l("All messages have been sent or were queued recently."), **facts)
-
-
-def _check_anchors(engine: ProcessEngine, settings: Settings) -> DoctorFinding:
-    """Check that anchors (signed checkpoints of the audit log) are made and sent out on time.
-
-    The check fails if there are new entries and the last anchor is older than two intervals. It warns about an
-    unavailable export folder, and about unsent anchors once the last one is more than 15 minutes old.
-    """
-    with engine.reading() as read:
-        latest = latest_anchor_at(read.session)
-        has_new_entries = has_unanchored_entries(read.session)
-        age = read.now - latest if latest is not None else None
-        waiting = count_undelivered_anchors(read.session, anchor_delivery_channels(settings))
-    facts = {"undelivered": waiting, "age_seconds": None if age is None else round(age.total_seconds())}
-    if has_new_entries and age is not None and age > 2 * settings.audit_interval:
-        message = _l(
-            "The last anchor of the audit trail was made %(minutes)s minutes ago: check the worker log.",
-            minutes=int(age.total_seconds() // 60),
-        )
-        return failing("anchors", message, **facts)
-    if is_export_folder_unavailable(engine, settings.audit_export_dir):
-        message = _l(
-            "The export folder %(folder)s for audit anchors is missing, inaccessible or lacks some anchors. Mount it,"
-            " restore its files or correct SAANPHAEN_AUDIT_EXPORT_DIR. If the files are lost, tell the auditors and run"
-            " `saanphaen audit export %(folder)s`.",
-            folder=str(settings.audit_export_dir),
-        )
-        return warning("anchors", message, **facts)
-    if waiting:
-        message = _l(
-            "Anchors of the audit trail that were not sent yet: %(count)s. The worker retries every %(minutes)s"
-            " minutes.",
-            count=waiting,
-            minutes=RETRY_DELAY // dt.timedelta(minutes=1),
-        )
-        finding = warning if age is not None and age > _LONG_DELAY else good
-        return finding("anchors", message, **facts)
-    return good("anchors", _l("The anchors of the audit trail are up to date."), **facts)
-
-
-def chapter_images(session: Session, settings: Settings) -> Iterator[DoctorFinding]:
-    """Count the images that cannot be read. An installation without images has no finding."""
-    store = file_store(settings)
-    hashes = session.scalars(select(ContentImage.sha256).where(ContentImage.uploaded_at.is_(None)).distinct()).all()
-    if missing := sum(not os.access(store.path_of(sha256), os.R_OK) for sha256 in hashes):
-        message = _l("Missing images of chapters: %(count)s. Restore the files from a backup.", count=missing)
-        yield failing("images", message, missing=missing)
-    elif hashes:
-        yield good("images", _l("All images of chapters are present."), missing=0)

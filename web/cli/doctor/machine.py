@@ -9,13 +9,16 @@ import shutil
 import stat
 import sys
 import tempfile
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Final
 
+from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
 from engine import InvalidArgument, SigningKey, SystemClock
-from web.administration.backups.nightly_folder import list_backups
+from web.administration.backups.data_folder import DataFolder
+from web.administration.backups.nightly_folder import StoredBackup, list_backups
 from web.cli.doctor.findings import DoctorFinding, Status, failing, good, warning
 from web.cli.doctor.permissions import check_access
 from web.core.config.databases import sqlite_file
@@ -113,19 +116,20 @@ def backups(settings: Settings) -> DoctorFinding:
     if folder is None:
         message = _l("No backup folder is set, so backups cannot be checked: see SAANPHAEN_BACKUP_DIR.")
         return warning("backups", message)
-    finding = check_access("backups", folder, must_own=True) or _last_backup(folder)
+    finding = check_access("backups", folder, must_own=True) or _last_backup(folder, DataFolder(settings.data_dir))
     if finding.status is not Status.GOOD:
         return finding
     return _check_offsite_copy(settings, folder) or finding
 
 
-def _last_backup(folder: Path) -> DoctorFinding:
+def _last_backup(folder: Path, data_folder: DataFolder) -> DoctorFinding:
     placeholders = {"folder": str(folder)}
     try:
-        intact_backups = [backup for backup in list_backups(folder) if backup.is_intact]
+        stored = list_backups(folder, installation=data_folder.owner())
     except OSError as error:
         message = _l("The backup folder %(folder)s cannot be read: %(why)s.", why=error.strerror, **placeholders)
         return failing("backups", message, good=0)
+    intact_backups = [backup for backup in stored if backup.is_intact]
     good_backups = [backup for backup in intact_backups if backup.is_sound]
     if intact_backups and not intact_backups[0].is_sound:
         message = _l(
@@ -135,6 +139,9 @@ def _last_backup(folder: Path) -> DoctorFinding:
         )
         has_fallback = good_backups and SystemClock().now() - good_backups[0].created_at <= _WEEK_MISSED
         return (warning if has_fallback else failing)("backups", message, good=len(good_backups))
+    has_recent = bool(good_backups) and SystemClock().now() - good_backups[0].created_at <= _NIGHT_MISSED
+    if not has_recent and (cause := _why_no_recent_backup_is_good(stored, folder)) is not None:
+        return failing("backups", cause, good=len(good_backups))
     if not good_backups:
         message = _l("There is no good backup in %(folder)s: `saanphaen backup` makes one.", **placeholders)
         return failing("backups", message, good=0)
@@ -151,6 +158,22 @@ def _last_backup(folder: Path) -> DoctorFinding:
     return good(
         "backups", _l("Good backups in %(folder)s: %(count)s.", count=len(good_backups), **placeholders), **facts
     )
+
+
+def _why_no_recent_backup_is_good(stored: Sequence[StoredBackup], folder: Path) -> LazyString | None:
+    if stored and stored[0].is_misdated:
+        return _l(
+            "The last backup in %(folder)s is dated in the future, so it does not count. Check the clock, then run"
+            " `saanphaen backup`.",
+            folder=str(folder),
+        )
+    if stored and stored[0].lost_files:
+        return _l(
+            "The last backup in %(folder)s lacks uploaded files, so it does not count and no old backup is deleted."
+            " Bring the files back or run `saanphaen accept-loss --reason TEXT`, then run `saanphaen backup`.",
+            folder=str(folder),
+        )
+    return None
 
 
 def _check_offsite_copy(settings: Settings, folder: Path) -> DoctorFinding | None:

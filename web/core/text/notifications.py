@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+import datetime as dt
+
 from flask_babel import LazyString
+from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.core.outbound.certificates import CERTIFICATE_REJECTED
 from web.core.text.certificates import describe_certificate_problem
+from web.core.text.formatting import long_date
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.states import DeliveryState
 
@@ -130,3 +134,16 @@ def describe_delivery_failure(trouble: str) -> str:
         return describe_certificate_problem(server_status)
     explanation = str(DELIVERY_TROUBLES.get(code, code))
     return f"{explanation} ({server_status})" if server_status else explanation
+
+
+def describe_clock_jump(before: dt.datetime, after: dt.datetime) -> str:
+    """Tell an administrator that deleting is paused after a jump of the system clock, and how to resume it."""
+    return str(
+        _(
+            "The server's clock went from %(before)s to %(after)s, so expired data and old backups are not deleted."
+            " This also happens after a long shutdown or the restore of an old backup. On the server, correct the clock"
+            " if it is wrong, then run `saanphaen time confirm`.",
+            before=long_date(before),
+            after=long_date(after),
+        )
+    )

@@ -19,7 +19,7 @@ from web.core.display.acting_orders import no_signer_message
 from web.core.display.instance_labels import INCIDENT_MESSAGES
 from web.core.task_panels.registry import TaskSubject
 from web.core.text.formatting import bangkok_date, describe_received_overdue, format_due_date, weekday_date
-from web.core.text.notifications import LINE_QUOTA_ADVICE
+from web.core.text.notifications import LINE_QUOTA_ADVICE, describe_clock_jump
 from web.notifications.messages.budget_texts import describe_budget_event
 from web.notifications.messages.deputy_texts import describe_account_change, describe_substitution
 from web.notifications.messages.event_texts import (
@@ -367,6 +367,9 @@ def _unassignable_task(facts: Mapping[str, object], _unit: str) -> str:
 def _incident(facts: Mapping[str, object], _unit: str) -> str:
     if "line_quota" in facts:
         return str(LINE_QUOTA_ADVICE)
+    if "clock_after" in facts:
+        before, after = (dt.datetime.fromisoformat(_text(facts, name)) for name in ("clock_before", "clock_after"))
+        return describe_clock_jump(before, after)
     # A submitted edition is frozen ("sealed") with a hash, which its content no longer matches.
     if "seal" in facts:
         broken = _(

@@ -128,6 +128,17 @@ def no_settings_of_this_machine(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture
+def set_clock(monkeypatch: pytest.MonkeyPatch):
+    """A function that puts the system clock ahead of the real time, or behind it."""
+    real_now = SystemClock.now
+
+    def shift(**offset: float) -> None:
+        monkeypatch.setattr(SystemClock, "now", lambda clock: real_now(clock) + dt.timedelta(**offset))
+
+    return shift
+
+
+@pytest.fixture
 def no_pages() -> Iterator[dict[str, str]]:
     """The setting of a port at which nobody answers the doctor."""
     with refusing_port() as port:

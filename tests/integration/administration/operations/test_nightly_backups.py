@@ -28,11 +28,11 @@ HEADER_18 = bytes.fromhex(
 )
 
 
-def place(folder: Path, days_ago: int, *, is_sound: bool = True, dump_header: bytes = b"") -> Path:
+def place(folder: Path, days_ago: int, *, is_sound: bool = True, dump_header: bytes = b"", name: str = "") -> Path:
     """Put a small backup of a day into the folder. One with a dump's header comes from PostgreSQL 15."""
     source = folder / "dump"
     source.write_bytes(dump_header or b"x")
-    path = folder / f"saanphaen-{days_ago:02}.backup"
+    path = folder / f"saanphaen-{name}{days_ago:02}.backup"
     made_at = SystemClock().now() - dt.timedelta(days=days_ago)
     with write_archive(path) as writer:
         store = "postgresql" if dump_header else "sqlite"
@@ -59,8 +59,8 @@ def test_the_last_good_ones_stay_whatever_their_age(tmp_path: Path) -> None:
     (tmp_path / "saanphaen-cut.backup").write_bytes(days[90].read_bytes()[:100])
     (tmp_path / "notes.txt").write_text("theirs")
 
-    assert delete_old_backups(tmp_path, keep=4) == []  # there are three good ones only
-    gone = delete_old_backups(tmp_path, keep=2)
+    assert delete_old_backups(tmp_path, keep=4, just_made=days[1]) == []  # there are three good ones only
+    gone = delete_old_backups(tmp_path, keep=2, just_made=days[1])
 
     assert sorted(gone) == sorted([days[400], days[500]])
     assert [one.path for one in list_backups(tmp_path)] == [days[1], days[2], days[90], days[300]]
@@ -75,9 +75,29 @@ def test_backups_of_a_newer_pg_dump_are_not_good_and_displace_only_each_other(tm
     """Their manifests do not name pg_dump's version, like those of release 1.0.0."""
     days = {day: place(tmp_path, day, dump_header=HEADER_15 if day == 4 else HEADER_18) for day in (1, 2, 3, 4)}
 
-    assert delete_old_backups(tmp_path, keep=2) == [days[3]]
-    assert delete_old_backups(tmp_path, keep=1) == [days[2]]
+    assert delete_old_backups(tmp_path, keep=2, just_made=days[1]) == [days[3]]
+    assert delete_old_backups(tmp_path, keep=1, just_made=days[1]) == [days[2]]
     assert [(backup.path, backup.is_sound) for backup in list_backups(tmp_path)] == [(days[1], False), (days[4], True)]
+
+
+def test_the_backup_just_made_stays_although_a_slow_clock_dates_it_first(tmp_path: Path) -> None:
+    days = {day: place(tmp_path, day) for day in (1, 2, 365)}
+
+    assert delete_old_backups(tmp_path, keep=2, just_made=days[365]) == [days[2]]
+
+
+def test_backups_from_the_future_push_out_no_good_one_even_when_their_date_comes(tmp_path: Path, set_clock) -> None:
+    days = {day: place(tmp_path, day) for day in (-4, -3, 0, 1, 2)}
+
+    assert delete_old_backups(tmp_path, keep=3, just_made=days[0]) == []
+    set_clock(days=5)
+    first = place(tmp_path, 0, name="first")
+    assert delete_old_backups(tmp_path, keep=3, just_made=first) == [days[2]]
+    set_clock(days=6)
+    second, third = place(tmp_path, 1, name="second"), place(tmp_path, 0, name="third")
+    delete_old_backups(tmp_path, keep=3, just_made=third)
+
+    assert set(tmp_path.iterdir()) == {first, second, third}
 
 
 @pytest.mark.parametrize(
@@ -87,6 +107,8 @@ def test_backups_of_a_newer_pg_dump_are_not_good_and_displace_only_each_other(tm
         ([2], "warning", "48 hours old"),
         ([8], "failing", "192 hours old"),
         ([], "failing", "no good"),
+        ([-365], "failing", "dated in the future"),
+        ([-365, 0], "good", ": 1."),
     ],
 )
 def test_the_doctor_tells_when_the_last_good_one_is_too_old(
@@ -94,7 +116,7 @@ def test_the_doctor_tells_when_the_last_good_one_is_too_old(
 ) -> None:
     folder = tmp_path / "backups"
     folder.mkdir()
-    place(folder, 0, is_sound=False).rename(folder / "saanphaen-bad.backup")
+    place(folder, 1, is_sound=False).rename(folder / "saanphaen-bad.backup")
     for day in days:
         place(folder, day)
     (folder / "copied-elsewhere").touch()

@@ -15,6 +15,7 @@ from engine import SYSTEM
 from tests.support.files.hostile_files import PDF, office
 from tests.support.product import Product
 from web.administration.backups.data_folder import DataFolder
+from web.administration.operations.errors import DeletionPaused
 from web.administration.privacy import retention
 from web.administration.privacy.models import PrivacyAction
 from web.administration.privacy.worker import EVERY, DailyPurge
@@ -171,7 +172,11 @@ def test_a_wrong_database_deletes_no_file_even_after_an_upload(product: Product,
     attach(product, store.put(io.BytesIO(PDF)))
     age(store.path_of(theirs.sha256))
 
-    assert [purged_files(product, store, after_days=days) for days in (0, 15)] == [0, 0]
+    for days in (0, 15):
+        with pytest.raises(DeletionPaused, match="another installation"):
+            purged_files(product, store, after_days=days)
+
+    assert store.path_of(theirs.sha256).exists()
 
 
 def test_bytes_that_are_sent_again_meanwhile_are_not_taken_for_lost(store: DirectoryStore) -> None:

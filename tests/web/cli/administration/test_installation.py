@@ -40,6 +40,7 @@ NEED_NONE = {
     "validate",
 }
 SPEAK_OF_ONE = {
+    "accept-loss": ("--reason", "x"),
     "analytics export": ("provincial-plan", "{folder}/log.xes"),
     "analytics steps": ("provincial-plan",),
     "audit anchor": (),
@@ -90,6 +91,8 @@ SPEAK_OF_ONE = {
     "service-accounts revoke": ("x",),
     "signal": ("x",),
     "start": ("x", "--subject", "x"),
+    "time check": (),
+    "time confirm": ("--today", "2027-01-05"),
     "users add": ("x", "--person", "x"),
     "users clear-waiting": ("x",),
     "users disable": ("x",),

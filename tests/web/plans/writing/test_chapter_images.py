@@ -21,7 +21,7 @@ from tests.support.plans.writing_pages import AGRI, PUBLIC, newest_file, two, wr
 from web.administration.backups.data_folder import DataFolder, identity_at
 from web.administration.backups.stores import referenced_upload_hashes
 from web.administration.privacy.retention import purge_expired
-from web.cli.doctor.database import chapter_images
+from web.cli.doctor.stored_data.uploads import uploads
 from web.core.composition import EXTENSION
 from workflows.core.richtext.blocks import Image
 from workflows.plans.content import commands
@@ -134,7 +134,7 @@ def test_clean_up_and_backups_keep_the_images_that_an_undo_needs(database_url, t
 
         store.path_of(image.sha256).unlink()
         with product.engine.reading() as read:
-            assert [one.facts for one in chapter_images(read.session, settings)] == [{"missing": 1}]
+            assert uploads(read.session.connection(), settings).facts == {"missing": 1, "accepted": 0}
 
 
 @pytest.mark.parametrize(("role", "status"), [("attachment", 303), ("plan", 422)])

@@ -89,6 +89,18 @@ TABLES: Final = (
         "plain:kind,result person:person_id",
         ("who verified or exported the audit trail", LEGAL_DUTY, "auditors", "for good, as proof"),
     ),
+    table(
+        "web_operator_action",
+        Treatment.BY_LAW,
+        "plain:kind,subject text:operator,reason",
+        (
+            "who confirmed the server's time or accepted the loss of a file",
+            LEGAL_DUTY,
+            "auditors",
+            "for good, as proof",
+        ),
+    ),
+    table("web_clock", Treatment.NONE, "", NO_PERSONAL_DATA),
     table("job_queue", Treatment.NONE, "plain:kind,key,payload,error", NO_PERSONAL_DATA),
     table("web_installation", Treatment.NONE, "plain:id,earlier_uploads", NO_PERSONAL_DATA),
     table("unused_file", Treatment.NONE, "plain:sha256", NO_PERSONAL_DATA),

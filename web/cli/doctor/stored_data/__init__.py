@@ -1,0 +1,1 @@
+"""Checks that try the stored data instead of trusting it: the audit anchors, the secrets and the uploads."""
