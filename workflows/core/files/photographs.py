@@ -17,6 +17,7 @@ from workflows.core.files.kinds import JPEG
 from workflows.core.files.reencoding import (
     DECODING_ERRORS,
     FORMATS,
+    MAX_PHOTOGRAPH_PIXELS,
     MAX_PIXELS,
     EncodedImage,
     refusing_bad_images,
@@ -30,7 +31,6 @@ if TYPE_CHECKING:
 Coordinates = tuple[float, float]
 LONGEST_SIDE: Final = 1600
 _SMALL_SIDE: Final = 480
-_MAX_JPEG_PIXELS: Final = 210_000_000  # a baseline JPEG is decoded at a fraction of its size
 _HEIC: Final = re.compile(rb"....ftyp(?:hei[cxms]|hev[cx]|m[is]f1)", re.DOTALL)
 # The Exif tags of the GPS directory, the Exif directory and the time at which the photograph was taken.
 _GPS = 0x8825
@@ -83,7 +83,8 @@ def _open_image(data: bytes) -> Image:
     is_jpeg = data.startswith(JPEG_START)
     file = io.BytesIO(data)
     image = JpegImageFile(file) if is_jpeg else Pillow.open(file, formats=FORMATS)
-    if image.width * image.height > (_MAX_JPEG_PIXELS if is_jpeg and "progressive" not in image.info else MAX_PIXELS):
+    is_baseline_jpeg = is_jpeg and "progressive" not in image.info
+    if image.width * image.height > (MAX_PHOTOGRAPH_PIXELS if is_baseline_jpeg else MAX_PIXELS):
         raise ImageRefused(reason="too_many_pixels")
     scale = LONGEST_SIDE / max(image.size)
     image.draft(None, (max(1, int(image.width * scale)), max(1, int(image.height * scale))))

@@ -22,6 +22,7 @@ if TYPE_CHECKING:
 
 MAX_BYTES: Final = 20 * MEGABYTE
 MAX_PIXELS: Final = 50_000_000
+MAX_PHOTOGRAPH_PIXELS: Final = 210_000_000  # for a baseline JPEG, which is decoded at a fraction of its size
 LONGEST_SIDE: Final = {JPEG: 3_508, PNG: 7_016}  # an A4 page at 300 and 600 dpi
 FORMATS: Final = ("PNG", "JPEG", "GIF", "BMP", "TIFF", "WEBP")
 _PNG_CHUNKS: Final = frozenset({b"IHDR", b"PLTE", b"tRNS", b"IDAT"})
@@ -90,6 +91,7 @@ def refusing_bad_images(data: bytes) -> Iterator[None]:
 
     if len(data) > MAX_BYTES:
         raise ImageRefused(reason="too_large")
+    Pillow.MAX_IMAGE_PIXELS = MAX_PHOTOGRAPH_PIXELS  # Its own limit is below what phones take. Callers check ours.
     try:
         yield
     except (Pillow.DecompressionBombError, Pillow.DecompressionBombWarning) as error:
@@ -146,6 +148,7 @@ def _encode_image(image: Image, media_type: str) -> EncodedImage:
     if max(image.size) > (side := LONGEST_SIDE[media_type]):
         image = image.convert("RGB") if image.mode in {"1", "P"} else image
         image.thumbnail((side, side), Resampling.LANCZOS)
+    image = image.copy()  # An image that was opened from a file may still need its metadata.
     image.info = {}
     output = io.BytesIO()
     if media_type == PNG:
