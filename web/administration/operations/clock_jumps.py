@@ -10,10 +10,10 @@ This module reads the system clock and not the engine's, which the demo and test
 from __future__ import annotations
 
 import datetime as dt
+import logging
 from dataclasses import dataclass
 from typing import Final
 
-import structlog
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
@@ -27,7 +27,7 @@ from workflows.notifications.messages import Notice, notify
 from workflows.organization.approvals.notices import approvers
 from workflows.organization.roles import ADMIN
 
-log = structlog.get_logger("web.clock")
+log = logging.getLogger("web.clock")
 MAX_STEP_BACK: Final = dt.timedelta(days=1)
 MAX_STEP_FORWARD: Final = dt.timedelta(days=31)
 
@@ -55,7 +55,7 @@ def watch_clock(uow: UnitOfWork) -> ClockJump | None:
     elif seen.jumped_to is None:
         seen.jumped_to = now
         _notify_administrators(uow, jump)
-        log.warning("clock_jumped", before=jump.before.isoformat(), after=jump.after.isoformat())
+        log.warning("clock_jumped", extra={"before": jump.before.isoformat(), "after": jump.after.isoformat()})
     return jump
 
 

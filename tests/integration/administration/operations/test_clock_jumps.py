@@ -76,7 +76,8 @@ def test_only_a_confirmation_ends_the_pause_and_administrators_are_told_once(sit
     real_today = day_of(SystemClock().now())
     for day in (days, days + 1):
         set_clock(days=day)
-        backup = site("backup")
+        backup = site("backup", "--json")
+        assert json.loads(backup.stdout)["members"]
         assert (backup.exit_code, "saanphaen time confirm" in backup.stderr) == (1, True)
     assert site("time", "confirm", "--today", str(real_today)).exit_code == 1
     set_clock(seconds=2)  # The next backup needs another name.
