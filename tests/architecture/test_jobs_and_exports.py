@@ -15,7 +15,7 @@ def test_features_start_no_threads_of_their_own():
     found = modules_with(r"\b(Thread|ThreadPoolExecutor)\(", outside=exempt)
 
     watcher = "web/api/v2/waiting.py"  # it wakes its own process's long polls, which the worker cannot do
-    in_memory = {"web/participation/opinions/report_files.py", "web/plans/attachments/personal_data.py"}
+    in_memory = {"web/participation/opinions/report_files.py"}
     assert found == {*in_memory, watcher}, "See docs/development/conventions.md."
 
 

@@ -154,6 +154,7 @@ def _runners(engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]
     from workflows.plans.documents.editable_forms import EditableFormRenderer
     from workflows.plans.documents.render_job import FormRenderer
     from workflows.plans.paper_records.exchange.print_job import ExchangePrinter
+    from workflows.plans.publication.worker import PublicationChecker
 
     sys.setswitchinterval(_SWITCH_INTERVAL)
     return [
@@ -165,6 +166,7 @@ def _runners(engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]
             engine, site=settings.printed_site_url, files=file_store(settings), seal=office_seal(engine, settings)
         ),
         PublicBookPrinter(engine, site=settings.printed_site_url, files=file_store(settings)),
+        PublicationChecker(engine, file_store(settings), has_public_site=settings.public_site),
         ExchangePrinter(
             engine, office_seal(engine, settings), site=settings.printed_site_url, files=file_store(settings)
         ),

@@ -43,6 +43,7 @@ from web.plans.projects import install_panels as install_projects_panels
 from web.plans.projects.blueprint import blueprint as projects_blueprint
 from web.plans.projects.blueprint import sealed as sealed_projects_blueprint
 from web.plans.projects.call.task_panel import call_slots
+from web.plans.publication.task_panel import private_files_slots
 from web.plans.references import blueprint as references_blueprint
 from web.plans.registration import blueprint as registration_blueprint
 from web.plans.required_files import blueprint as required_files_blueprint
@@ -70,6 +71,7 @@ def _install_plans_panels(panels: Panels) -> None:
     panels.contribute(agency_files_panel, order=9, details=["documents"])
     panels.contribute(covering_letter_slots, order=9, details=["documents"])
     panels.contribute(exchange_slots, order=1, details=[])
+    panels.contribute(private_files_slots, order=1, details=[])
     panels.add_row_notes(dossier_rows)
 
 

@@ -8,12 +8,14 @@ from web.plans.attachments.files import files
 from web.plans.attachments.read_log import readers
 from web.plans.attachments.withholding import withholding
 from web.plans.editions.views import contents
+from web.plans.publication.views import publication
 from web.plans.remarks import remarks
 from web.plans.views import blueprint
 
 blueprint.register_blueprint(files)
 blueprint.register_blueprint(contents)
 blueprint.register_blueprint(remarks)
+blueprint.register_blueprint(publication)
 blueprint.register_blueprint(readers)
 blueprint.register_blueprint(returns)
 blueprint.register_blueprint(withholding)

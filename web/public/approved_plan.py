@@ -16,17 +16,17 @@ from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
 from web.core.text.plan_content import KINDS
-from web.plans.attachments.images import send_image
-from web.public.blueprint import CACHE_SECONDS, PLAN_PATH, blueprint, cacheable_response
+from web.public.blueprint import PLAN_PATH, blueprint, cacheable_response, private_file_response
 from web.public.outline import PublicPlanOutline, outline_of
 from web.public.output_masking import masked
 from web.public.paging import paginate_by_length
+from web.public.pictures import picture_response
 from web.public.topics import TopicQuery, chosen_topic
 from workflows.participation.documents.public_books import has_printing_failed, public_book
 from workflows.participation.opinions import public_queries
 from workflows.participation.opinions.public_queries import PublicPlan
 from workflows.plans.documents.models import PublicBook
-from workflows.plans.models import PlanFile
+from workflows.plans.publication.rule import Book, private_pictures_of
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,7 +36,7 @@ class ApprovedPlan:
     plan: PublicPlan
     outline: PublicPlanOutline | None
     generated_book: PublicBook | None
-    uploaded_books: Sequence[PlanFile]
+    uploaded_books: Sequence[Book]
     has_printing_failed: bool
 
 
@@ -69,7 +69,14 @@ def read_plan(unit: str, cycle: str) -> Response:
         # The template is shared with drafts, for which `heard` is the consultation round.
         return cacheable_response(
             render_template(
-                "public/topic.html", heard=None, topic=topic, filters=TopicQuery(), page=page, kinds=KINDS, **frame
+                "public/topic.html",
+                heard=None,
+                topic=topic,
+                filters=TopicQuery(),
+                page=page,
+                kinds=KINDS,
+                private_pictures=private_pictures_of(read.session, plan.document, plan.approved_edition_number),
+                **frame,
             )
         )
 
@@ -81,9 +88,7 @@ def plan_image(unit: str, cycle: str, sha256: str) -> AnyResponse:
     """Serve an image of the approved edition."""
     with reading() as read:
         plan = _plan(read, unit, cycle)
-        if not public_queries.has_image(read.session, plan.document, plan.approved_edition_number, sha256):
-            abort(404)
-    return send_image(sha256, f"public, max-age={CACHE_SECONDS}")
+        return picture_response(read, plan.document, plan.approved_edition_number, sha256)
 
 
 @blueprint.get(f"{PLAN_PATH}/book.pdf")
@@ -92,7 +97,10 @@ def plan_image(unit: str, cycle: str, sha256: str) -> AnyResponse:
 def generated_book(unit: str, cycle: str) -> Response:
     """Serve the book that the worker printed from masked content."""
     with reading() as read:
-        document = _plan(read, unit, cycle).document
+        plan = _plan(read, unit, cycle)
+        document = plan.document
+        if private_pictures_of(read.session, document, plan.approved_edition_number):
+            return private_file_response(read, document)
         book = public_book(read.session, document) or abort(404)
         return cacheable_response(
             download(book.pdf, f"{masked(document.title)}.pdf", "application/pdf", ascii_name="plan.pdf")

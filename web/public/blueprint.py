@@ -6,12 +6,14 @@ import gzip
 from http import HTTPStatus
 from typing import Final
 
-from flask import Blueprint, Response, abort, make_response, request, url_for
+from flask import Blueprint, Response, abort, make_response, render_template, request, url_for
 
-from web.core.composition import composition
+from web.core.composition import Reading, composition
 from web.core.http.public_site import PREFIX
 from web.core.permissions.access_expectations import set_access_heading
 from web.public.output_masking import OTHER_PUBLIC_PAGES, mask_response, masked, masked_markup, public_on_purpose
+from workflows.organization.models import Unit
+from workflows.plans.models import Document
 
 PLAN_PATH: Final = "/<unit>/<cycle>"
 ROUND_PATH: Final = f"{PLAN_PATH}/<int:number>"
@@ -37,6 +39,13 @@ def cacheable_response(body: str | Response) -> Response:
 def private_response(page: str, status: HTTPStatus = HTTPStatus.OK) -> Response:
     """Return a page for one sender, which is not cached or indexed and whose URL is never sent as a referrer."""
     return make_response(page, status, {"Referrer-Policy": "no-referrer", "X-Robots-Tag": "noindex"})
+
+
+def private_file_response(read: Reading, document: Document) -> Response:
+    """Return the page for the URL of a plan's file that is kept private."""
+    cycle, _slash, code = document.plan_key.partition("/")
+    frame = {"unit": read.session.get_one(Unit, code), "document": document, "at": {"unit": code, "cycle": cycle}}
+    return private_response(render_template("public/private_file.html", **frame), HTTPStatus.NOT_FOUND)
 
 
 @blueprint.app_template_global()

@@ -10,9 +10,8 @@ from web.core.composition import reading
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
-from web.core.stored_files import open_stored, send_bytes
-from web.plans.attachments.files import respond_to_damaged_file
-from web.public.blueprint import PLAN_PATH, blueprint
+from web.core.stored_files import damaged_file_response, open_stored, send_bytes
+from web.public.blueprint import PLAN_PATH, blueprint, private_file_response
 from workflows.core.files.kinds import KIND_OF_TYPE
 from workflows.participation.opinions import public_queries
 
@@ -25,9 +24,10 @@ def book(unit: str, cycle: str, file_id: int) -> Response:
     with reading() as read:
         owner = public_queries.public_unit(read.session, unit)
         plan = public_queries.find_plan(read.session, owner, cycle, now=read.now) or abort(404)
-        drafts = (draft for round_ in plan.rounds for draft in public_queries.draft_books(read.session, round_))
-        books = (*drafts, *public_queries.approved_books(read.session, plan))
-        file = next((candidate for candidate in books if candidate.id == file_id), None) or abort(404)
+        found = public_queries.find_book(read.session, plan, file_id) or abort(404)
+        if found.hold:
+            return private_file_response(read, plan.document)
+        file = found.as_file()
         name = plan.document.title + (KIND_OF_TYPE[file.media_type].ending if file.media_type in KIND_OF_TYPE else "")
     opened = open_stored(file)
-    return respond_to_damaged_file(file) if opened is None else send_bytes(file, *opened, name=name, inline=False)
+    return damaged_file_response(file.sha256) if opened is None else send_bytes(file, *opened, name=name, inline=False)

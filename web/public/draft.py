@@ -15,14 +15,15 @@ from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
 from web.core.text.plan_content import KINDS
-from web.plans.attachments.images import send_image
-from web.public.blueprint import CACHE_SECONDS, ROUND_PATH, blueprint, cacheable_response
+from web.public.blueprint import ROUND_PATH, blueprint, cacheable_response
 from web.public.outline import outline_of
 from web.public.paging import ListQuery, paginate_by_length
+from web.public.pictures import picture_response
 from web.public.topics import TopicQuery, chosen_topic
 from workflows.participation.opinions import public_queries
 from workflows.participation.opinions.process.unanswered_check import tally_opinions
 from workflows.plans.content.objects.issue_numbers import item_label
+from workflows.plans.publication.rule import private_pictures_of
 
 
 @blueprint.get(f"{ROUND_PATH}/draft")
@@ -49,6 +50,9 @@ def draft(unit: str, cycle: str, number: int) -> Response:
                 page=page,
                 commented_uids=commented_uids,
                 kinds=KINDS,
+                private_pictures=private_pictures_of(
+                    read.session, round_.document, public_queries.shown_edition(round_)
+                ),
             )
         )
 
@@ -60,9 +64,7 @@ def image(unit: str, cycle: str, number: int, sha256: str) -> AnyResponse:
     """Serve an image of the edition under consultation."""
     with reading() as read:
         round_ = public_queries.public_round(read.session, unit, cycle, number, now=read.now)
-        if not public_queries.shows_image(read.session, round_, sha256):
-            abort(404)
-    return send_image(sha256, f"public, max-age={CACHE_SECONDS}")
+        return picture_response(read, round_.document, public_queries.shown_edition(round_), sha256)
 
 
 @blueprint.get(f"{ROUND_PATH}/opinions")

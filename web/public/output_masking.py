@@ -24,6 +24,7 @@ from flask import Response, g, request
 from markupsafe import Markup, escape
 
 from engine import mended
+from workflows.core.personal_data.citizen_numbers import find_citizen_numbers
 from workflows.core.personal_data.masking import PUBLIC_OUTPUT
 
 PUBLIC_ON_PURPOSE: Final = {
@@ -35,12 +36,14 @@ PUBLIC_ON_PURPOSE: Final = {
     "survey_options": "A respondent could not tell these options apart if they were masked.",
 }
 """The fields whose personal data is not masked, each with the reason."""
+_WITH_CITIZEN_NUMBERS: Final = frozenset({"own_words", "reference"})
+"""In all other fields, a valid citizen number is masked even so."""
 OTHER_PUBLIC_PAGES: Final = frozenset({"papers.ask_code", "papers.check", "papers.check_seal"})
 """Public pages outside the public site. They are listed here because their packages may not import this module."""
 PRIVATE_PAGES: Final = frozenset({"public.invitation", "public.answer_invitation"})
 """Pages behind a personal link, which name the invitee and the meeting's coordinator."""
 STORED_FILES: Final = frozenset({"public.book", "public.image", "public.plan_image", "public.delivery_photo"})
-"""Uploads, which a person checks before they are published."""
+"""Uploads, which `workflows.plans.publication` releases. A planner approves each photograph of a visit."""
 TICKET_PAGES: Final = frozenset({"public.say"})
 """Pages that also answer with a signed ticket in JSON. It holds no typed text, and masking could damage it."""
 
@@ -66,7 +69,10 @@ def public_on_purpose(text: str, field: str) -> str:
     """Exempt the personal data in a text from masking in this response. `field` is a key of `PUBLIC_ON_PURPOSE`."""
     if field not in PUBLIC_ON_PURPOSE:
         raise LookupError(f"Expected a field of PUBLIC_ON_PURPOSE, but got {field!r}.")
-    g.public_pieces = _exempt_texts() | {piece for piece, kind in PUBLIC_OUTPUT.split_by_data_kind(text) if kind}
+    pieces = {piece for piece, kind in PUBLIC_OUTPUT.split_by_data_kind(text) if kind}
+    if field not in _WITH_CITIZEN_NUMBERS:
+        pieces = {piece for piece in pieces if not any(find_citizen_numbers(piece))}
+    g.public_pieces = _exempt_texts() | pieces
     return text
 
 

@@ -27,7 +27,14 @@ PROCESSES_BY_AREA: Final[Mapping[ProcessArea, tuple[str, ...]]] = {
         "national-review",
         "external-review",
     ),
-    ProcessArea.PLAN: ("plan-part", "project-call", "proposal-follow-up", "opinion-answers", "plan-registration"),
+    ProcessArea.PLAN: (
+        "plan-part",
+        "project-call",
+        "proposal-follow-up",
+        "opinion-answers",
+        "plan-registration",
+        "publication-check",
+    ),
     ProcessArea.BUDGET: (
         "action-plan",
         "action-cycle",

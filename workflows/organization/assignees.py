@@ -33,6 +33,8 @@ PART_OF_A_PLAN: Final = "plan-part"
 """The process that begins when the writers of a plan give a part of it to an office."""
 PROPOSAL_FOLLOW_UP: Final = "proposal-follow-up"
 """The process in which a unit deals with returned proposals or with disagreements about proposals."""
+PUBLICATION_CHECK: Final = "publication-check"
+"""The process in which planners deal with the files that are kept off the public site."""
 ANSWERS_OF_AN_OFFICE: Final = "opinion-answers"
 """The process that begins when the writers of a plan give an office opinions to answer."""
 DATA_UPDATE: Final = "data-update"
@@ -70,6 +72,7 @@ FEATURE_PROCESSES: Final = frozenset(
         PART_OF_A_PLAN,
         ANSWERS_OF_AN_OFFICE,
         PROPOSAL_FOLLOW_UP,
+        PUBLICATION_CHECK,
         AGENCY_OBJECTION,
         COMMITTEE_MEETING,
         DATA_UPDATE,

@@ -72,6 +72,7 @@ from workflows.plans.process.plan_facts import read_plan_facts
 from workflows.plans.process.step_rule_commands import ChangeBlockingFindings, ChangeRequiredFiles
 from workflows.plans.process.task_validation import check_submission
 from workflows.plans.process.undo_handlers import INVERSES
+from workflows.plans.publication.tasks import PUBLICATION_BINDING
 from workflows.plans.registration import audit
 from workflows.plans.registration.commands import RegisterPlan
 from workflows.plans.review.contracts import EXTERNAL_REVIEW, NATIONAL_REVIEW
@@ -135,6 +136,7 @@ AREA: Final = PlanningArea(
         Ordered(10, with_call(PLAN_REQUESTS)),
         Ordered(20, PART_BINDING),
         Ordered(24, FOLLOW_UP_BINDING),
+        Ordered(26, PUBLICATION_BINDING),
         Ordered(155, INVITATION),
         Ordered(160, UPDATE_REQUEST),
     ),

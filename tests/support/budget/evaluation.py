@@ -26,7 +26,7 @@ PLANNED = {
 }
 
 
-def register_old_plan(office, projects=PLANNED, period=None, indicators=2):
+def register_old_plan(office, projects=PLANNED, period=None, indicators=2, book=None):
     """Register a plan with one issue. Only its first indicator has a result."""
     period = period or FiscalYearRange(2566, 2570)
     items = [Item(uid="issue", body=Issue(name="การท่องเที่ยวและเศรษฐกิจชุมชน"))]
@@ -47,6 +47,7 @@ def register_old_plan(office, projects=PLANNED, period=None, indicators=2):
         approved_on=dt.date(period.first - 544, 9, 1),
         letter=letter,
         scan=office.file(),
+        book=book,
         lists=lists,
     )
     office.confirm(office.submit(command, by="admin"), by="planner")

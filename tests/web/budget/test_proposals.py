@@ -22,7 +22,6 @@ from workflows.budget.action_plans.proposals.copy_projects import propose_from_p
 from workflows.budget.action_plans.proposals.editing import RequestEdit, edit_requests, withdraw_proposals
 from workflows.budget.action_plans.ranking.commands import move_project
 from workflows.core.richtext.blocks import Image
-from workflows.participation.opinions.public_queries import has_image
 from workflows.plans.access.read_log import FileAccessMethod, UnattachedFile, record_file_read
 from workflows.plans.content import commands
 from workflows.plans.content.annual.requests import basis_of, requested_amount
@@ -38,6 +37,7 @@ from workflows.plans.content.objects.values import Kind, Link
 from workflows.plans.content.queries import edition_content, working_copy
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Document, FileRead
+from workflows.plans.publication.rule import pictures_of
 
 
 @pytest.fixture
@@ -190,7 +190,7 @@ def test_evidence_is_validated_kept_from_other_offices_and_sealed(office):
     with office.engine.reading() as read:
         logged = read.session.execute(select(FileRead.person_id, FileRead.name).filter_by(sha256=evidence.sha256))
         assert logged.all() == [("governor", "แบบ.pdf")]
-        assert not has_image(read.session, get_document(read.session, office.key), 1, evidence.sha256)
+        assert evidence.sha256 not in pictures_of(read.session, get_document(read.session, office.key), 1)
     assert office.browser("governor").get(as_image).status_code == 404
     sealed = do(office, edition_content, 1)
     with office.app.test_request_context(), send_archive(sealed.file, "a.zip") as response:

@@ -30,11 +30,13 @@ from web.core.composition import Reading, composition
 from web.core.display.correction_notes import describe_corrections_for_staff
 from web.core.display.instance_labels import AUDIT_ENTRY_LABELS, MAIN_HISTORY_KINDS, element_names
 from web.core.text import labels
+from web.plans.publication.labels import publication_facts
 from web.plans.registration.page import trail_facts
 from web.processes.instances.history import HistoryRow, describe_history
 from web.processes.text.expressions.instance_data import known_values_of_bundle
 from workflows.core.form_values import mapping, rows, text
 from workflows.plans.models import Document
+from workflows.plans.publication.decisions import PUBLICATION_KINDS
 from workflows.plans.registration.audit import REGISTERED, SUPERSEDED
 from workflows.plans.rules.paper_source import RECORDED_FROM_PAPER
 from workflows.plans.rules.registry_numbers import LETTER_NUMBERED
@@ -58,6 +60,7 @@ _DOCUMENT_KINDS: Final = (
     LETTER_NUMBERED,
     REGISTERED,
     SUPERSEDED,
+    *PUBLICATION_KINDS,
 )
 _KINDS_WITH_HASHES: Final = (*_DOCUMENT_KINDS, RECORDED_FROM_PAPER)
 _SEARCHABLE_KINDS: Final = [
@@ -155,6 +158,8 @@ def describe_entries(read: Reading, entries: Sequence[HistoryEntry]) -> list[Aud
 
 
 def _facts(read: Reading, entry: HistoryEntry) -> list[str]:
+    if entry.kind in PUBLICATION_KINDS:
+        return publication_facts(entry.details)
     if entry.kind in {REGISTERED, SUPERSEDED}:
         return list(trail_facts(read, entry.details))
     return list(_document_facts(entry)) if entry.kind in {EDITION_SENT, EDITION_DECIDED, PLAN_FILES_CHANGED} else []

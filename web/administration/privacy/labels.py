@@ -108,6 +108,8 @@ TABLE_LABELS: Final[dict[str, LazyString]] = {
     "content_duplicates": _l("Likely duplicates"),
     "content_project": _l("Projects of editions that were submitted"),
     "content_amount": _l("Amounts of editions that were submitted"),
+    "plan_file_search": _l("Personal data found in plan books"),
+    "plan_publication_decision": _l("Decisions on publishing files"),
     "paper_public_book": _l("Public copy of the plan book"),
     "seal_key_change": _l("Office key"),
     "paper_earlier_book": _l("Replaced or withdrawn copies"),

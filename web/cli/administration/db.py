@@ -39,7 +39,8 @@ def upgrade(revision: str) -> None:
         from web.cli.sign_in_upgrade import upgrade_sign_in
 
         upgrade_sign_in(read_settings(), from_revision=before)
-        _add_shipped_positions(url)
+        if _add_shipped_positions(url):
+            _check_published_files()
     if (settings := read_settings()).data_dir.is_dir():
         adopt_data_folder(settings)
     if before == after:
@@ -105,11 +106,30 @@ def _connect(url: str) -> Iterator[Engine]:
         database.dispose()
 
 
-def _add_shipped_positions(url: str) -> None:
-    """Create the positions of roles that are newer than the installation. A new one gets them on first use."""
+def _add_shipped_positions(url: str) -> bool:
+    """Create the positions of newer roles, unless the installation is unused. Return whether it is in use."""
     from engine import ProcessEngine
     from workflows.install import is_prepared, prepare
 
     with closing(ProcessEngine.open(url)) as engine:
-        if is_prepared(engine):
+        if is_used := is_prepared(engine):
             prepare(engine)
+        return is_used
+
+
+def _check_published_files() -> None:
+    """Search the books that are already public, and name the plans whose files stay private."""
+    from web.cli.context import open_installation, read_settings
+    from web.cli.output import progress
+    from web.core.composition import file_store
+    from workflows.plans.publication.upgrade import check_published_files
+
+    settings = read_settings()
+    if not settings.public_site:
+        return
+    with open_installation(on_open=lambda _url: None) as engine, progress("Checking public files") as report:
+        plan_keys = check_published_files(engine, file_store(settings), report)
+    for key in plan_keys:
+        click.echo(
+            f"{key}: some files stay off the public site. Its planners see why under “Files for the public”.", err=True
+        )

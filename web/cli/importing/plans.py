@@ -14,6 +14,10 @@ from web.cli.language import use_language
 from workflows.core.fiscal_years import to_common_year
 
 if TYPE_CHECKING:
+    from engine import ProcessEngine
+    from web.core.config.settings import Settings
+    from workflows.plans.publication.rule import Book
+    from workflows.plans.registration.commands import RegisterPlan
     from workflows.core.errors import DomainError
     from workflows.imports.readers.interpretation.choices import Choices
     from workflows.organization.approvals.commands import Attachment
@@ -42,7 +46,11 @@ def command() -> None:
 @click.option("--letter", required=True, help="The number of the approval letter.")
 @click.option("--projects", type=_FILE, help="The file that lists the plan's projects.")
 @click.option("--indicators", type=_FILE, help="The file that lists the plan's indicators.")
-@click.option("--book", type=_FILE, help="The complete plan document. It becomes public.")
+@click.option(
+    "--book",
+    type=_FILE,
+    help="The complete plan document. It becomes public if a search finds no citizen number in it.",
+)
 @click.option("--supersedes", default="", metavar="KEY", help="The mistaken registration that this one replaces.")
 @choice_options_without("period")
 @click.option(
@@ -69,21 +77,22 @@ def register(
     """Register and publish a plan that was approved on paper. Its content becomes read-only.
 
     The command prints the plan's key, which you can pass to `saanphaen content show`. Counts, totals and notes about
-    the imported lists go to standard error. The audit log records your system account.
+    the imported lists go to standard error, and so does whether the book is public or stays private.
+    The audit log records your system account.
     """
     from web.cli.context import open_installation, read_settings, switch_to_service_account
     from web.cli.output import print_as_json, print_line
     from web.organization.accounts.account_log import operator_name
+    from web.plans.publication.concerns import book_facts
     from web.plans.registration.labels import list_facts, total_facts
     from workflows.core.errors import DomainError
     from workflows.core.thai import tidy
     from workflows.imports.readers.sheets import MAX_FILE_BYTES
-    from workflows.organization.approvals.requests import run_as_operator
     from workflows.plans.content.imports.lines import ListKind
     from workflows.plans.registration.commands import RegisterPlan
     from workflows.plans.registration.lists import read_lists
     from workflows.plans.registration.period import FiscalYearRange
-    from workflows.plans.registration.queries import check_unit, current_registrations
+    from workflows.plans.registration.queries import check_unit
 
     unit = unit.strip().upper()
     day = _parse_approval_date(approved_on)
@@ -115,18 +124,39 @@ def register(
                 supersedes=supersedes,
                 book=_store_book(book_file.name, book_file.data) if book_file else None,
             )
-            with engine.unit_of_work() as uow:
-                run_as_operator(uow, registration, operator=operator)
-                key = current_registrations(uow.session, [unit])[0].document.plan_key
+            key, books = _register(engine, settings, registration, operator)
         except DomainError as error:
             raise _to_cli_error(error) from error
-        for label, text in (*total_facts(registration), *list_facts(registration)):
+        for label, text in (*total_facts(registration), *list_facts(registration), *book_facts(books)):
             for line in text.splitlines():
                 click.echo("".join(filter(str.isprintable, f"{label}: {line}")), err=True)
     if as_json:
         print_as_json({"plan": key})
     else:
         print_line(key)
+
+
+def _register(
+    engine: ProcessEngine, settings: Settings, registration: RegisterPlan, operator: str
+) -> tuple[str, list[Book]]:
+    """Register the plan, and return its key and the books that are meant for the public."""
+    from web.core.composition import file_store
+    from workflows.organization.approvals.requests import run_as_operator
+    from workflows.plans.publication.rule import books_of
+    from workflows.plans.publication.searches import search_file
+    from workflows.plans.publication.tasks import update_task
+    from workflows.plans.registration.queries import current_registrations
+
+    if registration.book and settings.public_site:
+        stored = registration.book.stored
+        search_file(engine, file_store(settings), stored.sha256, stored.media_type)
+    with engine.unit_of_work() as uow:
+        run_as_operator(uow, registration, operator=operator)
+        document = current_registrations(uow.session, [registration.unit])[0].document
+        books = books_of(uow.session, document, 1) if settings.public_site else []
+        if books:
+            update_task(uow, document)
+        return document.plan_key, books
 
 
 def _parse_approval_date(text: str) -> dt.date:

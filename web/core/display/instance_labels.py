@@ -38,6 +38,8 @@ AUDIT_ENTRY_LABELS: Final[dict[str, LazyString]] = {
     "minutes_concluded": _l("Minutes final"),
     "minutes_signed": _l("Minutes signed"),
     "plan_registered": _l("A plan was registered from its approval letter"),
+    "publication_decided": _l("A planner decided on publishing a file"),
+    "publication_decision_withdrawn": _l("A decision on publishing a file was withdrawn"),
     "registration_superseded": _l("A registration was superseded"),
     "recorded_from_paper": _l("Recorded from paper"),
     "letter_numbered": _l("A letter was given its number"),

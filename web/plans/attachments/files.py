@@ -44,10 +44,14 @@ from web.core.permissions.route_guards import signed_in
 from web.core.stored_files import damaged_file_response, open_stored, send_bytes
 from web.core.text.translated_names import translated
 from web.plans.attachments.integrity_alerts import report_broken_seal
-from web.plans.attachments.personal_data import start_personal_data_check
 from web.plans.attachments.read_permissions import readable_file
-from web.plans.attachments.upload_notices import describe_partner_access, describe_readable_copies
+from web.plans.attachments.upload_notices import (
+    describe_partner_access,
+    describe_private_books,
+    describe_readable_copies,
+)
 from web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
+from web.plans.publication.concerns import search_uploaded_book
 from workflows.core.files.errors import FileRefused
 from workflows.core.files.kinds import PDF
 from workflows.plans import commands
@@ -61,7 +65,7 @@ from workflows.plans.handover.shown_content import selectable_editions, serialis
 from workflows.plans.models import Document, PlanFile, ReturnFile
 from workflows.plans.queries import edition_choices
 from workflows.plans.schedule.cycles import plan_key
-from workflows.plans.states import GENERATED_FILE_ROLES, WITHHOLDABLE, FileRole
+from workflows.plans.states import GENERATED_FILE_ROLES, WITHHOLDABLE, FileRole, is_action_key
 
 log = structlog.get_logger("web.plans")
 files = Blueprint("files", __name__)
@@ -152,10 +156,9 @@ def upload(cycle: str, unit: str) -> AnyResponse:
             )
         # The transaction is committed, so the files must not be cleaned up.
         incoming.mark_committed()
-        # A plan book may be published, so it is checked for personal data in the background.
-        if role is FileRole.PLAN and composition().settings.public_site:
-            for _name, file in incoming.files:
-                start_personal_data_check(file.stored)
+    if role is FileRole.PLAN and uploaded[-1].edition is not None and not is_action_key(key):
+        for _name, file in incoming.files:
+            search_uploaded_book(file.stored)
     return _upload_success_response(key, uploaded, replaced)
 
 
@@ -286,7 +289,9 @@ def _upload_success_response(key: str, uploaded: Sequence[AttachedFile], replace
     with reading() as read:
         view = PlanView(read, current_user, visible_document(read, current_user, key))
         message = f"{message} {describe_partner_access(view.page, uploaded[-1].file_id)}"
-        copies_warning = describe_readable_copies(view.page, {file.file_id for file in uploaded}, replaced)
+        warnings = [describe_readable_copies(view.page, {file.file_id for file in uploaded}, replaced)]
+        warnings += describe_private_books(read, key, {file.sha256 for file in uploaded})
+        copies_warning = " ".join(filter(None, warnings))
         # Set if the plan is in national review, which does not see a new draft.
         submitted = view.unsent_draft_warning
     if not request.headers.get("HX-Request"):

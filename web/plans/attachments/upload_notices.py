@@ -10,8 +10,12 @@ from collections.abc import Collection
 
 from flask_babel import gettext as _
 
+from web.core.composition import Reading
 from web.core.text import labels
+from web.plans.publication.concerns import describe_hold
 from workflows.plans.content.public_editions import is_publishable_type
+from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.publication.queries import reviewable_files
 from workflows.plans.queries import PlanPage
 from workflows.plans.queries.registers import FileView
 from workflows.plans.states import WITHHOLDABLE, FileRole
@@ -57,6 +61,13 @@ def describe_readable_copies(page: PlanPage, file_ids: Collection[int], replaced
     )
     remedy = _("Remove it; if it was submitted already, choose “Withhold from partners” among the plan's documents.")
     return f"{warning} {remedy}" if any(file.role in WITHHOLDABLE for file in open_copies) else str(warning)
+
+
+def describe_private_books(read: Reading, plan_key: str, hashes: Collection[str]) -> list[str]:
+    """Return a warning for each new book that the public will not get until a planner acts."""
+    books = reviewable_files(read.session, get_document(read.session, plan_key)).books
+    private = (book for book in books if book.original.sha256 in hashes and book.needs_decision)
+    return [describe_hold(book.name, book.check, book.hold) for book in private if book.hold]
 
 
 def _files(page: PlanPage) -> list[FileView]:

@@ -17,8 +17,8 @@ from web.core.record_forms import Day, Group, Text, Upload
 from web.core.text.formatting import date_time, long_date
 from web.organization.approvals.descriptions import CommandDescription, describes
 from web.organization.approvals.forms import ApprovalForm, earlier_command
-from web.plans.attachments.personal_data import book_concerns
 from web.plans.paper_records.letter_fields import MAX_NUMBER_LENGTH, RECENT_PAST, plan_url
+from web.plans.publication.concerns import attachment_concerns
 from workflows.plans.paper_records.before_adoption import STAGES_REQUIRING_FILE, DoneStage, RecordEarlierWork
 from workflows.plans.paper_records.errors import StageMissing
 
@@ -100,13 +100,12 @@ def _describe(read: Reading, command: RecordEarlierWork) -> CommandDescription:
     if files := command.affected_files(read):
         lines = (f"{file.name} · {date_time(file.uploaded_at)}" for file in files)
         facts.append((_("Files now in the plan"), "\n".join(lines)))
-    books = [*(done.file for done in command.stages if done.stage == "draft"), command.amended_book]
     return CommandDescription(
         facts,
         _("When you confirm, these stages are marked as done before adoption and the next task opens."),
         result_url=plan_url("plans.plan", command.plan_key),
         form_url=plan_url("paper_records.earlier_work", command.plan_key),
-        warnings=[concern for book in books if book for concern in book_concerns(book.name, book.stored)],
+        warnings=[concern for book in command.books() for concern in attachment_concerns(read, book)],
     )
 
 

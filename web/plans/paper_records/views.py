@@ -33,6 +33,7 @@ from web.plans.paper_records import closing_order_form, decisions_form, earlier_
 from web.plans.paper_records.closing_order_form import round_url
 from web.plans.paper_records.letter_fields import plan_url
 from web.plans.plan_page.page import visible_document
+from web.plans.publication.concerns import search_uploaded_book
 from web.processes.tasks.completion.remedies import remedy_links
 from workflows.core.errors import DomainError
 from workflows.organization.approvals.commands import Command
@@ -242,6 +243,9 @@ def _submit_or_render_form(
     `signed` is the signing task whose warnings the page shows.
     """
     if response := send_for_confirmation(form, build_command):
+        command = build_command()
+        for book in command.books() if isinstance(command, before_adoption.RecordEarlierWork) else ():
+            search_uploaded_book(book.stored)
         return response
     context = {**context, "form": form, "document": document, "command": kind, "heading": HEADINGS[kind.kind]}
     remedies = remedy_links([form.refusal] if form.refusal else [])

@@ -132,6 +132,7 @@ class PlanView:
         self._read = read
         self._user = user
         self._document = document
+        self.may_release_files = may_draft(user, document) and not document.is_action_plan
         session = read.session
         people = directory()
         capacity = user.actor.capacity

@@ -20,7 +20,7 @@ from web.core.text.formatting import date_time, long_date
 from web.core.text.translated_names import translated
 from web.core.text.years import format_years_in
 from web.organization.approvals.descriptions import CommandDescription
-from web.plans.attachments.personal_data import book_concerns
+from web.plans.publication.concerns import attachment_concerns
 from web.plans.registration.labels import list_facts, total_facts
 from workflows.core.form_values import as_day, text
 from workflows.organization.approvals.commands import command_of
@@ -87,7 +87,7 @@ def describe_registration(read: Reading, command: RegisterPlan) -> CommandDescri
         effect=_("The plan is sealed, and its book and projects appear on the public site."),
         result_url=_plan_url(result) if result else "",
         form_url=url_for("registration.new"),
-        warnings=book_concerns(command.book.name, command.book.stored) if command.book and not result else (),
+        warnings=() if result else attachment_concerns(read, command.book),
     )
 
 

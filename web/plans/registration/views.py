@@ -30,6 +30,7 @@ from web.core.text.years import format_years_in
 from web.imports.importer import TABLE_ENDINGS
 from web.organization.approvals.descriptions import describes
 from web.organization.approvals.forms import ApprovalForm, earlier_command, send_for_confirmation, show_refusal
+from web.plans.publication.concerns import search_uploaded_book
 from web.plans.registration.labels import describe_registration_error, list_label
 from web.plans.registration.page import describe_registration, registration_view
 from web.plans.registration.questions import ListQuestions
@@ -103,7 +104,7 @@ class RegistrationForm(ApprovalForm):
     book = Upload(
         _l("Book of the approved plan"),
         required=False,
-        hint=_l("Optional. Anybody can download it from the public site."),
+        hint=_l("Optional. Anybody can download it from the public site, unless it holds a citizen number."),
         photographs=False,
     )
 
@@ -206,5 +207,7 @@ def send() -> Response | tuple[str, int]:
         with reading() as read:
             command = form.command(read)
         if command is not None and (response := send_for_confirmation(form, lambda: command)) is not None:
+            if command.book:
+                search_uploaded_book(command.book.stored)
             return response
     return form.render("registration/new.html")

@@ -10,27 +10,26 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from importlib.util import find_spec
 from pathlib import Path
-from typing import Final, NamedTuple
+from typing import IO, Final, NamedTuple
 
 from workflows.core.files.kinds import DOCX, ODT, PDF, PPTX
+from workflows.core.personal_data.citizen_numbers import find_citizen_numbers
 from workflows.core.personal_data.masking import DOCUMENT
+from workflows.core.personal_data.numbers import PersonalNumberKind
+from workflows.core.personal_data.text_process import Part
 
 _TYPES_WITH_TEXT: Final = frozenset({PDF, DOCX, ODT, PPTX})
 _CPU_SECONDS: Final = 180
 _MAX_MEMORY_BYTES: Final = 768 * 1024**2
 _MAX_CHARACTERS: Final = 5_000_000
 _MAX_FINDINGS: Final = 1_000
-_MIN_LETTERS: Final = 20  # A scanned page may still carry its page number as text.
-_LETTERS: Final = re.compile("[ก-๙a-zA-Z0-9]+")
-_NOT_FILLERS: Final = re.compile(r"[^\s.…_-]+")
-# Older Thai fonts draw shifted letters and marks from the private use area, and PDFs keep those codes.
-_SHIFTED_GLYPHS: Final = dict(enumerate("ฐิีึื่้๊๋์่้๊๋์ญัํ็่้๊๋์ฺุู", start=0xF700))
+_SHOWN_DIGITS: Final = 4
 # A Thai vowel or tone mark that is missing from a PDF's character map arrives as an arbitrary symbol.
 _UNMAPPED_MARK: Final = re.compile(r"(?<=[ก-๎])[^ก-๙ \n\d.(+]{1,2}(?=[ก-๎ \n]|\Z)")
 
 
 class PersonalDataFinding(NamedTuple):
-    """A phone number, an ID number or a name. Only a PDF has page numbers."""
+    """A phone number, a name or the last digits of an ID number. Only a PDF has page numbers."""
 
     text: str
     page: int | None
@@ -38,59 +37,66 @@ class PersonalDataFinding(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class DocumentCheck:
-    """The personal data found in a document, and the pages that could not be read. Images are never read."""
+    """The personal data found in a document, and what could not be searched. Pictures are never read."""
 
-    findings: tuple[PersonalDataFinding, ...] = ()
+    citizen_numbers: tuple[PersonalDataFinding, ...] = ()
+    other_findings: tuple[PersonalDataFinding, ...] = ()
     unread_pages: tuple[int, ...] = ()
-    is_read: bool = False  # whether the search found text and reached the end of the file
+    is_complete: bool = False  # whether the search covered everything that the file shows
 
 
-def check_document(path: Path, media_type: str) -> DocumentCheck:
-    """Search a file. This can take minutes, so call it outside a request and a transaction."""
+def check_document(file: IO[bytes], media_type: str, *, timeout: float | None = None) -> DocumentCheck:
+    """Search an open file. This can take minutes, so call it outside a transaction.
+
+    Raises:
+        subprocess.TimeoutExpired: The text was not extracted within `timeout` seconds.
+    """
     if media_type not in _TYPES_WITH_TEXT:
         return DocumentCheck()
-    pages, is_complete = _extract(path)
-    findings: dict[str, PersonalDataFinding] = {}
-    unread = []
-    for number, text in enumerate(pages, start=1):
-        if not _is_legible(text):
-            unread.append(number)
-        if len(findings) > _MAX_FINDINGS:
-            is_complete = False
-            break
-        for piece in _personal_data(_UNMAPPED_MARK.sub("", text) if media_type == PDF else text):
-            findings.setdefault(piece, PersonalDataFinding(piece, number if media_type == PDF else None))
-    is_read = is_complete and len(unread) < len(pages)
-    return DocumentCheck(tuple(findings.values()), tuple(unread) if is_read else (), is_read)
+    parts, has_ended = _extract(file, timeout)
+    numbers: dict[str, int | None] = {}
+    others: dict[str, int | None] = {}
+    for part in parts:
+        for number in find_citizen_numbers(part.text):
+            numbers.setdefault(number, part.page)
+        if len(others) < _MAX_FINDINGS:
+            for piece in _other_data(_UNMAPPED_MARK.sub("", part.text) if media_type == PDF else part.text):
+                others.setdefault(piece, part.page)
+    return DocumentCheck(
+        tuple(PersonalDataFinding(_last_digits(number), page) for number, page in numbers.items())[:_MAX_FINDINGS],
+        tuple(map(PersonalDataFinding._make, others.items()))[:_MAX_FINDINGS],
+        tuple(part.page for part in parts if part.page and not part.is_whole),
+        has_ended and all(part.is_whole for part in parts),
+    )
 
 
-def _extract(path: Path) -> tuple[list[str], bool]:
-    """Return the text of each page that could be extracted, and whether the extraction finished.
+def _extract(file: IO[bytes], timeout: float | None) -> tuple[list[Part], bool]:
+    """Return the parts that could be extracted, and whether the extraction finished.
 
     A child process with CPU and memory limits parses the file, because a damaged file can make a parser hang.
     """
     spec = find_spec("pypdf")
     packages = Path(spec.origin).parents[1] if spec and spec.origin else ""
     script = Path(__file__).with_name("text_process.py")
-    with path.open("rb") as file:
-        process = subprocess.run(  # noqa: S603 (our own script; the file goes to its standard input)
-            [sys.executable, "-IS", script, str(_CPU_SECONDS), str(_MAX_MEMORY_BYTES), str(_MAX_CHARACTERS), packages],
-            stdin=file,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.DEVNULL,
-            env={},
-            check=False,
-        )
-    lines = process.stdout.split(b"\n")[:-1]
-    return [json.loads(line).translate(_SHIFTED_GLYPHS) for line in lines], process.returncode == 0
+    process = subprocess.run(  # noqa: S603 (our own script; the file goes to its standard input)
+        [sys.executable, "-IS", script, str(_CPU_SECONDS), str(_MAX_MEMORY_BYTES), str(_MAX_CHARACTERS), packages],
+        stdin=file,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.DEVNULL,
+        env={},
+        check=False,
+        timeout=timeout,
+    )
+    return [Part(*json.loads(line)) for line in process.stdout.split(b"\n")[:-1]], process.returncode == 0
 
 
-def _is_legible(text: str) -> bool:
-    """Return whether a page has real text. A font without a character map yields only symbols."""
-    letters = sum(len(match[0]) for match in _LETTERS.finditer(text))
-    return letters >= _MIN_LETTERS and 2 * letters > sum(len(match[0]) for match in _NOT_FILLERS.finditer(text))
-
-
-def _personal_data(text: str) -> Iterator[str]:
+def _other_data(text: str) -> Iterator[str]:
+    """Yield names, phone numbers, and the ID numbers that are not valid citizen numbers."""
     for line in text.split("\n"):
-        yield from (piece for piece, kind in DOCUMENT.split_by_data_kind(line) if kind)
+        for piece, kind in DOCUMENT.split_by_data_kind(line):
+            if kind and not any(find_citizen_numbers(piece)):
+                yield _last_digits(piece) if kind == PersonalNumberKind.ID_NUMBER else piece
+
+
+def _last_digits(number: str) -> str:
+    return "…" + "".join(filter(str.isdigit, number))[-_SHOWN_DIGITS:]

@@ -100,20 +100,25 @@ def find_numbers(plain: str, *, mistyped: bool) -> Iterator[tuple[int, int, Pers
         if not _is_fragment(match)
     ]
     for kind, match in candidates:
-        is_code = _CODE_LABEL.search(_text_before(match)) or _is_letter_number(match)
+        is_code = has_code_label(_text_before(match)) or _is_letter_number(match)
         is_amount = _MONEY.match(plain, match.end(1)) or _THOUSANDS.match(plain, match.end(1))
         if not (is_code or is_amount or _DATE_OR_FIGURES.fullmatch(match[1].lstrip("("))):
             yield *match.span(1), kind
 
 
+def has_code_label(before: str) -> bool:
+    """Return whether the text before a number calls it a code, such as that of a project."""
+    return _CODE_LABEL.search(before) is not None
+
+
 def _id_numbers(plain: str, *, mistyped: bool) -> Iterator[re.Match[str]]:
     for match in _THIRTEEN_DIGITS.finditer(plain):
-        if _has_check_digit(match[1]) and not _is_fraction(match):
+        if has_check_digit(match[1]) and not _is_fraction(match):
             yield match
     for match in _GROUPED_AS_ID.finditer(plain):
         is_as_on_card = [*map(len, re.findall(r"\d+", match[1]))] == [1, 4, 5, 2, 1]
         may_be_mistyped = mistyped and match[1][0] not in "09" and _NO_UNIT.match(plain, match.end())
-        if is_as_on_card or ((may_be_mistyped or _has_check_digit(match[1])) and not _is_fraction(match)):
+        if is_as_on_card or ((may_be_mistyped or has_check_digit(match[1])) and not _is_fraction(match)):
             yield match
 
 
@@ -136,7 +141,7 @@ def _text_before(match: re.Match[str]) -> str:
     return match.string[max(0, match.start(1) - _CONTEXT_LENGTH) : match.start(1)]
 
 
-def _has_check_digit(number: str) -> bool:
+def has_check_digit(number: str) -> bool:
     """Return whether the last digit of a 13-digit Thai ID number is its correct check digit."""
     *digits, check = (int(character) for character in number if character.isdigit())
     weighted = sum(digit * weight for digit, weight in zip(digits, range(13, 1, -1), strict=True))

@@ -15,6 +15,7 @@ from workflows.organization.assignees import (
     PARTNER_COMMITMENT,
     PARTNERSHIP,
     PROPOSAL_FOLLOW_UP,
+    PUBLICATION_CHECK,
     SUPPORT_OFFER,
 )
 
@@ -50,5 +51,6 @@ FOR_ROLES: Final[Mapping[str, str]] = {"civil_society": INVITED, "business": INV
 FOR_STEPS: Final[Mapping[tuple[str, str], str]] = {
     **{(process, ""): LOCAL for process in (COMMITTEE_MEETING, PARTNERSHIP, PARTNER_COMMITMENT, SUPPORT_OFFER)},
     (PROPOSAL_FOLLOW_UP, ""): LOCAL,
+    (PUBLICATION_CHECK, ""): LOCAL,
     (COMMITTEE_MEETING, "sign_minutes"): INVITED,  # the chair's superior is a national office
 }

@@ -25,15 +25,16 @@ from workflows.core.jobs.leases import Lease, LeasedRunner
 from workflows.data.releases.models import Release
 from workflows.organization.geography import cluster_of, provinces_overlapping
 from workflows.participation.documents.masked_manuscript import masked_manuscript
-from workflows.participation.opinions.public_queries import approved_edition, public_content
+from workflows.participation.opinions.public_queries import public_content
 from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.public_editions import public_edition_files
+from workflows.plans.content.public_editions import approved_edition, public_edition_files
 from workflows.plans.documents.book_jobs import ask_for_book, book_manuscript
 from workflows.plans.documents.forms import BookFormat
 from workflows.plans.documents.models import PublicBook
 from workflows.plans.documents.print_data import Manuscript
 from workflows.plans.documents.rendering.turns import printing_turn
 from workflows.plans.models import Decision, Document, PlanFile, Withholding
+from workflows.plans.publication.rule import private_pictures_of
 from workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
 from workflows.plans.states import DocumentState, FileRole
 
@@ -45,9 +46,11 @@ _RETRY_AFTER: Final = dt.timedelta(hours=1)
 
 
 def public_book(session: Session, document: Document) -> PublicBook | None:
-    """Return a plan's public book, unless it is still to be printed or may show something that is no longer public."""
+    """Return a plan's public book, unless it is still to be printed or may show something that is not public."""
     book = session.get(PublicBook, document.id)
     if book is None or book.due_at or not book.size:
+        return None
+    if private_pictures_of(session, document, approved_edition(session, document)):
         return None
     stamp = _version_stamps(session, Document.id == document.id).get(document.id)
     return book if stamp and book.stamp == stamp() else None

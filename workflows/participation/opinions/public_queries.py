@@ -32,15 +32,15 @@ from workflows.plans.content.diff.block_text import block_lines
 from workflows.plans.content.objects.kinds import Body, Section
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Place
-from workflows.plans.content.public_editions import find_public_content, public_edition_files
-from workflows.plans.content.storage.images import sealed_pictures
+from workflows.plans.content.public_editions import approved_edition, find_public_content, public_edition_files
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import IS_ADMITTED, Consultation, Cycle, Decision, Document, Edition, Opinion, PlanFile
+from workflows.plans.models import IS_ADMITTED, Consultation, Cycle, Document, Opinion
+from workflows.plans.publication.rule import Book, books_of, released_books
 from workflows.plans.queries.letters import invitation_of
 from workflows.plans.queries.skipped_decisions import CONSULT_STEP, skips_for_keys
 from workflows.plans.rules.correction_notes import corrected_original_of_signature, corrections_for
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import FINAL_STATES, DocumentState, EditionState, FileRole, PlanLevel
+from workflows.plans.states import FINAL_STATES, DocumentState, FileRole, PlanLevel
 from workflows.plans.tracking.skipped_reviews import finished_with_skips
 
 if TYPE_CHECKING:
@@ -219,18 +219,6 @@ def find_plan(session: Session, unit: Unit, cycle: str | None, *, now: dt.dateti
     )
 
 
-def approved_edition(session: Session, document: Document) -> int | None:
-    """Return the number of the approved edition, or None if the plan is not approved."""
-    if document.state not in {DocumentState.APPROVED, DocumentState.ANNOUNCED}:
-        return None
-    # A unit can go back to an older edition, so the last decision counts. A registered plan may have none.
-    decided = select(Decision.edition_number).filter_by(document_id=document.id, corrects=None)
-    last = decided.where(Decision.edition_number.is_not(None)).order_by(Decision.id.desc()).limit(1)
-    newest = select(func.max(Edition.number)).filter_by(document_id=document.id, state=EditionState.DECIDED)
-    number: int | None = session.scalar(select(func.coalesce(last.scalar_subquery(), newest.scalar_subquery())))
-    return number
-
-
 def skipped_consultation_steps(session: Session, document: Document) -> list[SkippedConsultationStep]:
     """Return the legally required consultation steps that a plan has skipped."""
     skipped_steps = [step for step in skips_for_keys(session, [document.plan_key]) if step.legal_basis]
@@ -303,7 +291,7 @@ def early_closings(session: Session, round_: Round) -> list[EarlyClosing]:
 
 def find_draft(session: Session, round_: Round) -> Content | None:
     """Return the draft that was shown to the public, or None if it was not shown or consists only of files."""
-    return public_content(session, round_.document, _shown_edition(round_))
+    return public_content(session, round_.document, shown_edition(round_))
 
 
 def public_content(session: Session, document: Document, number: int | None) -> Content | None:
@@ -312,25 +300,21 @@ def public_content(session: Session, document: Document, number: int | None) -> 
     return without_unreleased_baselines(session, content) if content else None
 
 
-def shows_image(session: Session, round_: Round, sha256: str) -> bool:
-    """Return whether a round's public draft contains an image."""
-    return has_image(session, round_.document, _shown_edition(round_), sha256)
+def draft_books(session: Session, round_: Round) -> list[Book]:
+    """Return the books of a round's public draft that the public may get. The edition's other files are not public."""
+    return released_books(session, round_.document, shown_edition(round_))
 
 
-def has_image(session: Session, document: Document, number: int | None, sha256: str) -> bool:
-    """Return whether a chapter of a sealed edition shows an image. Evidence is never public."""
-    content_hash = sealed_hash(session, document, number)
-    return content_hash is not None and sha256 in sealed_pictures(session, content_hash)
+def approved_books(session: Session, plan: PublicPlan) -> list[Book]:
+    """Return the uploaded books of the approved edition that the public may get."""
+    return released_books(session, plan.document, plan.approved_edition_number)
 
 
-def draft_books(session: Session, round_: Round) -> list[PlanFile]:
-    """Return the uploaded plan books of a round's public draft. The edition's other files are not public."""
-    return public_edition_files(session, round_.document, _shown_edition(round_), FileRole.PLAN)
-
-
-def approved_books(session: Session, plan: PublicPlan) -> list[PlanFile]:
-    """Return the uploaded plan books of the approved edition."""
-    return public_edition_files(session, plan.document, plan.approved_edition_number, FileRole.PLAN)
+def find_book(session: Session, plan: PublicPlan, file_id: int) -> Book | None:
+    """Return a book of a plan's public drafts or approved edition, even if its `hold` keeps it private."""
+    numbers = {plan.approved_edition_number, *map(shown_edition, plan.rounds)}
+    books = (book for number in numbers for book in books_of(session, plan.document, number))
+    return next((book for book in books if book.original.id == file_id), None)
 
 
 def sealed_hash(session: Session, document: Document, number: int | None) -> str | None:
@@ -425,5 +409,6 @@ def _is_open(round_: Round, now: dt.datetime) -> bool:
     return bool(_is_running(round_) and opens and closes and opens <= now < closes)
 
 
-def _shown_edition(round_: Round) -> int | None:
+def shown_edition(round_: Round) -> int | None:
+    """Return the number of the edition that a round put to the public, if it did."""
     return round_.consultation.edition_number if round_.consultation.window_opens_at else None

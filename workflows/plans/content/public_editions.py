@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from sqlalchemy import select
+from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from engine import Cache
@@ -13,7 +13,7 @@ from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.storage.sealing import sealed_bytes
 from workflows.plans.editions.lifecycle import files_of, find_edition
-from workflows.plans.models import Cycle, Document, PlanFile
+from workflows.plans.models import Cycle, Decision, Document, Edition, PlanFile
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
 from workflows.plans.states import DocumentState, EditionState, FileRole
 
@@ -36,6 +36,18 @@ def find_public_content(session: Session, document: Document, number: int | None
     return without_withdrawn(session, file, content)
 
 
+def approved_edition(session: Session, document: Document) -> int | None:
+    """Return the number of the approved edition, or None if the plan is not approved."""
+    if document.state not in {DocumentState.APPROVED, DocumentState.ANNOUNCED}:
+        return None
+    # A unit can go back to an older edition, so the last decision counts. A registered plan may have none.
+    decided = select(Decision.edition_number).filter_by(document_id=document.id, corrects=None)
+    last = decided.where(Decision.edition_number.is_not(None)).order_by(Decision.id.desc()).limit(1)
+    newest = select(func.max(Edition.number)).filter_by(document_id=document.id, state=EditionState.DECIDED)
+    number: int | None = session.scalar(select(func.coalesce(last.scalar_subquery(), newest.scalar_subquery())))
+    return number
+
+
 def announced_action_plans(session: Session, unit: str) -> dict[str, Document]:
     """Return a unit's announced action plans by the codes of their cycles, the newest first."""
     query = select(Cycle.code, Document).join(Cycle, Cycle.id == Document.cycle_id).order_by(Cycle.fiscal_year.desc())
@@ -44,7 +56,7 @@ def announced_action_plans(session: Session, unit: str) -> dict[str, Document]:
 
 
 def public_edition_files(session: Session, document: Document, number: int | None, role: FileRole) -> list[PlanFile]:
-    """Return the files of one role in a sealed edition that the public may read."""
+    """Return a sealed edition's files of one role that are meant for the public. `publication.rule` releases books."""
     edition = find_edition(session, document, number) if number is not None else None
     if edition is None or edition.state == EditionState.DRAFT:
         return []

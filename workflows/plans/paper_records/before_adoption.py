@@ -173,6 +173,10 @@ class RecordEarlierWork(Command):
         edition = last_edition(read.session, get_document(read.session, self.plan_key))
         return files_of(read.session, edition) if edition is not None else ()
 
+    def books(self) -> list[Attachment]:
+        """Return the attachments that become books of the plan."""
+        return list(filter(None, (*(done.file for done in self.stages if done.stage == "draft"), self.amended_book)))
+
     @override
     def attachments(self) -> Sequence[Attachment]:
         return [

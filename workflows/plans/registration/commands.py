@@ -30,6 +30,7 @@ from workflows.plans.content.storage.sealing import update_draft_content_file
 from workflows.plans.content.storage.working_copy import WorkingCopy
 from workflows.plans.editions.lifecycle import add_edition, seal_edition
 from workflows.plans.models import Cycle, Document, PlanFile
+from workflows.plans.publication.tasks import end_settled_task
 from workflows.plans.registration import audit, errors
 from workflows.plans.registration.lists import Lists
 from workflows.plans.registration.models import Registration
@@ -121,6 +122,7 @@ class RegisterPlan(Command):
             earlier.document.title += " (ถูกแทนที่แล้ว)"
             earlier.cycle.name += " (ถูกแทนที่แล้ว)"
             describe_subjects(session, {earlier.document.plan_key: earlier.document.title})
+            end_settled_task(uow, earlier.document)
         session.flush()
         audit.attest(uow, RegisteredPlan(registration, document, cycle, request), earlier)
         superseded_years = range(earlier.cycle.plan_from, earlier.cycle.plan_to + 1) if earlier else ()

@@ -21,9 +21,11 @@ from workflows import install
 from workflows.core.calendar import BANGKOK, shipped_calendar
 from workflows.core.files.store import FileStore
 from workflows.core.models import Setting
+from workflows.core.personal_data.documents import DocumentCheck
 from workflows.organization.geography import NATION
 from workflows.plans import commands
 from workflows.plans.content.assignments.assign_parts import assign
+from workflows.plans.publication.searches import record_search, unsearched_files
 from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle
 from workflows.plans.states import CycleKind
 from workflows.processes.calendar_steps import CALENDAR
@@ -164,10 +166,17 @@ def load(
         add_conversation(engine, "TH-58", until=_workday(today, 8))
         engine.run_due()  # computes the early warnings
         with engine.unit_of_work() as uow:
+            _record_sample_books(uow.session, uow.now)
             _demo_setting(uow.session).value = now.isoformat()
     finally:
         engine.close()
     return True
+
+
+def _record_sample_books(session: Session, now: dt.datetime) -> None:
+    """Record the books as clean. Each is a `sample_pdf` with a fixed text, and a search would slow the loading."""
+    for sha256, media_type in unsearched_files(session).items():
+        record_search(session, sha256, media_type, DocumentCheck(is_complete=True), now)
 
 
 def _require_fully_loaded(engine: ProcessEngine) -> None:

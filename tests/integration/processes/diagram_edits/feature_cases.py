@@ -56,6 +56,8 @@ from workflows.plans.data_requests.grid import load_grid
 from workflows.plans.data_requests.models import DataRequest
 from workflows.plans.data_requests.queries import request_of_task
 from workflows.plans.models import Opinion
+from workflows.plans.publication.models import PublicationDecision
+from workflows.plans.publication.upgrade import check_published_files
 from workflows.plans.states import Disposition, OpinionChannel
 from workflows.simulation.replay.participation.committees import plan_today
 
@@ -557,6 +559,20 @@ class ProposalCase(Case):
 
     def check(self):
         assert [event.act for event in self.office.rows(ProposalEvent)] == ["propose", "return", "keep"]
+
+
+class PublicationCase(Case):
+    process_id = "publication-check"
+
+    def start(self):
+        register_old_plan(self.office, book=self.office.file("book.pdf"))
+        check_published_files(self.office.engine, self.office.store)
+
+    def review_private_files(self):
+        self.office.complete_as_candidate(self.task, None, reason=COMMENT)
+
+    def check(self):
+        assert [decision.ruling for decision in self.office.rows(PublicationDecision)] == ["keep_private"]
 
 
 class RegistrationCase(Case):

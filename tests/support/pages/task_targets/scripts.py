@@ -17,6 +17,16 @@ from tests.support.participation import partnerships
 from tests.support.participation.committees import called_meeting
 from tests.support.plans.proposals import return_office_proposal
 from web.processes.editor.building_blocks import READY_BLOCKS
+from workflows.core.files.store import StoredFile
+from workflows.core.personal_data.documents import DocumentCheck, PersonalDataFinding
+from workflows.organization.approvals.commands import Attachment
+from workflows.organization.approvals.requests import run_as_operator
+from workflows.plans.publication.searches import record_search
+from workflows.plans.publication.tasks import update_task
+from workflows.plans.registration.commands import RegisterPlan
+from workflows.plans.registration.period import FiscalYearRange
+from workflows.plans.registration.queries import current_registrations
+import datetime as dt
 from workflows.budget.action_plans.ministries.models import AgencyPlan
 from workflows.budget.action_plans.ministries.objections import AddAgencyPlan, RaiseObjection
 from workflows.budget.action_plans.process.opening import open_action_plans
@@ -110,6 +120,7 @@ def every_task(run):
     for element in ("return_data", "update_data", "write_part", "answer_groups", "give_opinion"):
         run.show(element)
     _returned_proposal(run)
+    _private_book(run)
     reach_draft(run, has_call=True)
     run.do(MAE_HONG_SON, "draft")
     run.do(MAE_HONG_SON, "cluster_input", projects="ป้องกันไฟป่าแนวเขตต่อเนื่อง", summary=SUMMARY)
@@ -227,6 +238,17 @@ def _returned_proposal(run):
     with run.engine.unit_of_work(SYSTEM) as uow:
         return_office_proposal(uow, LAMPANG, "TH-52-AGRI")
     run.show("settle_proposals")
+
+
+def _private_book(run):
+    book = StoredFile("0" * 64, 1, "application/pdf")
+    check = DocumentCheck((PersonalDataFinding("…0017", 3),), is_complete=True)
+    plan = {"unit": "TH-55", "period": FiscalYearRange(2561, 2565), "approved_on": dt.date(2017, 4, 5), "letter": "1"}
+    with run.engine.unit_of_work(SYSTEM) as uow:
+        record_search(uow.session, book.sha256, book.media_type, check, uow.now)
+        run_as_operator(uow, RegisterPlan(**plan, book=Attachment("เล่มแผน.pdf", book)), operator="root")
+        update_task(uow, current_registrations(uow.session, ["TH-55"])[0].document)
+    run.show("review_private_files")
 
 
 def _site_visit(run):

@@ -218,6 +218,24 @@ TABLES: Final = (
         "plain:sha256,name,capacity text:reason person:actor",
         OFFICIAL_RECORD_TERMS,
     ),
+    table(
+        "plan_file_search",
+        Treatment.BY_LAW,
+        "plain:sha256,media_type data:findings",
+        (
+            "the names, phone numbers and last digits of ID numbers in a plan's book",
+            SAFETY,
+            "the plan's planners; who decides on publishing it",
+            ARCHIVED,
+        ),
+    ),
+    table(
+        "plan_publication_decision",
+        Treatment.BY_LAW,
+        "plain:sha256,ruling,copy_sha256,copy_media_type,capacity text:name,reason person:actor",
+        OFFICIAL_RECORD_TERMS,
+    ),
+    table("plan_publication_task", Treatment.NONE, "plain:instance_id", NO_PERSONAL_DATA),
     table("plan_carrying", Treatment.REPLACED, "plain:why,capacity text:reason person:actor", OFFICIAL_RECORD_TERMS),
     table(
         "plan_attendance",

@@ -32,6 +32,7 @@ _FURTHER_START_NAMES: Final[Mapping[str, tuple[str, ...]]] = {
     "project-call": ("plan", "request"),
     "project-change": ("sha256",),
     "proposal-follow-up": ("plan", "kind"),
+    "publication-check": ("plan",),
     "warning-action": ("rule",),
 }
 """The start values that neither a call activity nor the shipped diagram's own expressions reveal."""

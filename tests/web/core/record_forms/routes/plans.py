@@ -52,6 +52,8 @@ ROUTES = {
     ),
     "plans.observations.carry": CHANGES_STATE,
     "plans.observations.close": CHANGES_STATE,
+    "plans.publication.index": NoOverwrite("It refuses a decision on a file that has changed or is already decided."),
+    "plans.publication.replace": NoOverwrite("It refuses to replace a file other than the one that the page showed."),
     "plans.returns.attach": ADDS,
     "plans.returns.detach": NoOverwrite("It removes one file from the task that the sender has claimed."),
     "plans.withholding.change": NoOverwrite("It adds an entry to a file's history, unless the file is in that state."),

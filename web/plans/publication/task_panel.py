@@ -1,0 +1,35 @@
+"""Lists a plan's private files on its planners' task."""
+
+from __future__ import annotations
+
+from flask import url_for
+
+from engine import Task
+from web.core.composition import Reading
+from web.core.task_panels.slots import Contribution
+from web.plans.publication.concerns import describe_hold
+from workflows.plans.models import Document
+from workflows.plans.publication.decisions import may_decide
+from workflows.plans.publication.queries import undecided_files
+from workflows.plans.publication.tasks import PUBLICATION_BINDING
+
+
+def publication_url(document: Document) -> str:
+    """Return the URL of the page with a plan's public and private files."""
+    cycle, _slash, unit = document.plan_key.partition("/")
+    return url_for("plans.publication.index", cycle=cycle, unit=unit)
+
+
+def private_files_slots(read: Reading, task: Task) -> Contribution | None:
+    """Show why each file is private, and link to the page with the remedies."""
+    record = PUBLICATION_BINDING.record_of_task(read.session, task) if task.ended_at is None else None
+    document = read.session.get_one(Document, record.document_id) if record else None
+    if document is None or not may_decide(read, document):
+        return None
+    files = undecided_files(read.session, document, read.now)
+    context = {
+        "holds": [describe_hold(book.name, book.check, book.hold) for book in files.books if book.hold],
+        "picture_count": len(files.pictures),
+        "url": publication_url(document),
+    }
+    return Contribution("publication/slots/private_files.html", context)

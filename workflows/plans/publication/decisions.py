@@ -1,0 +1,164 @@
+"""The commands with which a planner releases or replaces a private file, and takes that back.
+
+A sealed edition cannot change, so a replacement is a copy that only the public site uses. Each command writes to the
+plan's audit trail, and starts or ends the planners' task.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select
+
+from engine import NotAuthorized
+from workflows.core.files.kinds import DOCX, ODT, PDF
+from workflows.organization.approvals.commands import Attachment
+from workflows.plans.editions.lifecycle import get_document, planner_group_of
+from workflows.plans.errors import ReasonRequired
+from workflows.plans.models import Document
+from workflows.plans.publication.errors import CopyInvalid, PublicationChanged
+from workflows.plans.publication.models import PublicationDecision, Ruling
+from workflows.plans.publication.queries import reviewable_files
+from workflows.plans.publication.rule import Book, Hold, decisions_in_force, private_pictures
+from workflows.plans.publication.searches import queue_search
+from workflows.plans.publication.tasks import lock_plan, update_task
+from workflows.plans.registration.models import Registration
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+# The kinds of audit entry.
+DECIDED: Final = "publication_decided"
+WITHDRAWN: Final = "publication_decision_withdrawn"
+PUBLICATION_KINDS: Final = (DECIDED, WITHDRAWN)
+RULING_FOR: Final = {Hold.CITIZEN_NUMBER: Ruling.CLEAR, Hold.UNSEARCHABLE: Ruling.CONFIRM}
+"""The ruling that lifts each hold."""
+
+
+def may_decide(read: UnitOfWork, document: Document) -> bool:
+    """Return whether the actor is one of a plan's planners."""
+    return planner_group_of(document) in read.tasks.groups_of(read.actor)
+
+
+def release_book(uow: UnitOfWork, plan_key: str, sha256: str, ruling: str, reason: str) -> None:
+    """Record that a book's matches are not citizen numbers, or that its unsearchable parts show none.
+
+    Raises:
+        NotAuthorized: The actor is not a planner of the plan.
+        PublicationChanged: The plan has no book with these bytes that waits for this ruling.
+        ReasonRequired: There is no reason.
+    """
+    document = _lock_for_planner(uow, plan_key)
+    book = _get_book(uow, document, sha256)
+    if book.hold is None or RULING_FOR.get(book.hold) != ruling:
+        raise PublicationChanged
+    if not reason.strip():
+        raise ReasonRequired("Expected a reason for releasing the file, but there is none.", field="reason")
+    _record(uow, document, [PublicationDecision(sha256=sha256, name=book.name, ruling=ruling, reason=reason)])
+
+
+def confirm_pictures(uow: UnitOfWork, plan_key: str, hashes: Collection[str]) -> None:
+    """Record that some pictures of a plan's chapters show no citizen number. Those already confirmed are skipped.
+
+    Raises:
+        NotAuthorized: The actor is not a planner of the plan.
+        PublicationChanged: None of the pictures waits for a confirmation.
+    """
+    document = _lock_for_planner(uow, plan_key)
+    waiting = private_pictures(uow.session, document, reviewable_files(uow.session, document).pictures)
+    if not (chosen := sorted(waiting.intersection(hashes))):
+        raise PublicationChanged
+    decisions = [PublicationDecision(sha256=sha256, name="", ruling=Ruling.CONFIRM, reason="") for sha256 in chosen]
+    _record(uow, document, decisions)
+
+
+def replace_book(uow: UnitOfWork, plan_key: str, sha256: str, copy: Attachment) -> None:
+    """Give the public a corrected copy instead of a book or its earlier copy. The same rule applies to the new copy.
+
+    Raises:
+        NotAuthorized: The actor is not a planner of the plan.
+        PublicationChanged: The plan has no private book with these bytes.
+        CopyInvalid: The copy is not a text document, or is the same file.
+    """
+    document = _lock_for_planner(uow, plan_key)
+    book = _get_book(uow, document, sha256)
+    stored = copy.stored
+    if book.hold is None:
+        raise PublicationChanged
+    if stored.media_type not in {PDF, DOCX, ODT} or stored.sha256 in {sha256, book.original.sha256}:
+        raise CopyInvalid(field="copy")
+    earlier = (decision for decision in decisions_in_force(uow.session, document) if decision.ruling == Ruling.REPLACE)
+    if outdated := [decision for decision in earlier if decision.sha256 == book.original.sha256]:
+        _withdraw(uow, document, outdated)
+    queue_search(uow.session, stored.sha256, stored.media_type)
+    decision = PublicationDecision(sha256=book.original.sha256, name=copy.name, ruling=Ruling.REPLACE, reason="")
+    decision.copy_sha256 = stored.sha256
+    decision.copy_media_type = stored.media_type
+    decision.copy_size = stored.size
+    _record(uow, document, [decision])
+
+
+def withdraw_decision(uow: UnitOfWork, plan_key: str, decision_id: int) -> None:
+    """Take a decision back. A file that it released is private again at once.
+
+    Raises:
+        NotAuthorized: The actor is not a planner of the plan.
+        PublicationChanged: The plan has no such decision in force.
+    """
+    document = _lock_for_planner(uow, plan_key)
+    decisions = [decision for decision in decisions_in_force(uow.session, document) if decision.id == decision_id]
+    if not decisions:
+        raise PublicationChanged
+    _withdraw(uow, document, decisions)
+    update_task(uow, document)
+
+
+def _lock_for_planner(uow: UnitOfWork, plan_key: str) -> Document:
+    document = get_document(uow.session, plan_key)
+    if not may_decide(uow, document):
+        raise NotAuthorized(act="decide_publication", capacity=uow.actor.capacity)
+    if document.process_instance_id:
+        uow.instances.hold(str(document.process_instance_id))
+    lock_plan(uow, document)
+    return document
+
+
+def _get_book(uow: UnitOfWork, document: Document, sha256: str) -> Book:
+    for book in reviewable_files(uow.session, document).books:
+        if book.stored.sha256 == sha256:
+            return book
+    raise PublicationChanged
+
+
+def _record(uow: UnitOfWork, document: Document, decisions: Sequence[PublicationDecision]) -> None:
+    for decision in decisions:
+        decision.document_id = document.id
+        decision.actor = uow.actor.id
+        decision.capacity = uow.actor.capacity
+        decision.at = uow.now
+    uow.session.add_all(decisions)
+    _attest(uow, document, DECIDED, decisions)
+    update_task(uow, document)
+
+
+def _withdraw(uow: UnitOfWork, document: Document, decisions: Sequence[PublicationDecision]) -> None:
+    for decision in decisions:
+        decision.withdrawn_at = uow.now
+    _attest(uow, document, WITHDRAWN, decisions)
+
+
+def _attest(uow: UnitOfWork, document: Document, kind: str, decisions: Sequence[PublicationDecision]) -> None:
+    """Write one audit entry for decisions that share their ruling and reason."""
+    registration = select(Registration.instance_id).filter_by(document_id=document.id)
+    instance_id = document.process_instance_id or uow.session.scalar(registration)
+    if instance_id is None:  # A plan that has not begun has no audit trail, and nothing of it is public.
+        raise PublicationChanged
+    details = {
+        "plan": document.plan_key,
+        "ruling": str(decisions[0].ruling),
+        "reason": decisions[0].reason,
+        "subjects": [{"name": row.name, "sha256": row.sha256, "copy": row.copy_sha256} for row in decisions],
+        "of_task": "",  # The entry concerns no task, so the last one can still be withdrawn.
+    }
+    uow.history.attest(str(instance_id), kind, details, element_id=None)

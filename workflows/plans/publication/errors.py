@@ -1,0 +1,20 @@
+"""The refusals of decisions about a plan's private files."""
+
+from __future__ import annotations
+
+from workflows.core.errors import N_, DomainError
+
+
+class PublicationChanged(DomainError):
+    """Expected the file in the state that the page showed, but it has changed."""
+
+    code = "publication_changed"
+    status = 409
+    user_message = N_("This file has changed, or a colleague has already decided on it. Check its status again.")
+
+
+class CopyInvalid(DomainError):
+    """Expected another PDF, Word or OpenDocument text file as the public copy, but this is not one."""
+
+    code = "public_copy_invalid"
+    user_message = N_("Attach the corrected book as a PDF or Word file. It must differ from the present file.")
