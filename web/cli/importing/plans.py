@@ -16,11 +16,11 @@ from workflows.core.fiscal_years import to_common_year
 if TYPE_CHECKING:
     from engine import ProcessEngine
     from web.core.config.settings import Settings
-    from workflows.plans.publication.rule import Book
-    from workflows.plans.registration.commands import RegisterPlan
     from workflows.core.errors import DomainError
     from workflows.imports.readers.interpretation.choices import Choices
     from workflows.organization.approvals.commands import Attachment
+    from workflows.plans.publication.rule import Book
+    from workflows.plans.registration.commands import RegisterPlan
     from workflows.plans.registration.lists import ListFile
 
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)

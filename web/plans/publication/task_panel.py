@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from flask import url_for
+from flask_login import current_user
 
 from engine import Task
 from web.core.composition import Reading
@@ -24,7 +25,7 @@ def private_files_slots(read: Reading, task: Task) -> Contribution | None:
     """Show why each file is private, and link to the page with the remedies."""
     record = PUBLICATION_BINDING.record_of_task(read.session, task) if task.ended_at is None else None
     document = read.session.get_one(Document, record.document_id) if record else None
-    if document is None or not may_decide(read, document):
+    if document is None or not may_decide(read, current_user.actor, document):
         return None
     files = undecided_files(read.session, document, read.now)
     context = {

@@ -121,7 +121,7 @@ def download(cycle: str, unit: str, file_id: int) -> ResponseReturnValue:
 
 def _planned_document(read: Reading, key: str) -> Document:
     document = visible_document(read, current_user, key)
-    if not decisions.may_decide(read, document):
+    if not decisions.may_decide(read, current_user.actor, document):
         raise NotAuthorized
     if not composition().settings.public_site:
         abort(404)

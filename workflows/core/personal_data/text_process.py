@@ -43,7 +43,9 @@ _PARAGRAPHS: Final = frozenset({"p", "h", "si", "is"})  # The last two hold the 
 _SEPARATORS: Final = {
     **dict.fromkeys(("tc", "table-cell", "c", "si"), "\t"),
     **dict.fromkeys(("br", "cr", "line-break"), "\n"),
-    "tab": " ", "s": " ", "noBreakHyphen": "-",
+    "tab": " ",
+    "s": " ",
+    "noBreakHyphen": "-",
 }
 # These XML elements contain the positions and sizes of drawings, which are not text.
 _COORDINATES: Final = frozenset({"posOffset", "pctWidth", "pctHeight"})

@@ -11,13 +11,13 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from engine import NotAuthorized
+from engine import Actor, NotAuthorized
 from workflows.core.files.kinds import DOCX, ODT, PDF
 from workflows.organization.approvals.commands import Attachment
 from workflows.plans.editions.lifecycle import get_document, planner_group_of
 from workflows.plans.errors import ReasonRequired
 from workflows.plans.models import Document
-from workflows.plans.publication.errors import CopyInvalid, PublicationChanged
+from workflows.plans.publication.errors import CopyInvalid, NoPictureChosen, PublicationChanged
 from workflows.plans.publication.models import PublicationDecision, Ruling
 from workflows.plans.publication.queries import reviewable_files
 from workflows.plans.publication.rule import Book, Hold, decisions_in_force, private_pictures
@@ -36,9 +36,9 @@ RULING_FOR: Final = {Hold.CITIZEN_NUMBER: Ruling.CLEAR, Hold.UNSEARCHABLE: Rulin
 """The ruling that lifts each hold."""
 
 
-def may_decide(read: UnitOfWork, document: Document) -> bool:
-    """Return whether the actor is one of a plan's planners."""
-    return planner_group_of(document) in read.tasks.groups_of(read.actor)
+def may_decide(read: UnitOfWork, actor: Actor, document: Document) -> bool:
+    """Return whether somebody is one of a plan's planners."""
+    return planner_group_of(document) in read.tasks.groups_of(actor)
 
 
 def release_book(uow: UnitOfWork, plan_key: str, sha256: str, ruling: str, reason: str) -> None:
@@ -63,9 +63,12 @@ def confirm_pictures(uow: UnitOfWork, plan_key: str, hashes: Collection[str]) ->
 
     Raises:
         NotAuthorized: The actor is not a planner of the plan.
+        NoPictureChosen: There are no hashes.
         PublicationChanged: None of the pictures waits for a confirmation.
     """
     document = _lock_for_planner(uow, plan_key)
+    if not hashes:
+        raise NoPictureChosen
     waiting = private_pictures(uow.session, document, reviewable_files(uow.session, document).pictures)
     if not (chosen := sorted(waiting.intersection(hashes))):
         raise PublicationChanged
@@ -116,7 +119,7 @@ def withdraw_decision(uow: UnitOfWork, plan_key: str, decision_id: int) -> None:
 
 def _lock_for_planner(uow: UnitOfWork, plan_key: str) -> Document:
     document = get_document(uow.session, plan_key)
-    if not may_decide(uow, document):
+    if not may_decide(uow, uow.actor, document):
         raise NotAuthorized(act="decide_publication", capacity=uow.actor.capacity)
     if document.process_instance_id:
         uow.instances.hold(str(document.process_instance_id))

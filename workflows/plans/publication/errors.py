@@ -13,6 +13,13 @@ class PublicationChanged(DomainError):
     user_message = N_("This file has changed, or a colleague has already decided on it. Check its status again.")
 
 
+class NoPictureChosen(DomainError):
+    """Expected at least one picture to confirm, but there is none."""
+
+    code = "no_picture_chosen"
+    user_message = N_("Tick the pictures that you have checked.")
+
+
 class CopyInvalid(DomainError):
     """Expected another PDF, Word or OpenDocument text file as the public copy, but this is not one."""
 

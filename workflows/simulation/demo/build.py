@@ -165,18 +165,18 @@ def load(
         add_planned_meeting(engine, "TH-51", now)
         add_conversation(engine, "TH-58", until=_workday(today, 8))
         engine.run_due()  # computes the early warnings
-        with engine.unit_of_work() as uow:
-            _record_sample_books(uow.session, uow.now)
-            _demo_setting(uow.session).value = now.isoformat()
+        _finish_loading(engine, now)
     finally:
         engine.close()
     return True
 
 
-def _record_sample_books(session: Session, now: dt.datetime) -> None:
-    """Record the books as clean. Each is a `sample_pdf` with a fixed text, and a search would slow the loading."""
-    for sha256, media_type in unsearched_files(session).items():
-        record_search(session, sha256, media_type, DocumentCheck(is_complete=True), now)
+def _finish_loading(engine: ProcessEngine, now: dt.datetime) -> None:
+    with engine.unit_of_work() as uow:
+        # Every book is a `sample_pdf`, whose fixed text is known to be clean. Searching each would slow the loading.
+        for sha256, media_type in unsearched_files(uow.session).items():
+            record_search(uow.session, sha256, media_type, DocumentCheck(is_complete=True), uow.now)
+        _demo_setting(uow.session).value = now.isoformat()
 
 
 def _require_fully_loaded(engine: ProcessEngine) -> None:

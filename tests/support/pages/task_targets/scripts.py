@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from functools import partial
 from pathlib import Path
 
@@ -17,16 +18,6 @@ from tests.support.participation import partnerships
 from tests.support.participation.committees import called_meeting
 from tests.support.plans.proposals import return_office_proposal
 from web.processes.editor.building_blocks import READY_BLOCKS
-from workflows.core.files.store import StoredFile
-from workflows.core.personal_data.documents import DocumentCheck, PersonalDataFinding
-from workflows.organization.approvals.commands import Attachment
-from workflows.organization.approvals.requests import run_as_operator
-from workflows.plans.publication.searches import record_search
-from workflows.plans.publication.tasks import update_task
-from workflows.plans.registration.commands import RegisterPlan
-from workflows.plans.registration.period import FiscalYearRange
-from workflows.plans.registration.queries import current_registrations
-import datetime as dt
 from workflows.budget.action_plans.ministries.models import AgencyPlan
 from workflows.budget.action_plans.ministries.objections import AddAgencyPlan, RaiseObjection
 from workflows.budget.action_plans.process.opening import open_action_plans
@@ -37,8 +28,12 @@ from workflows.budget.monitoring.signals.commands import assign_signal_items as 
 from workflows.budget.monitoring.visits.commands import NewVisit, assign_follow_up, record_visit
 from workflows.budget.project_changes.commands import send_change
 from workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
+from workflows.core.files.store import StoredFile
+from workflows.core.personal_data.documents import DocumentCheck, PersonalDataFinding
 from workflows.install import units_for_cycle
 from workflows.organization.approvals import requests
+from workflows.organization.approvals.commands import Attachment
+from workflows.organization.approvals.requests import run_as_operator
 from workflows.organization.structure.installation_scope import set_served_unit
 from workflows.participation.committees.agenda import remove_item
 from workflows.participation.committees.meetings import close
@@ -50,6 +45,11 @@ from workflows.plans.commands import open_cycle
 from workflows.plans.content.call.invitations import invite
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Opinion
+from workflows.plans.publication.searches import record_search
+from workflows.plans.publication.tasks import update_task
+from workflows.plans.registration.commands import RegisterPlan
+from workflows.plans.registration.period import FiscalYearRange
+from workflows.plans.registration.queries import current_registrations
 from workflows.plans.rules.steps import usual_calendar
 from workflows.plans.schedule.cycles import NewCycle
 from workflows.plans.states import CycleKind
