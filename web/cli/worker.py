@@ -149,12 +149,12 @@ def _runners(engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]
     from workflows.data.subscriptions.job import SubscriptionRefresher
     from workflows.participation.documents.public_books import PublicBookPrinter
     from workflows.participation.opinions.classification.comparison_job import Comparer
+    from workflows.plans.content.publication.worker import PublicationChecker
     from workflows.plans.content.similarity.duplicate_search import DuplicateSearchRunner
     from workflows.plans.documents.book_jobs import BookRenderer
     from workflows.plans.documents.editable_forms import EditableFormRenderer
     from workflows.plans.documents.render_job import FormRenderer
     from workflows.plans.paper_records.exchange.print_job import ExchangePrinter
-    from workflows.plans.publication.worker import PublicationChecker
 
     sys.setswitchinterval(_SWITCH_INTERVAL)
     return [

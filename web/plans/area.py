@@ -14,6 +14,7 @@ from web.core.navigation import PLANS, SETUP, NavigationPage
 from web.core.task_panels.registry import Panels
 from web.data.uses import CITING_USES, MEASURE_USES
 from web.plans.attachments.agency_files import agency_files_panel
+from web.plans.attachments.publication.task_panel import private_files_slots
 from web.plans.checks import install_panels as install_checks_panels
 from web.plans.checks.blueprint import blueprint as checks_blueprint
 from web.plans.correction_notes.template_globals import install_correction_notes
@@ -43,7 +44,6 @@ from web.plans.projects import install_panels as install_projects_panels
 from web.plans.projects.blueprint import blueprint as projects_blueprint
 from web.plans.projects.blueprint import sealed as sealed_projects_blueprint
 from web.plans.projects.call.task_panel import call_slots
-from web.plans.publication.task_panel import private_files_slots
 from web.plans.references import blueprint as references_blueprint
 from web.plans.registration import blueprint as registration_blueprint
 from web.plans.required_files import blueprint as required_files_blueprint

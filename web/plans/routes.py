@@ -5,10 +5,10 @@ from __future__ import annotations
 import web.plans.due_date_explanation  # noqa: F401  # It adds its route to the blueprint.
 from web.plans.attachments.agency_files import returns
 from web.plans.attachments.files import files
+from web.plans.attachments.publication.views import publication
 from web.plans.attachments.read_log import readers
 from web.plans.attachments.withholding import withholding
 from web.plans.editions.views import contents
-from web.plans.publication.views import publication
 from web.plans.remarks import remarks
 from web.plans.views import blueprint
 

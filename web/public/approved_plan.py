@@ -25,8 +25,8 @@ from web.public.topics import TopicQuery, chosen_topic
 from workflows.participation.documents.public_books import has_printing_failed, public_book
 from workflows.participation.opinions import public_queries
 from workflows.participation.opinions.public_queries import PublicPlan
+from workflows.plans.content.publication.rule import Book, private_pictures_of
 from workflows.plans.documents.models import PublicBook
-from workflows.plans.publication.rule import Book, private_pictures_of
 
 
 @dataclass(frozen=True, slots=True)

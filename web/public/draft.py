@@ -23,7 +23,7 @@ from web.public.topics import TopicQuery, chosen_topic
 from workflows.participation.opinions import public_queries
 from workflows.participation.opinions.process.unanswered_check import tally_opinions
 from workflows.plans.content.objects.issue_numbers import item_label
-from workflows.plans.publication.rule import private_pictures_of
+from workflows.plans.content.publication.rule import private_pictures_of
 
 
 @blueprint.get(f"{ROUND_PATH}/draft")

@@ -43,7 +43,7 @@ OTHER_PUBLIC_PAGES: Final = frozenset({"papers.ask_code", "papers.check", "paper
 PRIVATE_PAGES: Final = frozenset({"public.invitation", "public.answer_invitation"})
 """Pages behind a personal link, which name the invitee and the meeting's coordinator."""
 STORED_FILES: Final = frozenset({"public.book", "public.image", "public.plan_image", "public.delivery_photo"})
-"""Uploads, which `workflows.plans.publication` releases. A planner approves each photograph of a visit."""
+"""Uploads, which `workflows.plans.content.publication` releases. A planner approves each photograph of a visit."""
 TICKET_PAGES: Final = frozenset({"public.say"})
 """Pages that also answer with a signed ticket in JSON. It holds no typed text, and masking could damage it."""
 

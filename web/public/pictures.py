@@ -8,8 +8,8 @@ from werkzeug.wrappers import Response
 from web.core.composition import Reading
 from web.plans.attachments.images import send_image
 from web.public.blueprint import CACHE_SECONDS, private_file_response
+from workflows.plans.content.publication.rule import pictures_of, private_pictures
 from workflows.plans.models import Document
-from workflows.plans.publication.rule import pictures_of, private_pictures
 
 
 def picture_response(read: Reading, document: Document, edition: int | None, sha256: str) -> Response:

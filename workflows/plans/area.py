@@ -40,6 +40,7 @@ from workflows.plans.content.offers.follow_up import (
 )
 from workflows.plans.content.offers.sending import detach_offers
 from workflows.plans.content.projects.project_index import seal_and_index
+from workflows.plans.content.publication.tasks import PUBLICATION_BINDING
 from workflows.plans.content.queries import changed_by
 from workflows.plans.content.storage.removed_offers import MONEY_LISTENER
 from workflows.plans.content.storage.sealing import LIVE_BLOCK_RESOLVER
@@ -72,7 +73,6 @@ from workflows.plans.process.plan_facts import read_plan_facts
 from workflows.plans.process.step_rule_commands import ChangeBlockingFindings, ChangeRequiredFiles
 from workflows.plans.process.task_validation import check_submission
 from workflows.plans.process.undo_handlers import INVERSES
-from workflows.plans.publication.tasks import PUBLICATION_BINDING
 from workflows.plans.registration import audit
 from workflows.plans.registration.commands import RegisterPlan
 from workflows.plans.review.contracts import EXTERNAL_REVIEW, NATIONAL_REVIEW

@@ -34,10 +34,10 @@ from workflows.plans.content.objects.codec import to_json
 from workflows.plans.content.objects.issue_numbers import numbered_issues
 from workflows.plans.content.objects.kinds import Issue, Project, Section
 from workflows.plans.content.objects.values import Kind, Link
+from workflows.plans.content.publication.rule import pictures_of
 from workflows.plans.content.queries import edition_content, working_copy
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Document, FileRead
-from workflows.plans.publication.rule import pictures_of
 
 
 @pytest.fixture

@@ -45,7 +45,11 @@ DECLARED_COLUMNS = {
     *(f"opinion_forum.{column}" for column in ("for_whom", "joining", "assistance", "other_ways")),
 }
 JSON_OR_EMPTY = {"budget_project.brief"}
-NOT_IN_THE_DEMO = {"plan_left_out.reason"}  # The demo skips no step.
+NOT_IN_THE_DEMO = {
+    "plan_left_out.reason",
+    "plan_publication_decision.name",
+    "plan_publication_decision.reason",
+}  # The demo skips no step.
 NOT_CRAWLED = output_masking.STORED_FILES | {"public.receipt", "public.invitation", "public.invited_survey"}
 NEEDS_WORKER = {"public.generated_book"}  # test_approved_plan.py prints and reads it.
 PAGES_OF_A_KIND = 4

@@ -1,5 +1,6 @@
 """A plan's file reaches the public only when it is known to hold no citizen number, and its planners get a task."""
 
+import hashlib
 import io
 from contextlib import closing
 
@@ -19,8 +20,9 @@ from tests.support.product import Product
 from web.public.output_masking import masked, public_on_purpose
 from workflows.core.files.store import DirectoryStore
 from workflows.plans.commands import attach_file
-from workflows.plans.publication.decisions import withdraw_decision
-from workflows.plans.publication.worker import PublicationChecker
+from workflows.plans.content.publication.decisions import withdraw_decision
+from workflows.plans.content.publication.queries import unused_as_copies
+from workflows.plans.content.publication.worker import PublicationChecker
 from workflows.plans.states import FileRole
 
 PHONE, NUMBER = "080-000-0123", "1-2345-67890-12-1"
@@ -34,7 +36,7 @@ DRAFT = "/p/TH-52/FY2571-NEW/1/draft"
 
 @pytest.fixture
 def product(database_url, tmp_path, monkeypatch):
-    monkeypatch.setattr("web.plans.publication.concerns.WAIT_SECONDS", 60)
+    monkeypatch.setattr("web.plans.attachments.personal_data.WAIT_SECONDS", 60)
     with closing(Product(database_url, tmp_path)) as product:
         product.cli = Command(database_url, tmp_path)
         yield product
@@ -103,6 +105,8 @@ def test_a_book_with_a_citizen_number_is_private_until_a_clean_copy_replaces_it(
     assert (served(product), tasks(product)) == (None, [task])
 
     assert replace(planner, CLEAN, "right.docx").status_code == 303
+    with product.engine.reading() as read:
+        assert unused_as_copies(read.session, [hashlib.sha256(CLEAN).hexdigest(), "other"]) == {"other"}
     assert (served(product), tasks(product)) == (CLEAN, [])
     assert planner.get(f"{PAGE}/1/file", buffered=True).data == CLEAN
 
@@ -128,7 +132,7 @@ def test_a_planner_releases_a_book_on_record_and_can_take_that_back(product, boo
     assert (served(product), len(tasks(product))) == (None, 1)
     auditor = browser_of(product, "auditor@TH")
     for kind in ("publication_decided", "publication_decision_withdrawn"):
-        assert "อ่านครบทุกหน้า" in auditor.get(f"/audit/histories?act={kind}").text
+        assert "อ่านครบทุกหน้า" in auditor.get(f"/audit?v:act={kind}").text
     assert 'id="differences"' not in auditor.get(f"/audit/plans/{REGISTERED}").text
 
 

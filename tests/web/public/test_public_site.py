@@ -24,6 +24,7 @@ from tests.support.participation.opinions import (
     uid_of,
 )
 from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.publication import release_files
 from tests.support.plans.writing import WRITERS, add_content_object
 from tests.support.security.permissions import PDF
 from web import create_app
@@ -182,6 +183,7 @@ def test_of_an_uploaded_plan_only_the_book_is_public_and_nothing_that_is_for_the
     invited = product.engine.task(product.task(LAMPANG, "plan_meeting").id).variables["suggested"]
     meeting = {"meeting_date": product.day(10), "meeting_time": "09:30", "channel": "hybrid", "invitations": invited}
     product.act(LAMPANG, "plan_meeting", meeting | {"place": "หอประชุม", "joining": "ห้อง 987", "contact": "สมชาย"})
+    release_files(product, LAMPANG)
     assert served() == []
     product.engine.claim(product.task(LAMPANG, "sign_invitation").id, product.holder("governor@TH-52").actor)
     signer = product.browser(product.holder("governor@TH-52").actor.id, "governor@TH-52")

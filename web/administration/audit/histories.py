@@ -30,13 +30,13 @@ from web.core.composition import Reading, composition
 from web.core.display.correction_notes import describe_corrections_for_staff
 from web.core.display.instance_labels import AUDIT_ENTRY_LABELS, MAIN_HISTORY_KINDS, element_names
 from web.core.text import labels
-from web.plans.publication.labels import publication_facts
+from web.plans.attachments.publication.labels import publication_facts
 from web.plans.registration.page import trail_facts
 from web.processes.instances.history import HistoryRow, describe_history
 from web.processes.text.expressions.instance_data import known_values_of_bundle
 from workflows.core.form_values import mapping, rows, text
+from workflows.plans.content.publication.decisions import PUBLICATION_KINDS
 from workflows.plans.models import Document
-from workflows.plans.publication.decisions import PUBLICATION_KINDS
 from workflows.plans.registration.audit import REGISTERED, SUPERSEDED
 from workflows.plans.rules.paper_source import RECORDED_FROM_PAPER
 from workflows.plans.rules.registry_numbers import LETTER_NUMBERED

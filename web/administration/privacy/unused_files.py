@@ -18,6 +18,7 @@ from workflows.core.files.models import UnusedFile
 from workflows.core.files.store import DirectoryStore
 from workflows.deadlines.conversation.queries import unused_by_notes
 from workflows.participation.partnerships.queries import unused_by_partnerships
+from workflows.plans.content.publication.queries import unused_as_copies
 from workflows.plans.content.storage.image_uses import unused_images
 from workflows.plans.editions.files import unreferenced_hashes
 
@@ -102,7 +103,7 @@ def _grace_periods(uow: UnitOfWork, paths: Sequence[Path]) -> dict[str, UnusedFi
 
 def _unreferenced(session: Session, hashes: Sequence[str]) -> frozenset[str]:
     unused = unused_images(session, unreferenced_hashes(session, hashes))
-    unused = frozenset(unused_by_visits(session, unused))
+    unused = unused_as_copies(session, unused_by_visits(session, unused))
     return unused_by_notes(session, unused_by_partnerships(session, unused))
 
 

@@ -122,7 +122,7 @@ def _check_published_files() -> None:
     from web.cli.context import open_installation, read_settings
     from web.cli.output import progress
     from web.core.composition import file_store
-    from workflows.plans.publication.upgrade import check_published_files
+    from workflows.plans.content.publication.upgrade import check_published_files
 
     settings = read_settings()
     if not settings.public_site:

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from workflows.core.errors import DomainError
     from workflows.imports.readers.interpretation.choices import Choices
     from workflows.organization.approvals.commands import Attachment
-    from workflows.plans.publication.rule import Book
+    from workflows.plans.content.publication.rule import Book
     from workflows.plans.registration.commands import RegisterPlan
     from workflows.plans.registration.lists import ListFile
 
@@ -83,7 +83,7 @@ def register(
     from web.cli.context import open_installation, read_settings, switch_to_service_account
     from web.cli.output import print_as_json, print_line
     from web.organization.accounts.account_log import operator_name
-    from web.plans.publication.concerns import book_facts
+    from web.plans.attachments.personal_data import book_facts
     from web.plans.registration.labels import list_facts, total_facts
     from workflows.core.errors import DomainError
     from workflows.core.thai import tidy
@@ -142,9 +142,9 @@ def _register(
     """Register the plan, and return its key and the books that are meant for the public."""
     from web.core.composition import file_store
     from workflows.organization.approvals.requests import run_as_operator
-    from workflows.plans.publication.rule import books_of
-    from workflows.plans.publication.searches import search_file
-    from workflows.plans.publication.tasks import update_task
+    from workflows.plans.content.publication.rule import books_of
+    from workflows.plans.content.publication.searches import search_file
+    from workflows.plans.content.publication.tasks import update_task
     from workflows.plans.registration.queries import current_registrations
 
     if registration.book and settings.public_site:

@@ -20,9 +20,9 @@ from web.core.task_panels.slots import Contribution
 from web.participation.opinions.blueprint import blueprint
 from web.participation.opinions.current_round import RoundPage, load_round_page
 from web.participation.opinions.queue import steps_left
+from web.plans.attachments.personal_data import book_concerns
 from web.plans.attachments.read_permissions import readable_file
 from web.plans.plan_page.page import may_draft
-from web.plans.publication.concerns import book_concerns
 from web.processes.tasks.page_sections.required_files import EditionCheck
 from workflows.core.form_values import mapping, text
 from workflows.organization.assignees import ANSWERS_OF_AN_OFFICE
@@ -42,6 +42,7 @@ from workflows.participation.opinions.process.waivers import is_publication_waiv
 from workflows.participation.opinions.public_queries import PublicRound, as_public, sealed_hash
 from workflows.participation.opinions.rounds import Round, find_round_of_task, round_of
 from workflows.plans.access.masked_variables import masked_variables
+from workflows.plans.content.publication.rule import books_of, private_pictures_of
 from workflows.plans.editions.lifecycle import find_document, last_edition
 from workflows.plans.editions.required_files import (
     AMEND_DRAFT_STEP,
@@ -55,7 +56,6 @@ from workflows.plans.editions.required_files import (
 from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document, OpinionGroup, PlanFile
-from workflows.plans.publication.rule import books_of, private_pictures_of
 
 _ROUND_STEPS: Final = frozenset({HOLD_MEETING_STEP, ANSWER_OPINIONS_STEP, AMEND_DRAFT_STEP, PUBLISH_ANSWERS_STEP})
 _MAX_QUOTED_TOPICS: Final = 3

@@ -44,6 +44,7 @@ from web.core.permissions.route_guards import signed_in
 from web.core.stored_files import damaged_file_response, open_stored, send_bytes
 from web.core.text.translated_names import translated
 from web.plans.attachments.integrity_alerts import report_broken_seal
+from web.plans.attachments.personal_data import search_uploaded_book
 from web.plans.attachments.read_permissions import readable_file
 from web.plans.attachments.upload_notices import (
     describe_partner_access,
@@ -51,7 +52,6 @@ from web.plans.attachments.upload_notices import (
     describe_readable_copies,
 )
 from web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
-from web.plans.publication.concerns import search_uploaded_book
 from workflows.core.files.errors import FileRefused
 from workflows.core.files.kinds import PDF
 from workflows.plans import commands

@@ -12,10 +12,10 @@ from flask_babel import gettext as _
 
 from web.core.composition import Reading
 from web.core.text import labels
-from web.plans.publication.concerns import describe_hold
+from web.plans.attachments.personal_data import describe_hold
 from workflows.plans.content.public_editions import is_publishable_type
+from workflows.plans.content.publication.queries import reviewable_files
 from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.publication.queries import reviewable_files
 from workflows.plans.queries import PlanPage
 from workflows.plans.queries.registers import FileView
 from workflows.plans.states import WITHHOLDABLE, FileRole

@@ -21,6 +21,7 @@ from web.core.record_forms import Form, Text
 from web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
 from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.plans.access.withheld_files import get_withholdable_file, set_withheld
+from workflows.plans.content.publication.tasks import end_settled_task
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.schedule.cycles import plan_key
 
@@ -57,7 +58,9 @@ def change(cycle: str, unit: str, file_id: int) -> AnyResponse:
         name = get_withholdable_file(read.session, document, file_id).name
 
     def save(uow: UnitOfWork) -> None:
-        set_withheld(uow, get_document(uow.session, key), file_id, withholds=withholds, reason=form.reason)
+        plan = get_document(uow.session, key)
+        set_withheld(uow, plan, file_id, withholds=withholds, reason=form.reason)
+        end_settled_task(uow, plan)
 
     if not form.submit(save):
         with reading() as read:

@@ -17,8 +17,8 @@ from web.core.record_forms import Day, Group, Text, Upload
 from web.core.text.formatting import date_time, long_date
 from web.organization.approvals.descriptions import CommandDescription, describes
 from web.organization.approvals.forms import ApprovalForm, earlier_command
+from web.plans.attachments.personal_data import attachment_concerns
 from web.plans.paper_records.letter_fields import MAX_NUMBER_LENGTH, RECENT_PAST, plan_url
-from web.plans.publication.concerns import attachment_concerns
 from workflows.plans.paper_records.before_adoption import STAGES_REQUIRING_FILE, DoneStage, RecordEarlierWork
 from workflows.plans.paper_records.errors import StageMissing
 

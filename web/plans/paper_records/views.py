@@ -29,11 +29,11 @@ from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Form
 from web.organization.approvals.descriptions import HEADINGS
 from web.organization.approvals.forms import redirect_to_waiting_request, send_for_confirmation, show_refusal
+from web.plans.attachments.personal_data import search_uploaded_book
 from web.plans.paper_records import closing_order_form, decisions_form, earlier_work_form, task_letter_form
 from web.plans.paper_records.closing_order_form import round_url
 from web.plans.paper_records.letter_fields import plan_url
 from web.plans.plan_page.page import visible_document
-from web.plans.publication.concerns import search_uploaded_book
 from web.processes.tasks.completion.remedies import remedy_links
 from workflows.core.errors import DomainError
 from workflows.organization.approvals.commands import Command

@@ -20,7 +20,7 @@ from web.core.text.formatting import date_time, long_date
 from web.core.text.translated_names import translated
 from web.core.text.years import format_years_in
 from web.organization.approvals.descriptions import CommandDescription
-from web.plans.publication.concerns import attachment_concerns
+from web.plans.attachments.personal_data import attachment_concerns
 from web.plans.registration.labels import list_facts, total_facts
 from workflows.core.form_values import as_day, text
 from workflows.organization.approvals.commands import command_of

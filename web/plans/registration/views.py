@@ -30,7 +30,7 @@ from web.core.text.years import format_years_in
 from web.imports.importer import TABLE_ENDINGS
 from web.organization.approvals.descriptions import describes
 from web.organization.approvals.forms import ApprovalForm, earlier_command, send_for_confirmation, show_refusal
-from web.plans.publication.concerns import search_uploaded_book
+from web.plans.attachments.personal_data import search_uploaded_book
 from web.plans.registration.labels import describe_registration_error, list_label
 from web.plans.registration.page import describe_registration, registration_view
 from web.plans.registration.questions import ListQuestions

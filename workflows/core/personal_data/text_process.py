@@ -79,8 +79,8 @@ def _pdf_parts(file: IO[bytes]) -> Iterator[Part]:
         yield Part("\n\t".join([text, *_pdf_strings(page.get("/Annots"))]), is_whole, number)
     root: Any = reader.root_object
     properties = [*(reader.metadata or {}).values(), root.get("/Outlines"), root.get("/AcroForm")]
-    has_attachments = "/EmbeddedFiles" in _entry(root, "/Names")
-    yield Part("\n\t".join(_pdf_strings(properties)), has_text and not has_attachments)
+    embeds_files = "/EmbeddedFiles" in _entry(root, "/Names")
+    yield Part("\n\t".join(_pdf_strings(properties)), has_text and not embeds_files)
     if "/Metadata" in root:
         yield Part(re.sub(r"<[^>]*>", "\n\t", root["/Metadata"].get_data().decode(errors="replace")))
 

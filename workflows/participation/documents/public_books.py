@@ -28,13 +28,13 @@ from workflows.participation.documents.masked_manuscript import masked_manuscrip
 from workflows.participation.opinions.public_queries import public_content
 from workflows.plans.content.objects.kinds import Section
 from workflows.plans.content.public_editions import approved_edition, public_edition_files
+from workflows.plans.content.publication.rule import private_pictures_of
 from workflows.plans.documents.book_jobs import ask_for_book, book_manuscript
 from workflows.plans.documents.forms import BookFormat
 from workflows.plans.documents.models import PublicBook
 from workflows.plans.documents.print_data import Manuscript
 from workflows.plans.documents.rendering.turns import printing_turn
 from workflows.plans.models import Decision, Document, PlanFile, Withholding
-from workflows.plans.publication.rule import private_pictures_of
 from workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
 from workflows.plans.states import DocumentState, FileRole
 

@@ -33,9 +33,9 @@ from workflows.plans.content.objects.kinds import Body, Section
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Place
 from workflows.plans.content.public_editions import approved_edition, find_public_content, public_edition_files
+from workflows.plans.content.publication.rule import Book, books_of, released_books
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import IS_ADMITTED, Consultation, Cycle, Document, Opinion
-from workflows.plans.publication.rule import Book, books_of, released_books
 from workflows.plans.queries.letters import invitation_of
 from workflows.plans.queries.skipped_decisions import CONSULT_STEP, skips_for_keys
 from workflows.plans.rules.correction_notes import corrected_original_of_signature, corrections_for

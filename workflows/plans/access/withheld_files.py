@@ -15,7 +15,6 @@ from sqlalchemy.orm import Session
 from workflows.plans.editions.files import get_file
 from workflows.plans.errors import PlanNotFound, ReasonRequired
 from workflows.plans.models import Document, PlanFile, Withholding
-from workflows.plans.publication.tasks import end_settled_task
 from workflows.plans.states import WITHHOLDABLE
 
 if TYPE_CHECKING:
@@ -55,8 +54,7 @@ def set_withheld(uow: UnitOfWork, document: Document, file_id: int, *, withholds
         file_columns = {"sha256": file.sha256, "name": file.name, "withholds": withholds, "reason": reason}
         session.add(Withholding(document_id=document.id, **file_columns, **actor_columns))
         session.flush()
-        session.expire_all()  # Copies of the file in other editions change too.
-        end_settled_task(uow, document)
+        session.expire(file)
 
 
 def list_withholdings(session: Session, document: Document) -> Sequence[Withholding]:

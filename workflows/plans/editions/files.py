@@ -26,7 +26,6 @@ from workflows.plans.editions.lifecycle import ensure_draft, update_draft_hash
 from workflows.plans.editions.required_files import SIGN_INVITATION_STEP
 from workflows.plans.errors import EditionFrozen, PlanNotFound
 from workflows.plans.models import Decision, Document, Edition, PlanFile, PlanStep, ReturnFile, Sending
-from workflows.plans.publication.models import PublicationDecision
 from workflows.plans.states import FileRole, StepState
 
 
@@ -213,10 +212,9 @@ def ensure_within_quota(session: Session, document: Document, *, added_bytes: in
 
 
 def unreferenced_hashes(session: Session, hashes: Sequence[str]) -> frozenset[str]:
-    """Return the hashes that no file or public copy of a plan, a data return or an approval request refers to."""
+    """Return the hashes that no file of a plan, a data return or an approval request refers to."""
     queries = (select(model.sha256).where(model.sha256.in_(hashes)) for model in (PlanFile, ReturnFile, ApprovalFile))
-    copies = select(PublicationDecision.copy_sha256).where(PublicationDecision.copy_sha256.in_(hashes))
-    return frozenset(hashes).difference(*map(session.scalars, queries), session.scalars(copies))
+    return frozenset(hashes).difference(*map(session.scalars, queries))
 
 
 def get_file(session: Session, file_id: int) -> PlanFile:

@@ -26,11 +26,11 @@ from workflows.organization.structure.installation_scope import adopt, adopted_o
 from workflows.organization.units import get_unit
 from workflows.plans.content.linking.offices import LEDGER_LINKER, with_linked_offices
 from workflows.plans.content.objects.rows import file_from_rows, read_file
+from workflows.plans.content.publication.tasks import end_settled_task
 from workflows.plans.content.storage.sealing import update_draft_content_file
 from workflows.plans.content.storage.working_copy import WorkingCopy
 from workflows.plans.editions.lifecycle import add_edition, seal_edition
 from workflows.plans.models import Cycle, Document, PlanFile
-from workflows.plans.publication.tasks import end_settled_task
 from workflows.plans.registration import audit, errors
 from workflows.plans.registration.lists import Lists
 from workflows.plans.registration.models import Registration

@@ -25,7 +25,7 @@ from workflows.core.personal_data.documents import DocumentCheck
 from workflows.organization.geography import NATION
 from workflows.plans import commands
 from workflows.plans.content.assignments.assign_parts import assign
-from workflows.plans.publication.searches import record_search, unsearched_files
+from workflows.plans.content.publication.searches import record_search, unsearched_files
 from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle
 from workflows.plans.states import CycleKind
 from workflows.processes.calendar_steps import CALENDAR

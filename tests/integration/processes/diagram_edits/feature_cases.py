@@ -52,12 +52,12 @@ from workflows.plans.content import commands as content
 from workflows.plans.content.assignments import assign_parts
 from workflows.plans.content.call.invitations import invite
 from workflows.plans.content.models import ContentAssignment, ProposalEvent
+from workflows.plans.content.publication.models import PublicationDecision
+from workflows.plans.content.publication.upgrade import check_published_files
 from workflows.plans.data_requests.grid import load_grid
 from workflows.plans.data_requests.models import DataRequest
 from workflows.plans.data_requests.queries import request_of_task
 from workflows.plans.models import Opinion
-from workflows.plans.publication.models import PublicationDecision
-from workflows.plans.publication.upgrade import check_published_files
 from workflows.plans.states import Disposition, OpinionChannel
 from workflows.simulation.replay.participation.committees import plan_today
 

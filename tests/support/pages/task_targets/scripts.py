@@ -43,10 +43,10 @@ from workflows.participation.opinions.rounds import get_round
 from workflows.participation.partnerships import commands as agreements
 from workflows.plans.commands import open_cycle
 from workflows.plans.content.call.invitations import invite
+from workflows.plans.content.publication.searches import record_search
+from workflows.plans.content.publication.tasks import update_task
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Opinion
-from workflows.plans.publication.searches import record_search
-from workflows.plans.publication.tasks import update_task
 from workflows.plans.registration.commands import RegisterPlan
 from workflows.plans.registration.period import FiscalYearRange
 from workflows.plans.registration.queries import current_registrations

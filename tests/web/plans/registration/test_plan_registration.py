@@ -91,7 +91,7 @@ def test_nothing_is_registered_until_a_second_person_has_seen_the_totals(product
 
 
 def test_the_second_person_sees_the_personal_data_in_the_book(product, monkeypatch):
-    monkeypatch.setattr("web.plans.publication.concerns.WAIT_SECONDS", 60)
+    monkeypatch.setattr("web.plans.attachments.personal_data.WAIT_SECONDS", 60)
     book = word_files.document(word_files.p("ติดต่อผู้ประสานงานโครงการ โทร 080-000-0123"))
     sent = send(browser_of(product, PLANNER), filled(book=upload(book, "book.docx")))
     page = html.fromstring(browser_of(product, "governor@TH-52").get(sent.location).text)
@@ -101,7 +101,7 @@ def test_the_second_person_sees_the_personal_data_in_the_book(product, monkeypat
 
 @pytest.mark.both_databases
 def test_a_registered_plan_is_marked_searched_public_and_no_cycle(both, monkeypatch):
-    monkeypatch.setattr("web.plans.publication.concerns.WAIT_SECONDS", 60)
+    monkeypatch.setattr("web.plans.attachments.personal_data.WAIT_SECONDS", 60)
     assert on_page(both, filled()) == f"/plans/{KEY}"
     planner, visitor = browser_of(both, PLANNER), both.app.test_client()
     assert f"บันทึกจากหนังสือ {LETTER} โดย" in planner.get(f"/plans/{KEY}").text

@@ -14,6 +14,7 @@ from sqlalchemy import update
 from tests.support.files.images import illustrated, picture, store_of, stored
 from tests.support.participation.opinions import open_hearing, publish_draft
 from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.publication import release_files
 from tests.support.plans.rich_chapter import rich_blocks
 from tests.support.plans.seal_checks import alarmed
 from tests.support.plans.writing import DESK
@@ -68,6 +69,7 @@ def test_others_see_only_images_of_editions_that_they_read(drafting):
     assert statuses(citizen, image, base=PUBLIC) == statuses(auditor, image) == [404]
 
     publish_draft(drafting)
+    release_files(drafting, LAMPANG)
     _uid, later = illustrated(drafting, "blue")
 
     assert statuses(citizen, image, unused, later, base=PUBLIC) == [200, 404, 404]
@@ -99,6 +101,7 @@ def test_an_altered_image_breaks_the_seal(drafting):
         publish_draft(drafting)
     upload(planner, picture())
     publish_draft(drafting)
+    release_files(drafting, LAMPANG)
     with planner.get(f"{newest_file(drafting)}/content?part=archive") as download:
         assert zipfile.ZipFile(io.BytesIO(download.data)).read(f"images/{image.sha256}.png") == picture()
 

@@ -8,11 +8,11 @@ from flask_login import current_user
 from engine import Task
 from web.core.composition import Reading
 from web.core.task_panels.slots import Contribution
-from web.plans.publication.concerns import describe_hold
+from web.plans.attachments.personal_data import describe_hold
+from workflows.plans.content.publication.decisions import may_decide
+from workflows.plans.content.publication.queries import undecided_files
+from workflows.plans.content.publication.tasks import PUBLICATION_BINDING
 from workflows.plans.models import Document
-from workflows.plans.publication.decisions import may_decide
-from workflows.plans.publication.queries import undecided_files
-from workflows.plans.publication.tasks import PUBLICATION_BINDING
 
 
 def publication_url(document: Document) -> str:

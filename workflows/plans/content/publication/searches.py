@@ -14,9 +14,9 @@ from workflows.core.files.errors import FileGone
 from workflows.core.files.integrity import is_intact
 from workflows.core.files.store import FileStore
 from workflows.core.personal_data.documents import DocumentCheck, check_document
+from workflows.plans.content.publication.models import FileSearch
+from workflows.plans.content.publication.rule import find_check, why_private
 from workflows.plans.models import Document, PlanFile
-from workflows.plans.publication.models import FileSearch
-from workflows.plans.publication.rule import find_check, why_private
 from workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
 from workflows.plans.states import FileRole
 

@@ -22,16 +22,16 @@ from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Form, Hidden, Text, Upload
 from web.core.stored_files import damaged_file_response, open_stored, send_bytes
 from web.plans.attachments.files import log_file_access
+from web.plans.attachments.personal_data import describe_hold, search_uploaded_book
+from web.plans.attachments.publication.labels import RULINGS
+from web.plans.attachments.publication.task_panel import publication_url
 from web.plans.plan_page.page import visible_document
-from web.plans.publication.concerns import describe_hold, search_uploaded_book
-from web.plans.publication.labels import RULINGS
-from web.plans.publication.task_panel import publication_url
 from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.plans.access.read_log import FileAccessMethod
+from workflows.plans.content.publication import decisions
+from workflows.plans.content.publication.queries import reviewable_files
+from workflows.plans.content.publication.rule import Book, decisions_in_force, private_pictures
 from workflows.plans.models import Document
-from workflows.plans.publication import decisions
-from workflows.plans.publication.queries import reviewable_files
-from workflows.plans.publication.rule import Book, decisions_in_force, private_pictures
 from workflows.plans.schedule.cycles import plan_key
 
 publication = Blueprint("publication", __name__)

@@ -15,8 +15,8 @@ from workflows.core.files.errors import FileGone
 from workflows.core.files.store import StoredFile
 from workflows.core.personal_data.documents import DocumentCheck, PersonalDataFinding
 from workflows.organization.approvals.commands import Attachment
-from workflows.plans.publication.rule import Book, Hold, find_check, why_private
-from workflows.plans.publication.searches import queue_search, search_file
+from workflows.plans.content.publication.rule import Book, Hold, find_check, why_private
+from workflows.plans.content.publication.searches import queue_search, search_file
 
 WAIT_SECONDS = 2.0
 """The seconds that a request spends on searching the book that it uploads. The worker searches a longer book."""

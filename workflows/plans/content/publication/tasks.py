@@ -13,11 +13,10 @@ from engine import UnitOfWork
 from workflows.core.database.handler_context import ActorContext
 from workflows.organization.assignees import PUBLICATION_CHECK
 from workflows.organization.structure.calendar_areas import proposed_due_day
-from workflows.plans.editions.lifecycle import planner_group_of
+from workflows.plans.content.publication.models import PublicationDecision, PublicationTask, Ruling
+from workflows.plans.content.publication.queries import undecided_files
 from workflows.plans.errors import ReasonRequired
 from workflows.plans.models import Document
-from workflows.plans.publication.models import PublicationDecision, PublicationTask, Ruling
-from workflows.plans.publication.queries import undecided_files
 from workflows.processes.bindings.binding import ActionEffects, Binding
 from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
 
@@ -43,7 +42,7 @@ def update_task(uow: UnitOfWork, document: Document) -> None:
         end_task(uow, document)
     elif not task.instance_id:
         due = proposed_due_day(uow.session, document.unit, uow.now, _TIME_TO_REVIEW)
-        variables = {"plan": document.plan_key, "position": planner_group_of(document), "due": due.isoformat()}
+        variables = {"plan": document.plan_key, "due": due.isoformat()}
         PUBLICATION_BINDING.start(uow, task, document.unit, document.title, variables)
 
 

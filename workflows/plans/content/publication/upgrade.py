@@ -9,12 +9,12 @@ from typing import TYPE_CHECKING
 from workflows.core.files.errors import FileGone
 from workflows.core.files.store import FileStore
 from workflows.plans.content.errors import SealBroken
+from workflows.plans.content.publication.queries import shown_editions, undecided_files
+from workflows.plans.content.publication.rule import Hold, books_of
+from workflows.plans.content.publication.searches import search_file
+from workflows.plans.content.publication.tasks import update_task
+from workflows.plans.content.publication.worker import plan_stamps
 from workflows.plans.models import Document
-from workflows.plans.publication.queries import shown_editions, undecided_files
-from workflows.plans.publication.rule import Hold, books_of
-from workflows.plans.publication.searches import search_file
-from workflows.plans.publication.tasks import update_task
-from workflows.plans.publication.worker import plan_stamps
 
 if TYPE_CHECKING:
     from engine import ProcessEngine

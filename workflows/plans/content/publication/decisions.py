@@ -9,21 +9,19 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import select
-
 from engine import Actor, NotAuthorized
 from workflows.core.files.kinds import DOCX, ODT, PDF
 from workflows.organization.approvals.commands import Attachment
+from workflows.organization.assignees import REGISTRATION
+from workflows.plans.content.publication.errors import CopyInvalid, NoPictureChosen, PublicationChanged
+from workflows.plans.content.publication.models import PublicationDecision, Ruling
+from workflows.plans.content.publication.queries import reviewable_files
+from workflows.plans.content.publication.rule import Book, Hold, decisions_in_force, private_pictures
+from workflows.plans.content.publication.searches import queue_search
+from workflows.plans.content.publication.tasks import lock_plan, update_task
 from workflows.plans.editions.lifecycle import get_document, planner_group_of
 from workflows.plans.errors import ReasonRequired
 from workflows.plans.models import Document
-from workflows.plans.publication.errors import CopyInvalid, NoPictureChosen, PublicationChanged
-from workflows.plans.publication.models import PublicationDecision, Ruling
-from workflows.plans.publication.queries import reviewable_files
-from workflows.plans.publication.rule import Book, Hold, decisions_in_force, private_pictures
-from workflows.plans.publication.searches import queue_search
-from workflows.plans.publication.tasks import lock_plan, update_task
-from workflows.plans.registration.models import Registration
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -153,8 +151,8 @@ def _withdraw(uow: UnitOfWork, document: Document, decisions: Sequence[Publicati
 
 def _attest(uow: UnitOfWork, document: Document, kind: str, decisions: Sequence[PublicationDecision]) -> None:
     """Write one audit entry for decisions that share their ruling and reason."""
-    registration = select(Registration.instance_id).filter_by(document_id=document.id)
-    instance_id = document.process_instance_id or uow.session.scalar(registration)
+    registrations = uow.instances.find(process_id=REGISTRATION, business_key=document.plan_key, limit=1)
+    instance_id = registrations[0].id if registrations else document.process_instance_id
     if instance_id is None:  # A plan that has not begun has no audit trail, and nothing of it is public.
         raise PublicationChanged
     details = {

@@ -3,16 +3,24 @@
 from __future__ import annotations
 
 import datetime as dt
+from collections.abc import Collection
 from typing import NamedTuple
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.plans.content.public_editions import approved_edition, is_publishable_type
+from workflows.plans.content.publication.models import PublicationDecision, Ruling
+from workflows.plans.content.publication.rule import (
+    Book,
+    as_books,
+    books_of,
+    hashes_with,
+    pictures_of,
+    private_pictures,
+)
 from workflows.plans.editions.lifecycle import files_of
 from workflows.plans.models import Consultation, Document, Edition, PlanFile
-from workflows.plans.publication.models import Ruling
-from workflows.plans.publication.rule import Book, as_books, books_of, hashes_with, pictures_of, private_pictures
 from workflows.plans.states import FINAL_STATES, DocumentState, FileRole
 
 
@@ -75,6 +83,12 @@ def undecided_files(session: Session, document: Document, now: dt.datetime) -> P
         [book for book in books if book.original.sha256 in wanted],
         sorted((pictures & wanted) - hashes_with(session, document, Ruling.KEEP_PRIVATE)),
     )
+
+
+def unused_as_copies(session: Session, hashes: Collection[str]) -> frozenset[str]:
+    """Return the hashes that no public copy of a book has, even a withdrawn one."""
+    copies = select(PublicationDecision.copy_sha256).where(PublicationDecision.copy_sha256.in_(hashes))
+    return frozenset(hashes).difference(session.scalars(copies))
 
 
 def _files_of_editions(session: Session, document: Document, numbers: set[int]) -> PlanFiles:

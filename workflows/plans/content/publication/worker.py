@@ -11,11 +11,11 @@ from typing_extensions import override
 
 from workflows.core.files.store import FileStore
 from workflows.core.jobs.runner import Runner
+from workflows.plans.content.publication.models import FileSearch, PublicationTask
+from workflows.plans.content.publication.queries import undecided_files
+from workflows.plans.content.publication.searches import search_file, unsearched_files
+from workflows.plans.content.publication.tasks import end_task, update_task
 from workflows.plans.models import Consultation, Document, Edition, Withholding
-from workflows.plans.publication.models import FileSearch, PublicationTask
-from workflows.plans.publication.queries import undecided_files
-from workflows.plans.publication.searches import search_file, unsearched_files
-from workflows.plans.publication.tasks import end_task, update_task
 from workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
 from workflows.plans.states import DocumentState
 
