@@ -49,6 +49,7 @@ from workflows.budget.action_plans.process.opening import open_action_plans
 from workflows.budget.contracts.commands import record_contract
 from workflows.budget.ledger.contracts.values import ShareKey, Terms
 from workflows.budget.monitoring.releases.commands import publish_year_progress
+from workflows.core.personal_data.documents import DocumentCheck
 from workflows.data.releases.commands import release
 from workflows.data.releases.description import ReleaseTerms
 from workflows.data.subscriptions.commands import subscribe
@@ -79,6 +80,7 @@ from workflows.plans.content.objects.annual_values import Evidence, Request
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rows import file_from_rows, load_plan_frame
 from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.publication.searches import record_search
 from workflows.plans.content.storage import sealing
 from workflows.plans.content.storage.image_uses import inherit_uses
 from workflows.plans.content.storage.working_copy import edit_working_copy
@@ -238,6 +240,7 @@ def _plans(world: PermissionSite) -> None:
                 now=now,
             )
             world.files[name] = file.id
+            record_search(session, stored.sha256, stored.media_type, DocumentCheck(is_complete=True), now)
             sealing.update_draft_content_file(
                 session, edition, file_from_rows(load_plan_frame(session, document), ()), actor=SYSTEM, now=now
             )

@@ -61,6 +61,7 @@ def with_parts(content, parts):
         "123-456-789-0121",
         "เลขบัตร 123/4567/890/121",
         " ".join(DIGITS),
+        pytest.param("250 " * 998 + NUMBER, id="after a long table"),
         "\n\t".join(f"4{DIGITS}"),
     ],
 )
@@ -77,6 +78,7 @@ def test_a_citizen_number_is_found_as_people_write_it(text):
         f"รหัสโครงการ {DIGITS}",
         "1,234,567,890,121",
         "12345678901.21",
+        "25047.123456789012\n\t1",
         "90 123 456 789 0121 55",
         "1234567\n\t890121",
         " ".join(f"3232{DIGITS}4545"),

@@ -186,6 +186,15 @@ def test_the_upgrade_searches_what_is_already_public_and_waits_for_a_missing_fil
         assert (served(product), len(tasks(product))) == (public, int(public is None))
 
 
+def test_the_worker_searches_a_copy_that_takes_too_long_for_the_request(product, monkeypatch):
+    register(product, LEAKING)
+    monkeypatch.setattr("web.plans.attachments.personal_data.WAIT_SECONDS", 0)
+    assert replace(browser_of(product, PLANNER), CLEAN, "right.docx").status_code == 303
+    assert served(product) is None
+    work(product)
+    assert (served(product), tasks(product)) == (CLEAN, [])
+
+
 def prepare_invitation(product, *books):
     for name, content in books:
         stored = DirectoryStore(product.files).put(io.BytesIO(content))

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
-from subprocess import TimeoutExpired
 from typing import Final
 
 from flask_babel import gettext as _
@@ -28,7 +27,7 @@ def search_uploaded_book(stored: StoredFile) -> DocumentCheck | None:
     parts = composition()
     if not parts.settings.public_site:
         return None
-    with suppress(TimeoutExpired, FileGone):
+    with suppress(TimeoutError, FileGone):
         return search_file(parts.engine, parts.files, stored.sha256, stored.media_type, timeout=WAIT_SECONDS)
     transact(lambda uow: queue_search(uow.session, stored.sha256, stored.media_type))
     return None

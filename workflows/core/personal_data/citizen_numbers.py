@@ -20,22 +20,22 @@ _MAX_BOXES: Final = 15  # the 13 boxes of a form, with a row number and one more
 _CONTEXT_LENGTH: Final = 40
 _ISBN_PREFIXES: Final = ("978", "979")
 # Groups of digits with only punctuation and white space between them, such as "1 - 2345 - 67890" or "[1][2][3]".
-_CHAIN: Final = re.compile(r"\d+(?:[\s\-._/()\[\]|*]{1,12}\d+)*", re.ASCII)
+_CHAIN: Final = re.compile(r"\d+(?:[\s\-._/()\[\]|*]{1,12}\d+){0,999}", re.ASCII)
+_MAX_GROUPS: Final = 1_000  # in one match of `_CHAIN`
 _GROUP: Final = re.compile(r"\d+", re.ASCII)
 _LABEL: Final = re.compile(r"(?:บัตร|ประจำตัว|ประชาชน|ปชช|\bid|citizen)\D{0,25}\Z", re.IGNORECASE)
 _DASH: Final = re.compile(r" *-\s*")
 _LINE_BREAK: Final = re.compile(r" ?\n ?")
 _YEAR: Final = re.compile(r"25[4-9]\d|20[0-4]\d")
 _INTEGER_PART: Final = re.compile(r"(?:\d\d|0)\.\Z")  # but not the "1." of a list
-_THOUSANDS_BEFORE: Final = re.compile(r"\d,\Z")
+_FIGURE_BEFORE: Final = re.compile(r"\d[,.]\Z")
 _THOUSANDS_AFTER: Final = re.compile(r",\d{3}(?!\d)")
 
 
 def find_citizen_numbers(text: str) -> Iterator[str]:
     """Yield the 13 digits of each citizen number that has a valid check digit."""
     plain = to_keyboard_characters(mended(text))
-    for chain in _CHAIN.finditer(plain):
-        groups = list(_GROUP.finditer(plain, *chain.span()))
+    for groups in _chains(plain):
         for first in range(len(groups)):
             digits = ""
             end = first
@@ -45,6 +45,15 @@ def find_citizen_numbers(text: str) -> Iterator[str]:
             is_valid = len(digits) == _LENGTH and has_check_digit(digits) and not digits.startswith(_ISBN_PREFIXES)
             if is_valid and len(set(digits)) > 1 and _is_written_as_number(plain, groups, first, end):
                 yield digits
+
+
+def _chains(plain: str) -> Iterator[list[re.Match[str]]]:
+    """Yield the groups of each chain. A long table comes in overlapping pieces, which limits the memory."""
+    position = 0
+    while chain := _CHAIN.search(plain, position):
+        groups = list(_GROUP.finditer(plain, *chain.span()))
+        position = groups[-_LENGTH].start() if len(groups) == _MAX_GROUPS else chain.end()
+        yield groups
 
 
 def _is_written_as_number(plain: str, chain: Sequence[re.Match[str]], first: int, end: int) -> bool:
@@ -66,7 +75,7 @@ def _is_written_as_number(plain: str, chain: Sequence[re.Match[str]], first: int
     is_figures = (
         "." in gaps
         or any(_YEAR.fullmatch(group[0]) for group in groups)
-        or _THOUSANDS_BEFORE.search(before)
+        or _FIGURE_BEFORE.search(before)
         or _THOUSANDS_AFTER.match(plain, groups[-1].end())
     )
     if is_figures:

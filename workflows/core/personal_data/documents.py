@@ -49,11 +49,14 @@ def check_document(file: IO[bytes], media_type: str, *, timeout: float | None = 
     """Search an open file. This can take minutes, so call it outside a transaction.
 
     Raises:
-        subprocess.TimeoutExpired: The text was not extracted within `timeout` seconds.
+        TimeoutError: The text was not extracted within `timeout` seconds.
     """
     if media_type not in _TYPES_WITH_TEXT:
         return DocumentCheck()
-    parts, has_ended = _extract(file, timeout)
+    try:
+        parts, has_ended = _extract(file, timeout)
+    except subprocess.TimeoutExpired as error:
+        raise TimeoutError from error
     numbers: dict[str, int | None] = {}
     others: dict[str, int | None] = {}
     for part in parts:

@@ -91,7 +91,9 @@ def index(cycle: str, unit: str) -> ResponseReturnValue:
 @publication.route(f"{_PATH}/<int:file_id>", methods=["GET", "POST"])
 @signed_in
 @takes_files
-@describe_route(_l("Replace a book on the public site"), expect.PUBLIC_BOOK_EDITORS)
+@describe_route(
+    _l("Replace a book on the public site"), expect.PUBLIC_BOOK_EDITORS, post=expect.PUBLIC_BOOK_EDITORS.checked
+)
 def replace(cycle: str, unit: str, file_id: int) -> ResponseReturnValue:
     """Take the corrected copy of a private book."""
     key = plan_key(cycle, unit)

@@ -31,7 +31,7 @@ def search_file(
 
     Raises:
         FileGone: The file is missing or altered. Nothing is recorded, so it is searched after it has been restored.
-        subprocess.TimeoutExpired: The search takes longer than `timeout` seconds.
+        TimeoutError: The search takes longer than `timeout` seconds.
     """
     with engine.reading() as read:
         if check := find_check(read.session, sha256):
