@@ -18,7 +18,7 @@ from workflows.organization.permissions import OWNER_ROLES
 from workflows.participation.opinions import public_queries
 from workflows.plans.content.objects.issue_numbers import item_label
 from workflows.plans.content.objects.kinds import Issue, Project
-from workflows.plans.content.public_editions import find_public_content
+from workflows.plans.content.public_editions import approved_edition, find_public_content
 from workflows.plans.content.queries import load_working_copy
 
 _RECENT: Final = 3  # the number of recent plans and budget years to search
@@ -42,9 +42,9 @@ def commitment_targets(session: Session, unit: str) -> dict[str, CommitmentTarge
             targets.setdefault(project.uid, CommitmentTarget(project.name, fiscal_year=year.fiscal_year))
             targets.setdefault(project.issue_uid, CommitmentTarget(project.issue_name, is_issue=True))
     for plan in list(public_queries.plans_of(session, session.get_one(Unit, unit)).values())[:_RECENT]:
-        content = find_public_content(
-            session, plan, public_queries.approved_edition(session, plan)
-        ) or load_working_copy(session, plan)
+        content = find_public_content(session, plan, approved_edition(session, plan)) or load_working_copy(
+            session, plan
+        )
         for item in content.items.values():
             if isinstance(item.body, Issue | Project):
                 targets.setdefault(item.uid, CommitmentTarget(item_label(content, item), isinstance(item.body, Issue)))
@@ -58,7 +58,7 @@ def commitment_targets(session: Session, unit: str) -> dict[str, CommitmentTarge
 def approved_project(session: Session, unit: Unit, uid: str) -> str | None:
     """Return the name of a project in one of a unit's approved plans."""
     for plan in public_queries.plans_of(session, unit).values():
-        content = find_public_content(session, plan, public_queries.approved_edition(session, plan))
+        content = find_public_content(session, plan, approved_edition(session, plan))
         if content and (item := content.items.get(uid)) and isinstance(item.body, Project):
             return item.body.display_name
     return None

@@ -29,11 +29,12 @@ from workflows.participation.opinions.answers.changed_lines import (
 )
 from workflows.participation.opinions.answers.effects import ConsultationDiff
 from workflows.participation.opinions.models import LossReason
-from workflows.participation.opinions.public_queries import approved_edition, sealed_hash
+from workflows.participation.opinions.public_queries import sealed_hash
 from workflows.participation.opinions.rounds import Round
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.live.withdrawals import measures_in
 from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.public_editions import approved_edition
 from workflows.plans.handover.seal_on_send import last_submitted_number
 from workflows.plans.models import Document, Effect, Observation, OpinionGroup
 from workflows.plans.states import EffectKind, ObservationState

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from http import HTTPStatus
+
 from workflows.core.errors import N_, DomainError
 
 
@@ -9,7 +11,7 @@ class PublicationChanged(DomainError):
     """Expected the file in the state that the page showed, but it has changed."""
 
     code = "publication_changed"
-    status = 409
+    status = HTTPStatus.CONFLICT
     user_message = N_("This file has changed, or a colleague has already decided on it. Check its status again.")
 
 
