@@ -48,7 +48,7 @@ from workflows.simulation.replay import fy2570
 
 with_cases = pytest.mark.parametrize("release", WITH_CASES, indirect=True)
 NEWEST = max(WITH_CASES + BRIEF, key=lambda version: MANIFESTS[version]["revision"])
-UNRELEASED_PROCESSES = set()
+UNRELEASED_PROCESSES = {"publication-check"}
 """The processes that were added after the newest release. The next release's fixture needs a case of each."""
 
 

@@ -18,7 +18,7 @@ from workflows.budget.action_plans.screening.results import supported_by_project
 from workflows.budget.monitoring.releases.plan_progress import released_progress
 from workflows.participation.opinions.public_queries import public_unit
 from workflows.plans.content.annual.ranked_list import ranked_list
-from workflows.plans.content.public_editions import announced_action_plans, approved_edition, find_public_content
+from workflows.plans.content.publication.editions import announced_action_plans, approved_edition, find_public_content
 
 _ANNOUNCING_PROCESSES: Final = ("provincial-plan", "cluster-plan", "action-plan")
 # Task forms prefix their input names with "v:".

@@ -31,7 +31,7 @@ from workflows.core.calendar import BANGKOK
 from workflows.core.thai import shortened
 from workflows.participation.opinions import public_queries
 from workflows.participation.opinions.public_stages import StageProgress
-from workflows.plans.content.public_editions import find_public_content
+from workflows.plans.content.publication.editions import find_public_content
 from workflows.plans.documents.errors import NotPrinted
 from workflows.plans.documents.posters import Notice, NoticeKind, NoticeSection, render_notice
 from workflows.plans.process.correction_notes.related import corrections_of_public_plan

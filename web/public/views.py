@@ -27,7 +27,7 @@ from workflows.data.releases.queries import count_releases
 from workflows.participation.opinions import public_queries
 from workflows.participation.opinions.process.unanswered_check import tally_opinions
 from workflows.participation.surveys.queries import open_surveys
-from workflows.plans.content.public_editions import announced_action_plans
+from workflows.plans.content.publication.editions import announced_action_plans
 from workflows.plans.registration.queries import find_registered
 from workflows.plans.states import is_action_key
 

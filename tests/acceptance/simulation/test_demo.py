@@ -42,7 +42,7 @@ from workflows.plans.content.checks.blocking_rules import check_content_file
 from workflows.plans.content.checks.cited_baselines import baseline_findings
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.offers.queries import offers_to
-from workflows.plans.content.public_editions import find_public_content
+from workflows.plans.content.publication.editions import find_public_content
 from workflows.plans.content.queries import working_copy
 from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.content.storage.sealing import content_files_by_plan

@@ -13,7 +13,7 @@ from flask_babel import gettext as _
 from web.core.composition import Reading
 from web.core.text import labels
 from web.plans.attachments.personal_data import describe_hold
-from workflows.plans.content.public_editions import is_publishable_type
+from workflows.plans.content.publication.editions import is_publishable_type
 from workflows.plans.content.publication.queries import reviewable_files
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.queries import PlanPage

@@ -27,7 +27,7 @@ from workflows.organization.geography import cluster_of, provinces_overlapping
 from workflows.participation.documents.masked_manuscript import masked_manuscript
 from workflows.participation.opinions.public_queries import public_content
 from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.public_editions import approved_edition, public_edition_files
+from workflows.plans.content.publication.editions import approved_edition, public_edition_files
 from workflows.plans.content.publication.rule import private_pictures_of
 from workflows.plans.documents.book_jobs import ask_for_book, book_manuscript
 from workflows.plans.documents.forms import BookFormat

@@ -32,7 +32,7 @@ from workflows.plans.content.diff.block_text import block_lines
 from workflows.plans.content.objects.kinds import Body, Section
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Place
-from workflows.plans.content.public_editions import approved_edition, find_public_content, public_edition_files
+from workflows.plans.content.publication.editions import approved_edition, find_public_content, public_edition_files
 from workflows.plans.content.publication.rule import Book, books_of, released_books
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import IS_ADMITTED, Consultation, Cycle, Document, Opinion

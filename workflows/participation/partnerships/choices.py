@@ -18,7 +18,7 @@ from workflows.organization.permissions import OWNER_ROLES
 from workflows.participation.opinions import public_queries
 from workflows.plans.content.objects.issue_numbers import item_label
 from workflows.plans.content.objects.kinds import Issue, Project
-from workflows.plans.content.public_editions import approved_edition, find_public_content
+from workflows.plans.content.publication.editions import approved_edition, find_public_content
 from workflows.plans.content.queries import load_working_copy
 
 _RECENT: Final = 3  # the number of recent plans and budget years to search

@@ -20,7 +20,7 @@ from workflows.participation.surveys.queries import current_surveys
 from workflows.participation.surveys.questions import QuestionKind
 from workflows.plans.content.objects.issue_numbers import numbered_issues
 from workflows.plans.content.objects.kinds import Guideline
-from workflows.plans.content.public_editions import find_public_content
+from workflows.plans.content.publication.editions import find_public_content
 from workflows.plans.models import OpinionGroup
 
 _MAX_TOPICS: Final = 100

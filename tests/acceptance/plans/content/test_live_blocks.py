@@ -31,7 +31,7 @@ from workflows.plans.content.models import ContentChange
 from workflows.plans.content.new_plan import copying
 from workflows.plans.content.objects.kinds import Activity, Issue, Project, Section
 from workflows.plans.content.objects.values import Kind, Link, Money, Party, Place, Stage
-from workflows.plans.content.public_editions import find_public_content
+from workflows.plans.content.publication.editions import find_public_content
 from workflows.plans.editions.lifecycle import get_document
 
 

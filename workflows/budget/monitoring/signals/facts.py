@@ -31,7 +31,7 @@ from workflows.core.calendar.local_time import day_of, end_of
 from workflows.core.fiscal_years import fiscal_month_end, fiscal_year
 from workflows.plans.content.objects.kinds import Activity, ProjectSet
 from workflows.plans.content.objects.kinds import Project as PlanProject
-from workflows.plans.content.public_editions import find_public_content
+from workflows.plans.content.publication.editions import find_public_content
 from workflows.plans.models import IS_ADMITTED, Consultation, Document, Effect, Opinion, OpinionGroup
 from workflows.plans.states import Disposition, EffectKind
 

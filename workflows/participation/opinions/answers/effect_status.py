@@ -34,7 +34,7 @@ from workflows.participation.opinions.rounds import Round
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.live.withdrawals import measures_in
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.public_editions import approved_edition
+from workflows.plans.content.publication.editions import approved_edition
 from workflows.plans.handover.seal_on_send import last_submitted_number
 from workflows.plans.models import Document, Effect, Observation, OpinionGroup
 from workflows.plans.states import EffectKind, ObservationState

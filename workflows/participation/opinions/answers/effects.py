@@ -26,7 +26,7 @@ from workflows.plans.content.diff.comparison import changes_between
 from workflows.plans.content.live.resolving import resolve_content
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.public_editions import find_public_content
+from workflows.plans.content.publication.editions import find_public_content
 from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.editions.lifecycle import last_edition
 from workflows.plans.models import Edition, Effect, OpinionGroup, PlanFile

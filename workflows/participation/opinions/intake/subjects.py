@@ -14,7 +14,7 @@ from workflows.participation.opinions.rounds import Round
 from workflows.plans.content.objects.issue_numbers import numbered_issues
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Issue, Project, Section
 from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.public_editions import find_public_content
+from workflows.plans.content.publication.editions import find_public_content
 
 _KINDS: Final = {"ประเด็น": Issue, "ตัวชี้วัด": Indicator, "โครงการ": Project, "บท": Section}
 # An optional kind of object, an optional number and the name, as in "Issue 2 Tourism".

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.public_editions import approved_edition, is_publishable_type
+from workflows.plans.content.publication.editions import approved_edition, is_publishable_type
 from workflows.plans.content.publication.models import PublicationDecision, Ruling
 from workflows.plans.content.publication.rule import (
     Book,

@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 
 from workflows.core.files.store import StoredFile
 from workflows.core.personal_data.documents import DocumentCheck
-from workflows.plans.content.public_editions import public_edition_files
+from workflows.plans.content.publication.editions import public_edition_files
 from workflows.plans.content.publication.models import FileSearch, PublicationDecision, Ruling
 from workflows.plans.content.storage.images import sealed_pictures
 from workflows.plans.models import Document, PlanFile

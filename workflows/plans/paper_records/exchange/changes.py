@@ -21,7 +21,7 @@ from workflows.plans.content.offers.queries import OfferState, OfferWithState, o
 from workflows.plans.content.offers.record import Position, Proposal
 from workflows.plans.content.offers.sending import MAX_OFFERS, create_offer, offer_hash
 from workflows.plans.content.projects.budget_totals import project_budget
-from workflows.plans.content.public_editions import find_public_content
+from workflows.plans.content.publication.editions import find_public_content
 from workflows.plans.models import Document, PackageKind
 from workflows.plans.paper_records.exchange.entries import own_side, revision_key, shared_proposals
 from workflows.plans.paper_records.exchange.package import AnswerEntry, EventEntry, ExchangePackage, RevisionKey

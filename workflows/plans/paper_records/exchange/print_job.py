@@ -21,7 +21,7 @@ from workflows.core.jobs.queue import Progress, QueueRunner
 from workflows.core.richtext.walk import images
 from workflows.plans.content.objects.kinds import Section
 from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.public_editions import find_public_content, public_edition_files
+from workflows.plans.content.publication.editions import find_public_content, public_edition_files
 from workflows.plans.content.storage.images import image_bytes
 from workflows.plans.documents.annual_editions import AnnualDocument
 from workflows.plans.documents.book_jobs import book_manuscript
