@@ -32,8 +32,8 @@ from web.administration.privacy.inventory import BY_TABLE
 from web.administration.privacy.table_descriptions import ColumnKind
 from web.public import output_masking
 from workflows.core.richtext.blocks import Block, Run
-from workflows.plans.content import public_editions
 from workflows.plans.content.objects.kinds import Project, Section
+from workflows.plans.content.publication import editions as public_editions
 from workflows.plans.content.storage.sealing import sealed_bytes
 
 NAME, PHONE, ID_NUMBER = "สมมติ ทดลองดี", "080-000-0123", "0-0000-00000-00-1"
