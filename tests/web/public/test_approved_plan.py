@@ -11,12 +11,14 @@ from lxml import html
 from sqlalchemy import select
 
 from migrations import versions
+from tests.support.files.images import picture
 from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.plans.live_blocks import live, recorded
 from tests.support.plans.paper_records import LoneOffice, ago, decided
 from tests.unit.plans.content.plans import FRAME
 from web.public.outline import PublicPlanOutline
-from workflows.core.richtext.blocks import Block, Run
+from workflows.core.files.reencoding import reencode
+from workflows.core.richtext.blocks import Block, BlockKind, Run
 from workflows.data.models import Series
 from workflows.data.releases.commands import withdraw
 from workflows.participation.documents.public_books import PublicBookPrinter
@@ -26,6 +28,8 @@ from workflows.plans.content.objects.citations import baseline_from
 from workflows.plans.content.objects.kinds import Guideline, Indicator, Issue, Need, Project, Section, Target
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Alignment, Citation, Kind, Link, MeasureLink
+from workflows.plans.content.publication.decisions import confirm_pictures
+from workflows.plans.content.storage.images import add_image
 from workflows.plans.content.storage.working_copy import edit_working_copy, new_uid
 from workflows.plans.documents.models import BookPrinting
 from workflows.plans.documents.public_book_recall import recall_public_books
@@ -70,6 +74,21 @@ def approve(office):
 
 def book_text(citizen):
     return bare_text_of(citizen.get(f"{PLAN}/book.pdf").data).translate(str.maketrans("๐๑๒๓๔๕๖๗๘๙", "0123456789"))
+
+
+def test_the_generated_book_waits_until_its_pictures_are_confirmed(office):
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        image = add_image(uow, office.store, office.key, reencode(picture()))
+    submit(office, Section(name="สภาพทั่วไป", blocks=(Block(id="a", kind=BlockKind.IMAGE, image=image),)))
+    approve(office)
+    PublicBookPrinter(office.engine, site="", files=office.store).print_due()
+    citizen = office.app.test_client()
+    assert "data-private-file" in citizen.get(f"{PLAN}/book.pdf").text
+    assert f"{PLAN}/book.pdf" not in citizen.get(HOME).text
+
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        confirm_pictures(uow, office.key, [image.sha256])
+    assert bare("สภาพทั่วไป") in book_text(citizen)
 
 
 @pytest.mark.both_databases

@@ -17,6 +17,7 @@ from tests.support.participation.opinions import write_draft
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.registration import PLANNER, by_command, filled, send, upload
 from tests.support.product import Product
+from web.administration.backups.upload_names import describe_uploads
 from web.public.output_masking import masked, public_on_purpose
 from workflows.core.files.store import DirectoryStore
 from workflows.plans.commands import attach_file
@@ -107,6 +108,7 @@ def test_a_book_with_a_citizen_number_is_private_until_a_clean_copy_replaces_it(
     assert replace(planner, CLEAN, "right.docx").status_code == 303
     with product.engine.reading() as read:
         assert unused_as_copies(read.session, [hashlib.sha256(CLEAN).hexdigest(), "other"]) == {"other"}
+        assert "right.docx" in str(describe_uploads(read.session.connection(), [hashlib.sha256(CLEAN).hexdigest()]))
     assert (served(product), tasks(product)) == (CLEAN, [])
     assert planner.get(f"{PAGE}/1/file", buffered=True).data == CLEAN
 

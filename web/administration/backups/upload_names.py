@@ -19,6 +19,9 @@ _USES: Final = {
     "plan_return_file": """
         SELECT file.sha256, file.name, plan.title AS owner
         FROM plan_return_file AS file JOIN plan_document AS plan ON plan.id = file.document_id""",
+    "plan_publication_decision": """
+        SELECT decision.copy_sha256 AS sha256, decision.name, plan.title AS owner
+        FROM plan_publication_decision AS decision JOIN plan_document AS plan ON plan.id = decision.document_id""",
     "content_image": """
         SELECT image.sha256, 'image' AS name, plan.title AS owner
         FROM content_image AS image JOIN plan_document AS plan ON plan.id = image.document_id""",
