@@ -221,8 +221,7 @@ class PostgresDialect(PGDialect_psycopg):
             )
         connection.disable_driver_prepare()
         if not (connection.info.parameter_status("DateStyle") or "").startswith("ISO"):  # The driver reads no other.
-            connection.execute("SET DateStyle = ISO")  # PgBouncer keeps this setting for each client.
-            connection.commit()
+            connection.pgconn.exec_(b"SET DateStyle = ISO")  # It opens no transaction, and PgBouncer keeps it.
         return connection
 
     @override
