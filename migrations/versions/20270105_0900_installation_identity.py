@@ -1,4 +1,4 @@
-"""Give the installation an identity, and add the table of files that wait for their deletion."""
+"""Give the installation an identity, and record unused files and the access that a restore suspends."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ down_revision = "20270104_0900"
 branch_labels = None
 depends_on = None
 
+_SUSPENDABLE = ("service_account", "web_one_time_link")
 _SAMPLE_OF_UPLOADS = """
     SELECT sha256 FROM plan_file WHERE role <> 'content'
     UNION SELECT sha256 FROM plan_return_file UNION SELECT sha256 FROM content_image
@@ -26,6 +27,7 @@ def upgrade() -> None:
         "web_installation",
         sa.Column("id", sa.Text(), nullable=False),
         sa.Column("earlier_uploads", sa.Text(), nullable=False),
+        sa.Column("decided_until", sa.DateTime(timezone=True), nullable=True),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_web_installation")),
     )
     uploads = op.get_bind().scalars(sa.text(_SAMPLE_OF_UPLOADS))
@@ -37,8 +39,19 @@ def upgrade() -> None:
         sa.Column("uploaded_ns", sa.BigInteger().with_variant(sa.Integer(), "sqlite"), nullable=True),
         sa.PrimaryKeyConstraint("sha256", name=op.f("pk_unused_file")),
     )
+    for table in _SUSPENDABLE:
+        op.add_column(table, sa.Column("suspended_at", sa.DateTime(timezone=True), nullable=True))
 
 
 def downgrade() -> None:
+    # Earlier releases know no suspension, so they get the access as revoked.
+    op.execute(
+        "UPDATE service_account SET revoked_at = suspended_at, revoked_by = 'system'"
+        " WHERE suspended_at IS NOT NULL AND revoked_at IS NULL"
+    )
+    op.execute("UPDATE web_one_time_link SET replaced_at = coalesce(replaced_at, suspended_at)")
+    op.execute("UPDATE web_session SET end_reason = 'by_administrator' WHERE end_reason = 'restored'")
+    for table in _SUSPENDABLE:
+        op.drop_column(table, "suspended_at")
     op.drop_table("unused_file")
     op.drop_table("web_installation")

@@ -108,11 +108,13 @@ def prepare_service(settings: Settings) -> None:
         SettingsFileError: The service may not read the settings file, or the program.
         DatabaseUnavailable: There is no installation, or the service may not use the database file.
     """
+    from web.administration.restores.unfinished import ensure_restore_finished
     from web.core.config.running_processes import register_running_process, unregister_running_process
     from web.core.runtime.logs import configure_logging, log
 
     account = switch_to_service_account(settings)
     ensure_installed(settings.database_url)
+    ensure_restore_finished(settings.database_url)
     adopt_data_folder(settings)
     if settings.sign_in_providers:
         from web.cli.sign_in_upgrade import upgrade_sign_in
@@ -160,6 +162,7 @@ def open_installation(
     Raises:
         DatabaseUnavailable: The database is missing, does not respond or has another schema version.
     """
+    from web.administration.restores.unfinished import ensure_restore_finished
     from web.organization.accounts.account_log import access_by_others_query
     from web.organization.accounts.models import can_sign_in_query, closed_accounts_query
     from workflows.install import open_engine
@@ -171,6 +174,7 @@ def open_installation(
     url = settings.database_url
     ensure_installed(url)
     (on_open or report_database)(url)
+    ensure_restore_finished(url)
     engine = open_engine(url, clock=clock_of(settings), duties=scheduled_jobs)
     try:
         protect_last_administrator(engine, can_sign_in_query(demo=settings.demo))

@@ -94,6 +94,7 @@ def make_backup(
             store_version=dump.store_version,
             client_version=dump.client_version,
             installation=identity_at(database_url).id,
+            sqlite_file=describe_database(database_url) if dump.store == "sqlite" else "",
             revision=dump.revision,
             audit=dump.audit,
             counts=dump.counts,

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from sqlalchemy import Connection, inspect, select
+from sqlalchemy import URL, Connection, inspect, select
 
 from engine import open_database
 from web.administration.backups.file_ownership import copy_ownership
@@ -97,7 +97,7 @@ def identity_at(database_url: str) -> DatabaseIdentity:
 
 
 @contextmanager
-def connect(database_url: str) -> Iterator[Connection]:
+def connect(database_url: str | URL) -> Iterator[Connection]:
     """Connect to a database at any schema revision, and close it afterwards."""
     database = open_database(database_url)
     try:

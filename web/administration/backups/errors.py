@@ -77,6 +77,15 @@ class ValueNotMovable(BackupRefused):
     code = "value_not_movable"
 
 
+class BackupOutdated(BackupRefused):
+    """Expected a backup with all the work in the SQLite file, but the file has changed since; nothing was changed.
+
+    The SQLite file has work that the backup lacks. Stop the services and make a new backup.
+    """
+
+    code = "backup_outdated"
+
+
 class StoredFilesMissing(BackupRefused):
     """Expected the backup's uploaded files in the file store, but some are missing or damaged; nothing was changed.
 

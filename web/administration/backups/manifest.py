@@ -49,6 +49,7 @@ class Manifest:
     store_version: str
     client_version: str = ""  # pg_dump's version; empty for SQLite
     installation: str = ""  # the installation's identity; empty in a backup of 1.1.0 or earlier
+    sqlite_file: str = ""  # the path of the database, which a move compares with the backup
     revision: str  # the database's schema revision
     audit: AuditState
     counts: Mapping[str, int]  # rows by table
@@ -111,6 +112,7 @@ class Manifest:
                 store_version=str(fields["store_version"]),
                 client_version=str(fields.get("client_version", "")),
                 installation=str(fields.get("installation", "")),
+                sqlite_file=str(fields.get("sqlite_file", "")),
                 revision=str(fields["revision"]),
                 audit=AuditState(**fields["audit"]),
                 counts={str(name): int(rows) for name, rows in fields["counts"].items()},

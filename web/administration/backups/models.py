@@ -18,6 +18,8 @@ class Installation(Base):
     id: Mapped[Txt] = mapped_column(primary_key=True)  # random
     # Hashes of uploads that the database named before it had an identity, separated by spaces.
     earlier_uploads: Mapped[Txt]
+    # The time up to which the last restore has carried over what was decided about accounts.
+    decided_until: Mapped[Moment | None]
 
 
 class OperatorActionKind(StrEnum):

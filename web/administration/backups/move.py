@@ -14,7 +14,7 @@ from typing import Any, Final
 
 import psycopg
 from psycopg import sql
-from sqlalchemy import Connection, inspect
+from sqlalchemy import Connection, insert, inspect
 from sqlalchemy.engine import URL
 from sqlalchemy.exc import DBAPIError
 
@@ -24,7 +24,8 @@ from web.administration.backups.disk_space import SERVER_DISK_FULL
 from web.administration.backups.errors import BackupRefused, DiskFull, NoBackup, TargetNotEmpty, ValueNotMovable
 from web.administration.backups.manifest import Manifest
 from web.administration.backups.sqlite_rows import TableCopy
-from web.administration.backups.stores import count_rows_by_table, verify_audit_log
+from web.administration.backups.stores import AddedSetting, count_rows_by_table, verify_audit_log
+from workflows.core.models import Setting
 
 Driver = psycopg.Connection[Any]
 
@@ -57,7 +58,13 @@ _FULL_TEXT_TABLES: Final = """
 
 
 def move_to_postgresql(
-    dump: Path, url: URL, manifest: Manifest, *, drop_script: str, report_progress: ProgressCallback
+    dump: Path,
+    url: URL,
+    manifest: Manifest,
+    added: AddedSetting,
+    *,
+    drop_script: str,
+    report_progress: ProgressCallback,
 ) -> None:
     """Load a SQLite file into a PostgreSQL database, which must be empty after `drop_script` has run.
 
@@ -89,6 +96,7 @@ def move_to_postgresql(
             target.execute(sql.SQL("ANALYZE {}").format(sql.Identifier(name)))
         if count_rows_by_table(connection) != counts:
             raise NoBackup("Expected the rows that the manifest counts, but the dump holds others.")
+        connection.execute(insert(Setting).values(name=added.name, value=added.value))
         # This comes last, because it makes the transaction read-only.
         if verify_audit_log(connection, report_progress)[0] != manifest.audit:
             raise BackupRefused(

@@ -8,7 +8,7 @@ import subprocess
 import tempfile
 import time
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from pathlib import Path
 from typing import Final
 
@@ -17,6 +17,7 @@ from sqlalchemy.engine import URL
 
 from engine import open_database
 from web.administration.backups.archive import DUMPS, ProgressCallback
+from web.administration.backups.data_folder import connect
 from web.administration.backups.disk_space import SERVER_DISK_FULL
 from web.administration.backups.dump_audit_trail import as_sqlite
 from web.administration.backups.errors import BackupRefused, DiskFull, NoBackup, ProgramMissing, TargetInUse
@@ -24,6 +25,7 @@ from web.administration.backups.manifest import AuditState, Manifest
 from web.administration.backups.postgresql_clients import choose_client, installation_advice
 from web.administration.backups.postgresql_versions import major_version, read_dump_version
 from web.administration.backups.stores import (
+    AddedSetting,
     Dump,
     count_rows_by_table,
     read_schema_revision,
@@ -186,7 +188,11 @@ class PostgresqlTarget:
         finally:
             database.dispose()
 
-    def load(self, dump: Path, manifest: Manifest, report_progress: ProgressCallback) -> str:
+    def connect(self) -> AbstractContextManager[Connection]:
+        """Connect to the database."""
+        return connect(self._url)
+
+    def load(self, dump: Path, manifest: Manifest, added: AddedSetting, report_progress: ProgressCallback) -> str:
         """Drop the tables, load the dump and check it in one transaction, which any mismatch rolls back.
 
         The returned note about the old database is empty, because PostgreSQL's old tables are not kept.
@@ -195,7 +201,9 @@ class PostgresqlTarget:
         if manifest.store == "sqlite":
             from web.administration.backups.move import move_to_postgresql  # It needs the optional driver.
 
-            move_to_postgresql(dump, self._url, manifest, drop_script=self._drop_sql, report_progress=report_progress)
+            move_to_postgresql(
+                dump, self._url, manifest, added, drop_script=self._drop_sql, report_progress=report_progress
+            )
             return ""
         client = choose_client(self._server_version, dump_version=_version_of_dump(dump))
         report_progress(_LOADING, 0, 0)
@@ -205,7 +213,7 @@ class PostgresqlTarget:
             before = Path(name) / "before.sql"
             after = Path(name) / "after.sql"
             before.write_text(self._drop_sql, "utf-8")
-            after.write_text(_verification_script(manifest.counts, manifest.audit), "utf-8")
+            after.write_text(_verification_script(manifest.counts, manifest.audit) + _insert_script(added), "utf-8")
             files = [part for file in (before, script, after) for part in ("--file", str(file))]
             result = subprocess.run(  # noqa: S603 - a program of PostgreSQL, found on the path
                 [
@@ -272,6 +280,14 @@ def _verification_script(counts: Mapping[str, int], audit: AuditState) -> str:
     )
     checks.append(f"IF ({heads}) <> '{audit.heads}' THEN RAISE EXCEPTION 'other heads of the audit trail'; END IF;")
     return "DO $check$ BEGIN\n" + "\n".join(checks) + "\nEND $check$;\n"
+
+
+def _insert_script(added: AddedSetting) -> str:
+    """Return SQL that adds a setting. Its texts are in hexadecimal, so they need no quoting."""
+    name, value = (
+        f"convert_from(decode('{text.encode().hex()}', 'hex'), 'UTF8')" for text in (added.name, added.value)
+    )
+    return f"INSERT INTO public.plan_setting (name, value) VALUES ({name}, {value});\n"  # noqa: S608
 
 
 def _disable_transaction_timeout(script: Path) -> None:

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from datetime import UTC
 from pathlib import Path
 
-from sqlalchemy import Connection, create_engine, text
+from sqlalchemy import Connection, create_engine, insert, text
 from sqlalchemy.engine import URL
 from sqlalchemy.exc import DatabaseError, OperationalError
 from sqlalchemy.pool import NullPool
@@ -19,12 +19,14 @@ from web.administration.backups.errors import BackupRefused, NoBackup, TargetInU
 from web.administration.backups.file_ownership import copy_ownership
 from web.administration.backups.manifest import AuditState, Manifest
 from web.administration.backups.stores import (
+    AddedSetting,
     Dump,
     count_rows_by_table,
     read_schema_revision,
     referenced_upload_hashes,
     verify_audit_log,
 )
+from workflows.core.models import Setting
 
 _PAGES_AT_ONCE = 2_000
 _COPYING = "Copying the database"
@@ -49,7 +51,7 @@ class SqliteStore:
             raise BackupRefused(f"Expected a database at {self._path}, but there is none.")
         path = folder / DUMPS[self.name]
         self._copy(path, report_progress)
-        with _connect_to_file(path) as connection:
+        with connect_to_file(path) as connection:
             _check_integrity(connection)
             revision = read_schema_revision(connection)
             if revision is None:
@@ -99,7 +101,7 @@ class SqliteStore:
 
 def verify_sqlite_dump(dump: Path, report_progress: ProgressCallback) -> AuditState:
     """Verify the pages and the audit trail of a copy."""
-    with _connect_to_file(dump) as connection:
+    with connect_to_file(dump) as connection:
         _check_integrity(connection)
         return verify_audit_log(connection, report_progress)[0]
 
@@ -113,7 +115,7 @@ class SqliteTarget:
         self.is_ours = False
         if path.exists() and path.stat().st_size:
             try:
-                with _connect_to_file(path, timeout=_LOCK_TIMEOUT) as connection:
+                with connect_to_file(path, timeout=_LOCK_TIMEOUT) as connection:
                     self.is_ours = read_schema_revision(connection) is not None
                     self.is_empty = not connection.execute(text("SELECT count(*) FROM sqlite_master")).scalar_one()
             except OperationalError:
@@ -144,16 +146,22 @@ class SqliteTarget:
         finally:
             connection.close()
 
-    def load(self, dump: Path, manifest: Manifest, report_progress: ProgressCallback) -> str:
+    def connect(self) -> AbstractContextManager[Connection]:
+        """Connect to the file without changing it."""
+        return connect_to_file(self._path)
+
+    def load(self, dump: Path, manifest: Manifest, added: AddedSetting, report_progress: ProgressCallback) -> str:
         """Verify the dump and rename it to the database's path. The old database is kept under another name."""
-        with _connect_to_file(dump) as connection:
+        with connect_to_file(dump) as connection:
             if (
                 count_rows_by_table(connection) != dict(manifest.counts)
                 or verify_audit_log(connection, report_progress)[0].heads != manifest.audit.heads
             ):
                 raise NoBackup("Expected the rows that the manifest counts, but the dump holds others.")
+        with connect_to_file(dump) as connection, connection.begin():
+            connection.execute(insert(Setting).values(name=added.name, value=added.value))
         self.ensure_unused()
-        stamp = SystemClock().now().astimezone(UTC).strftime("%Y%m%dT%H%M%SZ")
+        stamp = SystemClock().now().astimezone(UTC).strftime("%Y%m%dT%H%M%S.%fZ")
         old = self._path.with_name(f"{self._path.name}.before-restore-{stamp}")
         is_kept = self._path.exists() and not self.is_empty
         if is_kept:
@@ -182,8 +190,8 @@ class SqliteTarget:
 
 
 @contextmanager
-def _connect_to_file(path: Path, *, timeout: float = 0.0) -> Iterator[Connection]:
-    """Connect to a database file that nobody writes to, without changing the file."""
+def connect_to_file(path: Path, *, timeout: float = 0.0) -> Iterator[Connection]:
+    """Connect to a database file without changing its journal mode."""
     engine = create_engine(f"sqlite:///{path}", poolclass=NullPool, module=sqlite3, connect_args={"timeout": timeout})
     try:
         with engine.connect() as connection:

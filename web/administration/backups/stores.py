@@ -36,6 +36,14 @@ class Dump:
     files: frozenset[str]  # SHA-256 of the uploaded files that the database refers to
 
 
+@dataclass(frozen=True, slots=True)
+class AddedSetting:
+    """A row for the table of settings, which a restore commits together with the backup's rows."""
+
+    name: str
+    value: str
+
+
 class Store(Protocol):
     """The backup operations for one database."""
 
@@ -71,7 +79,11 @@ class RestoreTarget(Protocol):
         """Whether the database belongs to Saanphaen."""
         ...
 
-    def load(self, dump: Path, manifest: Manifest, report_progress: ProgressCallback) -> str:
+    def connect(self) -> AbstractContextManager[Connection]:
+        """Connect to the database in order to read it."""
+        ...
+
+    def load(self, dump: Path, manifest: Manifest, added: AddedSetting, report_progress: ProgressCallback) -> str:
         """Replace the database with a dump atomically. Return a message about the old database if it was kept.
 
         Raises:

@@ -166,10 +166,26 @@ def anonymise(
         )
     if not impact.rows_to_anonymise:
         raise NothingToErase(f"Expected data of {subject.id or 'this name'}, but nothing is left that could be erased.")
-    reference = f"{ANONYMISED_NAME_PREFIX}{secrets.token_hex(4).upper()}]"
+    reference = new_reference()
     reason = _replace_in_text(reason, subject, reference)
+    erase_subject(uow, subject, reference, reason=reason.strip(), progress=progress)
+    counts = {affected.table: affected.rows for affected in impact.rows_to_anonymise}
+    record_privacy_action(uow, "anonymise", subject, reason=reason.strip(), counts=counts)
+    compact_sqlite_indexes(uow.session.connection())
+    return AnonymisationResult(reference, counts)
+
+
+def new_reference() -> str:
+    """Return a random text to put in the place of a name."""
+    return f"{ANONYMISED_NAME_PREFIX}{secrets.token_hex(4).upper()}]"
+
+
+def erase_subject(
+    uow: UnitOfWork, subject: DataSubject, reference: str, *, reason: str, progress: Progress | None = None
+) -> None:
+    """Carry out an anonymisation that has been decided, without checking or logging it."""
     for name in subject.names:
-        uow.erasure.erase(name, reference, reason=reason.strip(), progress=progress)
+        uow.erasure.erase(name, reference, reason=reason, progress=progress)
         remove_name_from_index(uow.session, name)
     _erase_account(uow.session, subject, uow)
     # The engine has already handled its own tables (bpm_*) above.
@@ -186,10 +202,6 @@ def anonymise(
     if subject.id:
         erase_records(uow.session, subject.id)
         _erase_person(uow.session, subject, reference, uow)
-    counts = {affected.table: affected.rows for affected in impact.rows_to_anonymise}
-    record_privacy_action(uow, "anonymise", subject, reason=reason.strip(), counts=counts)
-    compact_sqlite_indexes(uow.session.connection())
-    return AnonymisationResult(reference, counts)
 
 
 def record_privacy_action(

@@ -19,7 +19,7 @@ _TITLES: Final = re.compile(
     r"|พันตรี|พันโท|พันเอก|พล\S*|ม\.ล\.|ม\.ร\.ว\.|Mr\.?|Mrs\.?|Ms\.?)\s*"
 )
 _REMARK: Final = re.compile(r"\s*\([^()]*\)\s*$")
-_MIN_NAME_LENGTH: Final = 5
+MIN_NAME_LENGTH: Final = 5
 ERASED_ID: Final = re.compile(re.escape(ANONYMISED_NAME_PREFIX) + r"[0-9A-F]{8}\]")
 """Matches the reference that replaces an anonymised name. Its number is random and cannot be traced."""
 
@@ -81,7 +81,7 @@ def _name_variants(name: str, other_names: Sequence[str]) -> tuple[str, ...]:
             variants |= {full_name, without_title}
     return tuple(
         sorted(
-            (variant for variant in variants if len(variant) >= _MIN_NAME_LENGTH),
+            (variant for variant in variants if len(variant) >= MIN_NAME_LENGTH),
             key=lambda variant: (-len(variant), variant),
         )
     )

@@ -35,6 +35,7 @@ SCOPES: Final = {
 STATES: Final = {
     "active": _l("Token in use"),
     "no_token": _l("Token not yet created"),
+    "suspended": _l("Suspended after a restore"),
     "expired": _l("Expired"),
     "revoked": _l("Account cancelled"),
 }

@@ -22,7 +22,10 @@ def command() -> None:
 @command.command(short_help="Upgrade the schema to this version.")
 @click.option("--revision", default="head", show_default=True, help="The schema revision to upgrade to.")
 def upgrade(revision: str) -> None:
-    """Upgrade the database schema to this version of Saanphaen. In an empty database, create the tables."""
+    """Upgrade the database schema to this version of Saanphaen. In an empty database, create the tables.
+
+    This also finishes the restore of an older backup, or one that was interrupted.
+    """
     from engine import current_revision, has_only_engine_tables, head_revision
     from engine import upgrade as upgrade_schema
     from web.cli.context import adopt_data_folder, read_settings
@@ -36,9 +39,11 @@ def upgrade(revision: str) -> None:
         upgrade_schema(database, revision, engine_only=False)
         after = current_revision(database)
     if before is not None and after == head_revision():
+        from web.cli.administration.restore_report import finish_and_report
         from web.cli.sign_in_upgrade import upgrade_sign_in
 
         upgrade_sign_in(read_settings(), from_revision=before)
+        finish_and_report(url, read_settings())
         if _add_shipped_positions(url):
             _check_published_files()
     if (settings := read_settings()).data_dir.is_dir():

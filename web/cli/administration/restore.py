@@ -13,7 +13,7 @@ from web.cli.exit_process import unwind_when_terminated
 from web.cli.output import print_line, stage_progress
 
 if TYPE_CHECKING:
-    from web.administration.backups.restore import RestoreResult
+    from web.administration.restores.restore import RestoreResult
     from web.core.config.settings import Settings
 
 
@@ -29,6 +29,13 @@ if TYPE_CHECKING:
     help="The file store. Default: `file-store` beside FILE or, with --files-only, in SAANPHAEN_BACKUP_DIR.",
 )
 @click.option("--despite-missing-files", is_flag=True, help="Restore even if the file store lacks files of the backup.")
+@click.option(
+    "--despite-later-work", is_flag=True, help="Move to PostgreSQL even if the SQLite file has changed since."
+)
+@click.option(
+    "--planned-move", is_flag=True, help="Suspend nothing, because the old server was stopped before this backup."
+)
+@click.option("--resume-access", is_flag=True, help="Only resume the tokens and links that a restore has suspended.")
 @click.option("--files-only", is_flag=True, help="Only bring back the uploads that the current database needs.")
 def command(
     *,
@@ -37,6 +44,9 @@ def command(
     despite_audit: bool,
     file_store: Path | None,
     despite_missing_files: bool,
+    despite_later_work: bool,
+    planned_move: bool,
+    resume_access: bool,
     files_only: bool,
 ) -> None:
     """Restore the backup FILE into the configured database, which must be empty, and the data folder.
@@ -47,20 +57,30 @@ def command(
     With --force, an existing SQLite file is kept next to the new one; on PostgreSQL the tables are replaced in one
     transaction. After restoring a backup from an older version, run `saanphaen db upgrade`.
 
-    A backup of SQLite can be restored into PostgreSQL, which moves the installation. The command then compares every
-    row and builds the search indexes before it commits.
+    Access that was revoked and names that were erased after the backup are carried over from the replaced database. If
+    that is lost, service tokens and password links are suspended until you run the command with --resume-access.
+
+    A backup of SQLite can be restored into PostgreSQL, which moves the installation. The command refuses a backup that
+    lacks the SQLite file's later work. It compares every row and builds the search indexes before it commits.
 
     With --files-only and no FILE, the database stays as it is, and the services may run. The command copies missing and
     damaged uploads from the file store, and exits with status 1 if it cannot find one.
     """
-    from web.administration.backups.restore import restore_backup
+    from web.administration.restores.restore import restore_backup
+    from web.cli.administration.restore_report import finish_and_report
     from web.cli.context import read_settings, report_database, settings_file
     from web.core.config.databases import sqlite_file, url_without_pooler
     from web.core.config.running_processes import find_running_processes
     from web.core.config.settings_file import MACHINE
 
-    if files_only and (file is not None or force or despite_audit or despite_missing_files):
+    needs_file = force or despite_audit or despite_missing_files or despite_later_work or planned_move
+    if files_only and (file is not None or needs_file or resume_access):
         raise click.UsageError("Expected --files-only without FILE, and with no other option than --file-store.")
+    if resume_access and (file is not None or needs_file or file_store is not None):
+        raise click.UsageError("Expected --resume-access without FILE, and with no other option.")
+    if resume_access:
+        _resume_access()
+        return
     if file is None and not files_only:
         raise click.UsageError("Missing argument 'FILE'.")
     settings = read_settings()
@@ -86,10 +106,40 @@ def command(
             file_store=file_store,
             despite_missing_files=despite_missing_files,
             services_run=any(find_running_processes(settings)),
+            is_planned_move=planned_move,
+            configured_sqlite_file=_configured_sqlite_file(),
+            despite_later_work=despite_later_work,
         )
     report_database(url)
     _print_result(restored, settings)
     _print_missing(restored.missing)
+    if restored.is_outdated:
+        print_line(
+            f"The database is at {restored.manifest.revision}: run `saanphaen db upgrade` next. It finishes the restore"
+            " and lists what you must check."
+        )
+    else:
+        finish_and_report(url, settings)
+
+
+def _configured_sqlite_file() -> Path | None:
+    """Return the SQLite file that the settings file names. For a move, the environment names PostgreSQL instead."""
+    from web.cli.context import settings_file
+    from web.core.config.databases import sqlite_file
+
+    file = settings_file()
+    setting = None if file is None else file.settings.get("SAANPHAEN_DATABASE_URL")
+    return sqlite_file(setting.value) if setting is not None and setting.value.startswith("sqlite:") else None
+
+
+def _resume_access() -> None:
+    from web.administration.restores.suspension import resume_access
+    from web.cli.administration.restore_report import describe_access
+    from web.cli.context import open_installation
+
+    with open_installation() as engine, engine.unit_of_work() as uow:
+        resumed = resume_access(uow)
+    print_line(f"Resumed: {describe_access(*resumed)}.")
 
 
 def _restore_files(file_store: Path | None, settings: Settings) -> None:
@@ -134,23 +184,14 @@ def _print_result(restored: RestoreResult, settings: Settings) -> None:
         print_line(f"Audit trail: {audit.lines} lines in {audit.chains} chains, every chain holds.")
     if restored.is_moved:
         print_line("Moved from SQLite to PostgreSQL: all rows and audit heads match, and the search is rebuilt.")
-        print_line(
-            "Work that was done after that backup is not included. If there is none, put this database's URL into"
-            " SAANPHAEN_DATABASE_URL in the settings file, and start the services."
-        )
+        print_line("Put this database's URL into SAANPHAEN_DATABASE_URL in the settings file.")
     else:
-        _print_what_was_undone(settings)
+        _print_advice_on_anchors(settings)
     if restored.previous_database_note:
         print_line(restored.previous_database_note)
-    if restored.is_outdated:
-        print_line(f"The database is at {restored.manifest.revision}: run `saanphaen db upgrade` next.")
 
 
-def _print_what_was_undone(settings: Settings) -> None:
-    print_line(
-        "All is as it was then: accounts that were closed since are open, passwords are those of then, and emails"
-        " that were queued are sent again when a worker starts."
-    )
+def _print_advice_on_anchors(settings: Settings) -> None:
     if settings.audit_export_dir is not None:
         print_line(
             f"Verification reports audit anchors in {settings.audit_export_dir} that are newer than this backup as"

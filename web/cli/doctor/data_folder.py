@@ -1,4 +1,4 @@
-"""Checks that the data folder and the database belong to the same installation."""
+"""Checks that the data folder and the database belong to the same installation, also after a restore."""
 
 from __future__ import annotations
 
@@ -6,8 +6,10 @@ from collections.abc import Iterator
 
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
+from sqlalchemy import Connection
 
 from web.administration.backups.data_folder import DatabaseIdentity, DataFolder
+from web.administration.restores.unfinished import unfinished_restores
 from web.cli.doctor.findings import DoctorFinding, failing
 from web.core.config.databases import describe_database
 from web.core.config.settings import Settings
@@ -23,6 +25,12 @@ def installation_identity(database: DatabaseIdentity, settings: Settings) -> Ite
             )
     except OSError as error:
         yield failing("identity", _l("This could not be checked."), kind=type(error).__name__)
+
+
+def unfinished_restore(connection: Connection) -> Iterator[DoctorFinding]:
+    """Report a restore that was interrupted, because the services refuse to start."""
+    if unfinished_restores(connection):
+        yield failing("restore", _l("A restore was interrupted: `saanphaen db upgrade` finishes it."))
 
 
 def describe_mismatch(database: DatabaseIdentity, settings: Settings) -> LazyString:

@@ -36,7 +36,7 @@ from web.cli.doctor.allotments import allotment_letters
 from web.cli.doctor.backup_client import backup_client
 from web.cli.doctor.calendar import holiday_calendar
 from web.cli.doctor.clock import SKEW, clock
-from web.cli.doctor.data_folder import installation_identity
+from web.cli.doctor.data_folder import installation_identity, unfinished_restore
 from web.cli.doctor.database_access import diagnose_access_error
 from web.cli.doctor.findings import DoctorFinding, Status, failing, good, warning
 from web.cli.doctor.office_key import office_key
@@ -112,6 +112,7 @@ def _check_open_database(settings: Settings, database: Engine) -> Iterator[Docto
     yield good("migrations", _l("The database schema is up to date."), database=revision, product=head)
     yield _check_search_index(database)
     with database.connect() as connection:
+        yield from unfinished_restore(connection)
         yield from installation_identity(read_identity(connection), settings)
         yield from backup_client(connection, settings)
         yield from recovery(connection, settings)

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
+from web.administration.restores.unfinished import ensure_restore_finished
 from web.cli.init.errors import InstallationRefused
 from web.core.config.databases import (
     describe_database,
@@ -38,6 +39,7 @@ def check_database_usable(url: str) -> None:
             " `createdb --template=template0 --encoding=UTF8 --locale=C.UTF-8`."
         )
     if read_schema_revision(url) is not None:
+        ensure_restore_finished(url)
         with open_or_initialise(url):
             return
     tables = read_table_names(url) - {"alembic_version"}

@@ -26,7 +26,7 @@ _PRIVATE_FILE_MODE: Final = 0o600
 # The entries of an installation's own folders.
 _INSTALLATION_ENTRY: Final = re.compile(
     r"files|files\.lock|saanphaen.*\.(?:db|backup)(?:-.*|\..*)?|office-key\.pem|lost\+found"
-    r"|file-store|copied-elsewhere|address-log|signed-anchors\.txt|installation-id"
+    r"|file-store|copied-elsewhere|address-log|signed-anchors\.txt|installation-id|moved-backup"
 )
 
 

@@ -180,6 +180,8 @@ class OneTimeLink(Base):
     ends_at: Mapped[dt.datetime] = mapped_column(UtcDateTime())
     used_at: Mapped[dt.datetime | None] = mapped_column(UtcDateTime())
     replaced_at: Mapped[dt.datetime | None] = mapped_column(UtcDateTime())  # by a newer one
+    # Set by a restore that cannot know whether the link was used.
+    suspended_at: Mapped[dt.datetime | None] = mapped_column(UtcDateTime())
     # the creator's account; None for the command line or self-service
     made_by: Mapped[int | None] = mapped_column(BIG)
 

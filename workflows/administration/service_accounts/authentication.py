@@ -25,7 +25,7 @@ TOKEN_PREFIX: Final = "spn_"  # noqa: S105 (it lets secret scanners recognise a 
 
 _COLUMNS: Final = ServiceAccount.__table__.c
 _ACTIVE: Final = select(ServiceAccount.__table__).where(
-    _COLUMNS.revoked_at.is_(None), _COLUMNS.expires_at > bindparam("at")
+    _COLUMNS.revoked_at.is_(None), _COLUMNS.suspended_at.is_(None), _COLUMNS.expires_at > bindparam("at")
 )
 _BY_ID: Final = _ACTIVE.where(_COLUMNS.id == bindparam("id"))
 _BY_HASH: Final = _ACTIVE.where(_COLUMNS.token_hash == bindparam("hash"))

@@ -29,3 +29,4 @@ class ServiceAccount(FromRequest, Base):
     expires_at: Mapped[Moment]
     revoked_at: Mapped[Moment | None]
     revoked_by: Mapped[Txt | None]
+    suspended_at: Mapped[Moment | None]  # set by a restore that cannot know whether the account was revoked

@@ -29,11 +29,13 @@ def find_active_account(session: Session, name: str, at: dt.datetime) -> Service
 
 
 def service_account_state(account: ServiceAccount, at: dt.datetime) -> str:
-    """Return `revoked`, `expired`, `no_token` or `active`."""
+    """Return `revoked`, `expired`, `suspended`, `no_token` or `active`."""
     if account.revoked_at:
         return "revoked"
     if account.expires_at <= at:
         return "expired"
+    if account.suspended_at:
+        return "suspended"
     return "active" if account.token_hash else "no_token"
 
 

@@ -6,7 +6,7 @@ import datetime as dt
 
 from sqlalchemy.orm import object_session
 
-from engine import Actor
+from engine import SYSTEM, Actor
 from workflows.core.calendar import day_of
 from workflows.organization.errors import PeriodRefused
 from workflows.organization.models import Absence, ActingOrder, PositionAppointment
@@ -59,6 +59,13 @@ def end_term(
         term.valid_to = end
         term.ended_by = actor.id
         term.end_reason = reason.strip()
+
+
+def repeat_end(
+    term: PositionAppointment | ActingOrder | Absence, end: dt.datetime, reason: str, *, now: dt.datetime
+) -> None:
+    """Record again an end that was decided and approved, but that a restored backup lacks."""
+    end_term(term, max(end, term.valid_from), reason, SYSTEM, now=now)
 
 
 def acted_until(

@@ -47,6 +47,10 @@ def test_a_failed_move_leaves_nothing_and_a_corrected_one_goes_on_where_sqlite_s
         assert "Expected stopped services" in target("restore", str(tmp_path / "good.backup")).stderr
     assert target.rows() == {}
 
+    outdated = target("restore", str(tmp_path / "good.backup"))
+    assert (outdated.exit_code, "make a new backup" in outdated.stderr, target.rows()) == (1, True, {})
+    source.forge("UPDATE bpm_task SET instance_id = 1 WHERE id = 1")
+
     moved = target("restore", str(tmp_path / "good.backup"))
 
     assert moved.exit_code == 0, moved.output

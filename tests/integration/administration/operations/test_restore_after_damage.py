@@ -111,7 +111,7 @@ def test_what_root_brings_back_belongs_to_those_who_work_with_it(path: Path, tmp
     assert restored("restore", str(tmp_path / "with-file.backup")).exit_code == 0
 
     found = list(place.rglob("*"))
-    assert len(found) == 6  # database, data, files, two folders, one file
+    assert len(found) == 7  # database, data, identity, files, two folders, one file
     assert {each.stat().st_uid for each in found} == {place.stat().st_uid}
 
 

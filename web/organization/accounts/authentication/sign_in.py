@@ -56,6 +56,7 @@ from web.organization.accounts.sign_in_names import find_account
 SESSION_END_MESSAGES: dict[EndReason, LazyString] = {
     EndReason.IDLE: _l("You were signed out due to inactivity. Your saved drafts are kept."),
     EndReason.ABSOLUTE: _l("You were signed out because your session expired. Your saved drafts are kept."),
+    EndReason.RESTORED: _l("The system was restored from a backup. Sign in again and check your latest work."),
     EndReason.AUTHORITY_CHANGED: _l("Your positions have changed. Sign in again to act in the new ones."),
     EndReason.PASSWORD_CHANGED: _l("The password of this account was changed. Sign in with the new one."),
     EndReason.FACTOR_CHANGED: _l("This account's two-factor authentication was changed. Sign in again."),

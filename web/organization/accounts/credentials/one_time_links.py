@@ -34,6 +34,7 @@ class LinkStatus(StrEnum):
     OPEN = "open"
     USED = "used"
     REPLACED = "replaced"  # by a newer link, or by a password that was set in another way
+    SUSPENDED = "suspended"  # until the operator has checked a restored database
     # expired
     OVER = "over"
     UNKNOWN = "unknown"  # also used if the account is closed
@@ -122,6 +123,7 @@ def use_link(session: Session, link_id: int, *, now: dt.datetime) -> bool:
             OneTimeLink.id == link_id,
             OneTimeLink.used_at.is_(None),
             OneTimeLink.replaced_at.is_(None),
+            OneTimeLink.suspended_at.is_(None),
             OneTimeLink.ends_at > now,
             OneTimeLink.account_id.in_(select(Account.id).where(are_open(now))),
         )
@@ -150,7 +152,9 @@ def _status_of(link: OneTimeLink | None, now: dt.datetime) -> LinkStatus:
         return LinkStatus.USED
     if link.replaced_at is not None:
         return LinkStatus.REPLACED
-    return LinkStatus.OPEN if link.ends_at > now else LinkStatus.OVER
+    if link.ends_at <= now:
+        return LinkStatus.OVER
+    return LinkStatus.OPEN if link.suspended_at is None else LinkStatus.SUSPENDED
 
 
 def _hash(token: str) -> str:

@@ -48,6 +48,7 @@ class EndReason(StrEnum):
     IDENTITY_REMOVED = "identity_removed"
     AUTHORITY_CHANGED = "authority_changed"
     DISABLED = "disabled"
+    RESTORED = "restored"  # a backup was restored
     IDLE = "idle"
     # the session reached its maximum lifetime
     ABSOLUTE = "absolute"

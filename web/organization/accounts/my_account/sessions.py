@@ -34,6 +34,7 @@ END_REASON_LABELS: dict[EndReason, LazyString] = {
     EndReason.IDENTITY_REMOVED: _l("work account unlinked"),
     EndReason.AUTHORITY_CHANGED: _l("positions changed"),
     EndReason.DISABLED: _l("account disabled"),
+    EndReason.RESTORED: _l("backup restored"),
     EndReason.IDLE: _l("inactivity timeout"),
     EndReason.ABSOLUTE: _l("session time limit reached"),
 }

@@ -7,7 +7,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from engine import head_revision, knows_revision, open_database
+from sqlalchemy.exc import DBAPIError
+
+from engine import SystemClock, head_revision, knows_revision, open_database
 from web.administration.backups.archive import BackupReader, ProgressCallback, open_archive
 from web.administration.backups.data_folder import DataFolder
 from web.administration.backups.database_kinds import store_at
@@ -18,9 +20,13 @@ from web.administration.backups.manifest import Manifest
 from web.administration.backups.postgresql import verify_postgresql_dump
 from web.administration.backups.restore_files import FileRestorer
 from web.administration.backups.sqlite import verify_sqlite_dump
-from web.administration.backups.stores import RestoreTarget, Store, count_rows_by_table, verify_audit_log
+from web.administration.backups.stores import AddedSetting, RestoreTarget, Store, count_rows_by_table, verify_audit_log
 from web.administration.backups.upload_folder import UploadFolder
+from web.administration.restores.handover import Handover, Predecessor, inspect_folder, read_predecessors
+from web.administration.restores.later_work import check_move, note_move
+from web.administration.restores.unfinished import NAME_PREFIX
 from web.core.config.databases import describe_database
+from workflows.core.models import Setting
 
 _DISK_FULL_MESSAGE: Final = (
     "Expected room for the database and the uploaded files, but a disk is full; the database is as it was."
@@ -51,10 +57,13 @@ def restore_backup(
     file_store: Path | None = None,
     despite_missing_files: bool = False,
     services_run: bool = False,
+    is_planned_move: bool = False,
+    configured_sqlite_file: Path | None = None,
+    despite_later_work: bool = False,
 ) -> RestoreResult:
     """Restore a backup into an empty database, or replace an existing database with it.
 
-    A backup of SQLite can also be restored into PostgreSQL.
+    A backup of SQLite can also be restored into PostgreSQL. The database is unusable until `finish_restore` has run.
 
     Args:
         path: The backup.
@@ -66,6 +75,9 @@ def restore_backup(
         file_store: The file store, if the backup needs one and it is not beside the backup.
         despite_missing_files: Also accept a backup of which the file store lacks files.
         services_run: Whether a web server or a worker uses the data folder. A move would leave their work behind.
+        is_planned_move: The operator vouches that the installation was stopped before the backup and has not run since.
+        configured_sqlite_file: The database that the settings file names, which a move is about to leave.
+        despite_later_work: Also move with a backup that is older than the SQLite file.
 
     Raises:
         BackupRefused: The backup or the target is unsuitable. The database is then unchanged, and no file is added.
@@ -76,8 +88,9 @@ def restore_backup(
     files = FileRestorer(data_dir, report_progress)
     with open_archive(path) as backup:
         manifest = backup.manifest
+        is_moved = manifest.store != store.name
         _ensure_compatible(manifest, store, despite_audit=despite_audit)
-        if services_run and manifest.store != store.name:
+        if services_run and is_moved:
             raise BackupRefused(
                 "Expected stopped services for a move, but a web server or a worker is running, and their work would"
                 " stay behind in SQLite. Stop them, make a new backup and restore that one."
@@ -86,7 +99,8 @@ def restore_backup(
         hashes = backup.stored_hashes()
         with store.target() as target:
             _ensure_replaceable(target, database_url, force=force)
-            is_folder_free = not folder.has_uploads()
+            predecessors = _read_replaced(target)
+            folder_before = inspect_folder(folder, {*hashes, *(file.name.rpartition("/")[2] for file in backup.files)})
             if not despite_missing_files:
                 _refuse_if_missing(files.find_unavailable(hashes, stored), stored)
             with (
@@ -97,15 +111,27 @@ def restore_backup(
                 files.undone_on_failure(),
             ):
                 dump = _extract_dump(backup, Path(name), report_progress)
+                if is_moved:
+                    move = check_move(
+                        dump, manifest, folder, configured_sqlite_file, report_progress, accept_older=despite_later_work
+                    )
+                    predecessors = [*move.predecessors, *predecessors]
+                    is_planned_move |= move.is_planned
+                handover = Handover(
+                    identity=manifest.installation,
+                    counts=dict(manifest.counts),
+                    is_planned_move=is_planned_move,
+                    folder=folder_before,
+                    predecessors=predecessors,
+                )
                 files.copy_from_backup(backup)
                 missing = files.copy_from_store(hashes, stored)
                 if not despite_missing_files:
                     _refuse_if_missing(missing, stored)
-                previous_database_note = target.load(dump, manifest, report_progress)
-    if is_folder_free and manifest.installation:
-        folder.assign(manifest.installation)
-    is_moved = manifest.store != store.name
-    if not is_moved:  # A move has compared everything before its commit.
+                previous_database_note = target.load(dump, manifest, _as_setting(handover), report_progress)
+    if is_moved:
+        note_move(folder, manifest)
+    else:  # A move has compared everything before its commit.
         _verify_restored_database(manifest, database_url, report_progress)
     return RestoreResult(
         manifest=manifest,
@@ -148,6 +174,23 @@ def _ensure_replaceable(target: RestoreTarget, database_url: str, *, force: bool
         )
 
 
+def _read_replaced(target: RestoreTarget) -> list[Predecessor]:
+    """Read the decisions of the database that is about to be replaced. One that is corrupt counts as lost."""
+    if target.is_empty:
+        return []
+    try:
+        with target.connect() as connection:
+            return read_predecessors(connection)
+    except DBAPIError as error:
+        if error.connection_invalidated:  # The server has gone away, which says nothing about its data.
+            raise
+        return []
+
+
+def _as_setting(handover: Handover) -> AddedSetting:
+    return AddedSetting(NAME_PREFIX + SystemClock().now().isoformat(), handover.encode())
+
+
 def _refuse_if_missing(missing: list[str], store: UploadFolder) -> None:
     if missing:
         raise StoredFilesMissing(
@@ -175,6 +218,7 @@ def _verify_restored_database(manifest: Manifest, database_url: str, report_prog
             counts = count_rows_by_table(connection)
     finally:
         database.dispose()
+    counts[Setting.__tablename__] -= 1  # the record of this restore
     if audit != manifest.audit or counts != dict(manifest.counts):
         raise BackupRefused("Expected the database as it was when the backup was made, but it is not; do not use it.")
 

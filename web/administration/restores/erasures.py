@@ -1,0 +1,95 @@
+"""Repeats the anonymisations and other erasures that were made after a backup."""
+
+from __future__ import annotations
+
+import json
+from collections import Counter, defaultdict
+
+from sqlalchemy import select
+
+from engine import UnitOfWork
+from web.administration.privacy.anonymisation import erase_subject, new_reference
+from web.administration.privacy.models import PrivacyAction
+from web.administration.privacy.person import ERASED_ID, DataSubject, find_subject
+from web.administration.privacy.tables import table
+from web.administration.restores.accounts import REASON
+from web.administration.restores.decisions import Decisions, Row, TableReader, moment, row_values
+from web.administration.restores.erased_names import find_erased_names
+from web.administration.restores.report import Carried
+from workflows.budget.monitoring.visits.models import Photo
+from workflows.organization.models import Person
+from workflows.participation.opinions.intake.public_submission import withdraw
+from workflows.participation.opinions.models import Contact
+from workflows.participation.opinions.rounds import round_of
+from workflows.plans.models import Opinion
+from workflows.plans.states import OpinionState
+
+
+def missing_anonymisations(uow: UnitOfWork, later: Decisions) -> list[Row]:
+    """Return the entries of the other database's log that the restored one lacks."""
+    logged = set(uow.session.execute(select(PrivacyAction.at, PrivacyAction.person_id).filter_by(kind="anonymise")))
+    return [act for act in later.rows("web_privacy_act") if (moment(act["at"]), act["person_id"]) not in logged]
+
+
+def repeat_anonymisations(uow: UnitOfWork, later: Decisions, acts: list[Row]) -> Counter[Carried]:
+    """Erase the same names with the same references, and copy the entries that prove the original erasures."""
+    carried: Counter[Carried] = Counter()
+    if not acts:
+        return carried
+    names = defaultdict(list)
+    found = _names_in_change_logs(uow, later) | find_erased_names(uow.session.connection(), later)
+    for name, reference in found.items():
+        names[reference].append(name)
+    for row in later.rows("org_person"):
+        reference = row["name"]
+        if not ERASED_ID.fullmatch(reference) or uow.session.get(Person, row["id"]) is None:
+            continue
+        subject = find_subject(uow.session, row["id"], other_names=names.pop(reference, ()))
+        if not subject.is_erased:
+            erase_subject(uow, subject, reference, reason=REASON)
+            carried[Carried.PEOPLE] += 1
+    for reference, spellings in names.items():
+        longest_first = tuple(sorted(spellings, key=len, reverse=True))
+        erase_subject(uow, DataSubject("", longest_first[0], longest_first), reference, reason=REASON)
+        carried[Carried.NAMES] += 1
+    uow.session.add_all(PrivacyAction(**row_values("web_privacy_act", act)) for act in acts)
+    uow.session.flush()
+    return carried
+
+
+def repeat_withdrawals(uow: UnitOfWork, later: Decisions, *, is_complete: bool) -> Counter[Carried]:
+    """Withdraw opinions again. If `later` is complete, also follow its deletions of addresses and photographs."""
+    session = uow.session
+    carried: Counter[Carried] = Counter()
+    for row in later.rows("plan_opinion"):
+        opinion = session.get(Opinion, row["id"])
+        if opinion and opinion.given_at == moment(row["given_at"]) and opinion.state != OpinionState.WITHDRAWN:
+            withdraw(session, round_of(session, opinion.consultation_id), opinion)
+            carried[Carried.OPINIONS] += 1
+    if not is_complete:
+        return carried
+    with_contact = {row["opinion_id"] for row in later.rows("opinion_contact")}
+    for contact in session.scalars(select(Contact)):
+        if contact.opinion_id not in with_contact:
+            session.delete(contact)
+            carried[Carried.CONTACTS] += 1
+    # A photograph that was deleted by mistake is a reason to restore, so it returns, but not to the public.
+    public = {row["sha256"] for row in later.rows("site_photo") if row["approved_at"]}
+    for photo in session.scalars(select(Photo).where(Photo.approved_at.is_not(None))):
+        if photo.sha256 not in public:
+            photo.approved_by = photo.approved_at = None
+            carried[Carried.PHOTOS] += 1
+    return carried
+
+
+def _names_in_change_logs(uow: UnitOfWork, later: Decisions) -> dict[str, str]:
+    """Return the names that the plans' change logs hide from their readers only in the other database."""
+    is_erasure = table("content_change").c.act == "erased"
+    restored = TableReader(uow.session.connection()).rows("content_change", ["old"], is_erasure)
+    hidden = {entry["old"] for entry in restored}
+    names = {}
+    for entry in later.rows("content_change"):
+        if entry["old"] not in hidden:
+            reference = json.loads(entry["new"])
+            names[json.loads(entry["old"])] = reference if ERASED_ID.fullmatch(reference) else new_reference()
+    return names
