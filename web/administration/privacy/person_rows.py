@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from decimal import Decimal
 from typing import Any, Final
 
-from sqlalchemy import ColumnElement, Row, Table, func, literal, or_, select
+from sqlalchemy import ColumnElement, Row, Table, Text, cast, func, literal, or_, select
 from sqlalchemy.orm import Session
 
 from web.administration.privacy.person import DataSubject
@@ -66,7 +66,7 @@ def contains_text(session: Session, column: ColumnElement[Any], text: str) -> Co
         return func.instr(column, text.encode() if str(column.type) == "BLOB" else text) > 0
     if column.type.python_type is bytes:
         return func.position(literal(text.encode()).op("IN")(column)) > 0
-    return func.strpos(column, text) > 0
+    return func.strpos(cast(column, Text), text) > 0  # PostgreSQL has no text search in its JSON type.
 
 
 def counts(
