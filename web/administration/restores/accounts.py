@@ -95,7 +95,7 @@ def carry_staff(uow: UnitOfWork, later: Decisions, *, skipped: Collection[str]) 
         restored: Iterable[_Term] = uow.session.scalars(select(model))
         terms = {(term.id, term.person_id, term.recorded_at): term for term in restored}
         for row in later.rows(model.__tablename__):
-            term = terms.get((row["id"], row["person_id"], moment(row["recorded_at"])))
+            term = terms.get((row["id"], row["person_id"], dt.datetime.fromisoformat(row["recorded_at"])))
             if term and term.person_id in people and (end := _earlier_end(row["valid_to"], term.valid_to)):
                 repeat_end(term, end, row.get("end_reason") or REASON, now=uow.now)
                 carried[Carried.TERMS] += 1
