@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Collection, Mapping, Sequence
+from contextlib import closing
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
@@ -29,6 +30,7 @@ from engine import (
     Ports,
     TaskHandler,
 )
+from web.conversions.pending import pending_conversions, record_all_as_finished, require_converted
 from workflows.administration.area import AREA as ADMINISTRATION
 from workflows.administration.service_accounts.policy import TENANCY, ServiceAuthority
 from workflows.budget.area import AREA as BUDGET
@@ -52,6 +54,7 @@ from workflows.organization.geography import NATION, areas_or_nation
 from workflows.organization.models import Unit
 from workflows.organization.positions.capacities import Directory
 from workflows.organization.roles import ROLES
+from workflows.organization.safeguards.last_administrator import lock_administration
 from workflows.organization.structure.calendar_areas import areas_of
 from workflows.organization.units import seed_units
 from workflows.participation.area import AREA as PARTICIPATION
@@ -70,7 +73,6 @@ from workflows.plans.states import PLANS_AT_ONCE
 from workflows.plans.tracking.progress import WorkingDays
 from workflows.processes.area import AREA as PROCESSES
 from workflows.processes.bindings.listener import action_listener
-from workflows.processes.bindings.upgrade import adopt_running_cases
 from workflows.processes.contracts import Contract
 from workflows.processes.definitions import bundle, messages
 from workflows.processes.deploy_rules.added_roles import added_roles
@@ -187,22 +189,57 @@ def open_engine(
     Args:
         url: `sqlite://` (in memory), `sqlite:///file.db` or `postgresql://…`.
         clock: The source of the current time. The default is the system clock.
-        migrate: Upgrade an older database to this version.
+        migrate: Upgrade an older database to this version: first its schema, then its data.
         deploy: Deploy the shipped processes that are new or changed; customised versions stay in force.
         outbox: Names of the events that are also stored for delivery, such as "TaskCompleted".
         duties: The host application's scheduled jobs, in addition to those of the domain.
         patience: The timeout for each response of the database server. By default there is none.
 
     Raises:
-        DatabaseUnavailable: The database does not answer, or is older and `migrate` was not given.
+        DatabaseUnavailable: The database does not answer, or is not fully upgraded and `migrate` was not given.
     """
+    engine = assemble_engine(url, clock=clock, migrate=migrate, outbox=outbox, duties=duties, patience=patience)
+    try:
+        if migrate or not is_prepared(engine):
+            prepare(engine)
+        if migrate:
+            _convert_old_data(engine, url, clock)
+        require_converted(engine)
+        if deploy:
+            deploy_definitions(engine)
+    except BaseException:
+        engine.close()
+        raise
+    return engine
+
+
+def _convert_old_data(engine: ProcessEngine, url: str, clock: Clock | None) -> None:
+    with engine.reading() as read:
+        has_old_data = bool(pending_conversions(read.session))
+    if has_old_data:
+        from web.conversions.runner import convert_old_data
+
+        with closing(assemble_engine(url, clock=clock)) as converting_engine:
+            convert_old_data(converting_engine)
+
+
+def assemble_engine(
+    url: str,
+    *,
+    clock: Clock | None = None,
+    migrate: bool = False,
+    outbox: Collection[str] = (),
+    duties: Sequence[Duty] = (),
+    patience: dt.timedelta | None = None,
+) -> ProcessEngine:
+    """Open the engine with the whole planning domain, whether or not its data is converted. An upgrade needs this."""
     directory = Directory()
     # `is_author_of_task_plan` finds out whether a person is an author of the plan on which they are asked to decide.
     authority = ServiceAuthority(
         directory, is_author=partial(is_author_of_task_plan, changed_by=changed_by), has_paper_record=_is_from_paper
     )
     scheduled_jobs = in_order(job for area in AREAS for job in area.scheduled_jobs(authority))
-    engine = open_with(
+    return open_with(
         url,
         clock=clock,
         parties=KnownParties(),
@@ -217,17 +254,6 @@ def open_engine(
         outbox=outbox,
         patience=patience,
     )
-    try:
-        if migrate or not is_prepared(engine):
-            prepare(engine)
-        for start_up in in_order(step for area in AREAS for step in area.start_up):
-            start_up(engine)
-        if deploy:
-            deploy_definitions(engine)
-    except BaseException:
-        engine.close()
-        raise
-    return engine
 
 
 def open_with(
@@ -288,7 +314,6 @@ def open_with(
 def deploy_definitions(engine: ProcessEngine, *, actor: Actor = SYSTEM) -> list[Deployment]:
     """Deploy the shipped processes, except customised ones. Unchanged files create no new version."""
     results = upgrade_all(engine, actor=actor)
-    adopt_running_cases(engine, BINDINGS)
     return [result for result in results if isinstance(result, Deployment)]
 
 
@@ -307,6 +332,9 @@ def is_prepared(engine: ProcessEngine) -> bool:
 def prepare(engine: ProcessEngine) -> None:
     """Create the units, their positions and the holidays. Existing records stay unchanged."""
     with engine.unit_of_work() as uow:
+        lock_administration(uow.session)  # two upgrades may run at once
+        if uow.session.get(Unit, NATION) is None:
+            record_all_as_finished(uow.session, uow.now)
         seed_units(uow.session)
         seed_holidays(uow.session, uow.now)
 

@@ -17,7 +17,7 @@ from tests.support.organization import staff_list_pages
 from tests.support.plans import registration
 from tests.upgrades.http_apis import value_fields
 from tests.upgrades.office import PLAN
-from tests.upgrades.schema import upgrade_schema
+from tests.upgrades.schema import upgrade_database
 
 RECORDED = "json_output.json"
 NOT_RECORDED = {
@@ -107,7 +107,7 @@ def _upgraded_copy(release, database, work_dir):
     path = work_dir / f"{database}.db"
     path.write_bytes(gzip.decompress((release / f"{database}.db.gz").read_bytes()))
     url = f"sqlite:///{path}"
-    upgrade_schema(url)
+    upgrade_database(url)
     return url
 
 

@@ -44,6 +44,11 @@ def go_on(url: str, played: int, until: int | None = None) -> dict[str, Any]:
     return _play(url, scenes[played:until], since=scenes[played - 1].at)
 
 
+def upgrade(url: str) -> None:
+    """Upgrade the database at the moment at which the release left it."""
+    install.open_engine(url, clock=ScriptClock(fy2570.script()[HALF - 1].at), migrate=True).close()
+
+
 def standing(url: str) -> dict[str, Any]:
     """Tell what is open now."""
     last = scenes_of(url, fy2570.script()[:HALF])[-1]

@@ -8,6 +8,7 @@ import pytest
 from sqlalchemy import select
 
 from tests.support.clock import ManualClock
+from tests.support.core.conversions import run_conversion
 from tests.support.product import Product
 from tests.upgrades.conftest import Released, early_releases
 from web.organization.accounts.demo import create_demo_accounts
@@ -16,7 +17,6 @@ from workflows.plans import commands
 from workflows.plans.content.queries import edition_content
 from workflows.plans.editions.lifecycle import files_of, get_document, get_edition, hash_files
 from workflows.plans.errors import EditionFrozen, PlanNotFound
-from workflows.plans.handover.legacy_unsealed import seal_submitted_drafts
 from workflows.plans.models import Edition
 from workflows.plans.states import EditionState
 
@@ -42,7 +42,7 @@ def test_no_file_is_exchanged_under_a_committee_that_had_the_plan_before_the_upg
             first, second = (get_edition(uow.session, plan, number) for number in (1, 2))
             assert (first.hash, second.state) == (sealed, EditionState.DRAFT)
 
-        seal_submitted_drafts(engine)  # the next start
+        run_conversion(engine, "sealed_drafts")  # as after a downgrade and another upgrade
         with engine.reading() as read:
             assert get_edition(read.session, get_document(read.session, LAMPHUN), 2).state == EditionState.DRAFT
     finally:

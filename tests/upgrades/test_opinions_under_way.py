@@ -43,7 +43,7 @@ def test_opinions_move_over_unchanged_and_a_round_is_migrated_at_its_answers(lon
     upgrade_schema(url)
     assert (len(before), stored(url)) == (3, before)
 
-    with closing(open_engine(url, clock=clock)) as engine:
+    with closing(open_engine(url, clock=clock, migrate=True)) as engine:
         with engine.reading() as read:
             linked = select(Opinion.consultation_id, Opinion.way, Opinion.edition, OpinionGroup.disposition)
             assert read.session.execute(linked.outerjoin(OpinionGroup).order_by(Opinion.id)).all() == [

@@ -102,7 +102,7 @@ def _finish_waits(released: Released) -> None:
 def test_a_planning_year_goes_on_from_its_middle_to_its_end(long_released: Released) -> None:
     told = long_released.manifest["planning"]
     url = long_released.load("planning")
-    upgrade_schema(url)
+    planning.upgrade(url)
     assert planning.standing(url) == told["stands"]
 
     steps = [list(step) for step in told["ends"]["steps"]]
@@ -125,7 +125,7 @@ def test_a_planning_year_goes_on_from_its_middle_to_its_end(long_released: Relea
 def test_an_upgrade_on_postgresql_keeps_the_state_of_a_planning_year(long_released: Released) -> None:
     url = long_released.load("planning")
 
-    upgrade_schema(url)
+    planning.upgrade(url)
 
     assert planning.standing(url) == long_released.manifest["planning"]["stands"]
     assert planning.unfounded(url) == []

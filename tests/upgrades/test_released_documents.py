@@ -17,7 +17,7 @@ from tests.support.product import Product
 from tests.upgrades import documents, planning
 from tests.upgrades.build import RELEASES
 from tests.upgrades.conftest import BRIEF, IN_DEPTH, on_both_databases
-from tests.upgrades.schema import downgrade_schema, upgrade_schema
+from tests.upgrades.schema import downgrade_schema, upgrade_database, upgrade_schema
 from workflows.install import open_engine
 from workflows.participation.opinions.errors import EffectsLost
 
@@ -61,7 +61,7 @@ def _open_documents_and_sign(released, tmp_path):
 def test_a_plan_on_the_released_diagram_needs_a_reason_for_a_lost_effect(released, tmp_path):
     moment = json.loads((released.folder / documents.EXPECTED).read_text("utf-8"))[released.kind]["moment"]
     url = released.load("documents")
-    upgrade_schema(url)
+    upgrade_database(url, moment)
 
     with closing(Product(url, tmp_path, morning=moment, prepared=True)) as product:
         sign(product, "return")

@@ -9,9 +9,9 @@ from tests.upgrades import dialog_steps, funding, spending
 from tests.upgrades.cases import waits_at
 from tests.upgrades.conftest import MANIFESTS, on_both_databases
 from tests.upgrades.office import Office
+from web.conversions.steps.step_005_changed_amounts.changed_amounts import COMPARED_AMOUNTS
 from workflows.budget.contracts.commands import withdraw_contract_version
 from workflows.budget.ledger.models import ContractVersion
-from workflows.budget.upgrade.changed_amounts import COMPARED_AMOUNTS
 from workflows.install import deploy_definitions
 from workflows.notifications.models import Notification
 

@@ -182,13 +182,16 @@ def read_installation() -> Iterator[UnitOfWork]:
         DatabaseUnavailable: The database is missing, does not respond or has another schema version.
     """
     from engine import ProcessEngine
+    from web.conversions.pending import require_converted
 
     settings = read_settings()
     url = settings.database_url
     ensure_installed(url)
     report_database(url)
-    with ProcessEngine.open(url, clock=clock_of(settings), engine_only=False) as engine, engine.reading() as read:
-        yield read
+    with ProcessEngine.open(url, clock=clock_of(settings), engine_only=False) as engine:
+        require_converted(engine)
+        with engine.reading() as read:
+            yield read
 
 
 def clock_of(settings: Settings) -> Clock | None:

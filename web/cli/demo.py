@@ -108,6 +108,7 @@ def _ensure_demo_data(settings: Settings, *, fresh: bool) -> None:
     if fresh:
         _delete_demo_database(settings, path)
     if path is None or path.exists():
+        _upgrade(settings)
         _load(settings, settings.database_url)
         return
     # Load into a temporary file and rename it, so that an interrupted load leaves no incomplete database.
@@ -116,6 +117,15 @@ def _ensure_demo_data(settings: Settings, *, fresh: bool) -> None:
     if not _restore(settings, loading, only_todays=fresh):
         _load(settings, f"sqlite:///{loading}")
     loading.replace(path)
+
+
+def _upgrade(settings: Settings) -> None:
+    """Upgrade a demo that an earlier version loaded."""
+    from engine import ProcessEngine
+    from web.cli.data_upgrade import upgrade_data
+
+    ProcessEngine.open(settings.database_url, migrate=True, engine_only=False).close()
+    upgrade_data(settings)
 
 
 def _ensure_office_key(settings: Settings) -> None:
@@ -191,7 +201,7 @@ def _load(settings: Settings, url: str) -> None:
 
 
 def _delete_demo_database(settings: Settings, path: Path | None) -> None:
-    from workflows.install import open_engine
+    from engine import ProcessEngine
     from workflows.simulation.demo.marker import DemoRefused, is_demo
 
     if path is None:
@@ -200,7 +210,7 @@ def _delete_demo_database(settings: Settings, path: Path | None) -> None:
         )
     if not path.exists():
         return
-    engine = open_engine(settings.database_url, migrate=True)
+    engine = ProcessEngine.open(settings.database_url, migrate=True, engine_only=False)
     try:
         if not is_demo(engine):
             raise DemoRefused

@@ -24,7 +24,6 @@ from workflows.organization.approvals.notices import NOTIFY_OF_REQUEST, WITHDRAW
 from workflows.organization.authority import Authority
 from workflows.organization.declarations import AreaDeclarations
 from workflows.organization.delegation.dependent_terms import listen_for_term_changes
-from workflows.organization.delegation.legacy_terms import shorten_overlong_terms
 from workflows.organization.delegation.task_reassignment import TaskReassignmentJob
 from workflows.organization.staffing.notices import STAFF_NOTIFIER, StaffNotifier
 
@@ -67,5 +66,4 @@ AREA: Final = AreaDeclarations(
     listeners=_listeners,
     scheduled_jobs=_scheduled_jobs,
     session_listeners=(Ordered(10, partial(listen_for_term_changes, notify_of_moved_end)),),
-    start_up=(Ordered(20, partial(shorten_overlong_terms, notify=notify_of_moved_end)),),
 )

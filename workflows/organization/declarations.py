@@ -20,7 +20,7 @@ from workflows.organization.approvals.commands import ChangeCommand, Command
 from workflows.organization.authority import Authority
 
 if TYPE_CHECKING:
-    from engine import Duty, EventListener, ProcessEngine
+    from engine import Duty, EventListener
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -42,7 +42,5 @@ class AreaDeclarations:
     """Jobs that the worker runs when they are due."""
     session_listeners: Sequence[Ordered[Callable[[], None]]] = ()
     """Functions that subscribe to the events of all database sessions. A second call must change nothing."""
-    start_up: Sequence[Ordered[Callable[[ProcessEngine], object]]] = ()
-    """Functions that run whenever the engine opens, for example to correct the data of an earlier release."""
     search_index: Sequence[IndexSource] = ()
     """The records that the search index holds."""

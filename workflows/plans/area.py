@@ -53,7 +53,6 @@ from workflows.plans.documents.print_orders import PrintOrders
 from workflows.plans.editions.generated_files import FILE_REFRESHERS, FILE_WRITERS
 from workflows.plans.editions.printed_documents import CONTENT_PRINTER, SIGNATURE_LISTENER
 from workflows.plans.handover.file_copies import DRAFT_LISTENER
-from workflows.plans.handover.legacy_unsealed import seal_submitted_drafts
 from workflows.plans.paper_records import external_decisions
 from workflows.plans.paper_records.before_adoption import RecordEarlierWork
 from workflows.plans.paper_records.exchange.importing import ImportSealedFile
@@ -181,6 +180,5 @@ AREA: Final = PlanningArea(
         SIGNATURE_LISTENER.provided_by(order_signed_book),
     ),
     scheduled_jobs=_scheduled_jobs,
-    start_up=(Ordered(10, seal_submitted_drafts),),
     search_index=(DRAFTS, EDITIONS, LETTERS),
 )

@@ -1,9 +1,9 @@
-"""`saanphaen db`: show, upgrade or downgrade the schema revision."""
+"""`saanphaen db`: show, upgrade or downgrade the database."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import closing, contextmanager
+from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
 import click
@@ -19,10 +19,13 @@ def command() -> None:
     """Show, upgrade or downgrade the database schema."""
 
 
-@command.command(short_help="Upgrade the schema to this version.")
+@command.command(short_help="Upgrade the database to this version.")
 @click.option("--revision", default="head", show_default=True, help="The schema revision to upgrade to.")
 def upgrade(revision: str) -> None:
-    """Upgrade the database schema to this version of Saanphaen. In an empty database, create the tables."""
+    """Upgrade the schema to this version of Saanphaen, then convert the data that earlier versions stored.
+
+    In an empty database, create the tables. If the command is interrupted, run it again, and it continues.
+    """
     from engine import current_revision, has_only_engine_tables, head_revision
     from engine import upgrade as upgrade_schema
     from web.cli.context import read_settings
@@ -35,16 +38,21 @@ def upgrade(revision: str) -> None:
         before = None if embedded else current_revision(database)
         upgrade_schema(database, revision, engine_only=False)
         after = current_revision(database)
-    if before is not None and after == head_revision():
-        from web.cli.sign_in_upgrade import upgrade_sign_in
-
-        upgrade_sign_in(read_settings(), from_revision=before)
-        _add_shipped_positions(url)
-    if before == after:
-        print_line(f"Nothing to do: the database is at {after}.")
-    else:
+    if before != after:
         without_revision = "engine tables only" if embedded else "empty"
         print_line(f"Upgraded: {before or without_revision} → {after}.")
+    converted = []
+    if before is not None and after == head_revision():
+        from web.cli.data_upgrade import upgrade_data
+        from web.cli.sign_in_upgrade import upgrade_sign_in
+
+        settings = read_settings()
+        upgrade_sign_in(settings, from_revision=before)
+        converted = upgrade_data(settings)
+    if converted:
+        print_line("Converted the data of earlier versions.")
+    elif before == after:
+        print_line(f"Nothing to do: the database is at {after}.")
 
 
 @command.command(short_help="Downgrade the schema to a revision.")
@@ -73,15 +81,28 @@ def downgrade(revision: str) -> None:
 @command.command(short_help="Show the current and required revisions.")
 @click.pass_context
 def current(ctx: click.Context) -> None:
-    """Show the database's schema revision and the one this version needs. Exit with status 1 if they differ."""
-    from engine import head_revision
+    """Show the database's schema revision and the one this version needs.
+
+    Exit with status 1 if they differ, or if a conversion of old data is pending.
+    """
+    from sqlalchemy.orm import Session
+
+    from engine import has_only_engine_tables, head_revision
+    from web.conversions.pending import pending_conversions
     from web.core.config.databases import read_schema_revision
 
-    installed = read_schema_revision(_database_url())
+    url = _database_url()
+    installed = read_schema_revision(url)
     required = head_revision()
     print_line(f"database {installed or 'empty'}")
     print_line(f"product  {required}")
-    ctx.exit(0 if installed == required else 1)
+    if installed != required:
+        ctx.exit(1)
+    with _connect(url) as database, Session(database) as session:
+        pending = [] if has_only_engine_tables(database) else pending_conversions(session)
+    if pending:
+        print_line(f"pending  conversions {', '.join(map(str, pending))}: run `saanphaen db upgrade`")
+        ctx.exit(1)
 
 
 def _database_url() -> str:
@@ -101,13 +122,3 @@ def _connect(url: str) -> Iterator[Engine]:
         yield database
     finally:
         database.dispose()
-
-
-def _add_shipped_positions(url: str) -> None:
-    """Create the positions of roles that are newer than the installation. A new one gets them on first use."""
-    from engine import ProcessEngine
-    from workflows.install import is_prepared, prepare
-
-    with closing(ProcessEngine.open(url)) as engine:
-        if is_prepared(engine):
-            prepare(engine)

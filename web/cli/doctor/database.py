@@ -45,6 +45,7 @@ from web.cli.doctor.providers import emergency_account, single_sign_on
 from web.cli.doctor.queues import check_queues
 from web.cli.doctor.recovery import recovery
 from web.cli.doctor.report_email import addresses_of_administrators
+from web.conversions.pending import pending_conversions
 from web.core.composition import file_store
 from web.core.config.databases import is_read_only, read_schema_revision
 from web.core.config.settings import Settings
@@ -108,6 +109,12 @@ def _check_open_database(settings: Settings, database: Engine) -> Iterator[Docto
             message = _l(
                 "A later version of Saanphaen created the database (%(found)s): start that version.", **placeholders
             )
+        yield failing("migrations", message, database=revision, product=head)
+        return
+    with Session(database) as session:
+        has_old_data = bool(pending_conversions(session))
+    if has_old_data:
+        message = _l("The data of an earlier version is not converted yet: run `saanphaen db upgrade`.")
         yield failing("migrations", message, database=revision, product=head)
         return
     yield good("migrations", _l("The database schema is up to date."), database=revision, product=head)

@@ -40,8 +40,6 @@ def command(ctx: click.Context, *, files: tuple[Path, ...], note: str, version_t
     from engine import DeploymentRejected
     from web.cli.context import open_installation, read_settings
     from web.cli.processes.validation_problems import write_problems
-    from workflows.install import BINDINGS
-    from workflows.processes.bindings.upgrade import adopt_running_cases
     from workflows.processes.shipped.commands import KeptVersion, upgrade_all
     from workflows.simulation.test_runs.scenarios import inherit_scenarios
 
@@ -57,9 +55,6 @@ def command(ctx: click.Context, *, files: tuple[Path, ...], note: str, version_t
             for result in results:
                 if isinstance(result, KeptVersion):
                     _print_customised(result, read_settings().printed_site_url)
-            # Cases from earlier releases get the missing variables with which steps name their roles. Cases that lack
-            # a step are reported. Every case stays on its process version.
-            adopt_running_cases(engine, BINDINGS)
             return
         try:
             _print_deployment(engine.deploy(files, note=note, version_tag=version_tag))

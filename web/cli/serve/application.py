@@ -15,6 +15,7 @@ from web import create_app
 from web.cli.context import clock_of
 from web.cli.serve.processes import open_listener, run_processes
 from web.cli.serve.warm_up import warm_up
+from web.conversions.pending import require_converted
 from web.core.config.databases import describe_database, read_schema_revision
 from web.core.config.settings import Settings
 from web.core.display.people_directory import OrganizationDirectory
@@ -58,6 +59,7 @@ def serve(settings: Settings, *, workers: int, threads: int, socket_fd: int | No
 @contextmanager
 def _open_in_process(app: Flask, settings: Settings) -> Iterator[Flask]:
     _ensure_same_schema(settings)
+    require_converted(app.extensions["saanphaen"].engine)
     yield app
     app.extensions["saanphaen"].engine.close()  # the last process to close merges SQLite's journal
 

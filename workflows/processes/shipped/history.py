@@ -10,10 +10,8 @@ deployed, every file that differs is a conflict.
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from functools import cache
-from pathlib import Path
 from typing import TYPE_CHECKING
 
 from workflows.core.models import Setting
@@ -65,17 +63,15 @@ def find_update_drafts(uow: UnitOfWork, process_id: str) -> list[UpdateDraft]:
 
 def version_in_force(uow: UnitOfWork, process_id: str, updates: Sequence[UpdateDraft]) -> VersionWithOrigin | None:
     """Return the newest version of a process with its origin, or None if the process is not deployed."""
-    definitions = list(_iter_definitions(uow, process_id))[::-1]
-    approved = _approved_releases(definitions, updates)
+    deployed = deployed_versions(uow, process_id)
+    approved = _approved_releases([definition for definition, _files in deployed], updates)
     versions: list[VersionWithOrigin] = []
     releases: list[Files] = []  # in the order in which the installation adopted them
-    for definition in definitions:
-        files = uow.deployments.files(definition.id)
-        files[f"{process_id}.bpmn"] = files.pop(definition.file)
+    for definition, files in deployed:
         is_marked = uow.session.get(Setting, _shipped_setting_name(definition)) is not None
         if definition.id in approved:
             release = approved[definition.id]
-        elif is_marked or fingerprint(files) in _unmarked_releases():
+        elif is_marked:
             release = files
         else:
             release = _find_parent_version(uow, definition, files, versions).release if versions else {}
@@ -86,12 +82,17 @@ def version_in_force(uow: UnitOfWork, process_id: str, updates: Sequence[UpdateD
     return versions[-1] if versions else None
 
 
-def _iter_definitions(uow: UnitOfWork, process_id: str) -> Iterator[ProcessDefinition]:
-    """Yield all deployed versions of a process, newest first."""
+def deployed_versions(uow: UnitOfWork, process_id: str) -> list[tuple[ProcessDefinition, Files]]:
+    """Return all versions of a process, oldest first, with their files named as in a release."""
+    versions: list[tuple[ProcessDefinition, Files]] = []
     after = None
     while page := uow.deployments.find(process_id=process_id, after=after):
-        yield from page
+        for definition in page:
+            files = uow.deployments.files(definition.id)
+            files[f"{process_id}.bpmn"] = files.pop(definition.file)
+            versions.append((definition, files))
         after = page[-1].id
+    return versions[::-1]
 
 
 def _approved_releases(definitions: Sequence[ProcessDefinition], updates: Sequence[UpdateDraft]) -> dict[int, Files]:
@@ -135,10 +136,3 @@ def _count_differences(before: Files, after: Files, diagram: str) -> int:
 
 def _shipped_setting_name(definition: ProcessDefinition) -> str:
     return f"shipped:{definition.key}:{definition.version}"
-
-
-@cache
-def _unmarked_releases() -> frozenset[str]:
-    """Return the fingerprints of the shipped releases that were deployed without a `mark_shipped` record."""
-    lines = Path(__file__).with_name("unmarked_releases.txt").read_text("utf-8").splitlines()
-    return frozenset(line.split()[-1] for line in lines if not line.startswith("#"))

@@ -10,6 +10,7 @@ from sqlalchemy import select, update
 
 from engine import SYSTEM
 from tests.support.administration.audit import search
+from tests.support.core.conversions import run_conversion
 from tests.support.core.task_forms import date_fields
 from tests.support.organization.appointments import (
     DAY,
@@ -29,11 +30,9 @@ from tests.support.organization.appointments import (
 from tests.support.organization.demo_people import AUDITOR, DEPUTY, GOVERNOR, HEAD
 from tests.support.pages.page_text import words
 from tests.support.product import Product
-from workflows.notifications.acting_orders import notify_of_moved_end
 from workflows.notifications.models import Delivery, Notification
 from workflows.organization.approvals.models import ChangeRequest
 from workflows.organization.delegation.absences import substitutes_of_absent
-from workflows.organization.delegation.legacy_terms import shorten_overlong_terms
 from workflows.organization.models import ActingOrder, Person, PositionAppointment, RegisterCorrection
 from workflows.organization.positions.appointments import appoint, end_appointment
 from workflows.organization.positions.capacities import capacities_of
@@ -124,8 +123,8 @@ def test_an_order_that_an_earlier_release_left_longer_than_its_term_is_cut_at_th
         uow.session.execute(term.values(valid_to=end, settled_at=end if end < now else None))
     assert acts_for_governor(two, max(end, now)) == [DEPUTY]
 
-    for _start in range(2):
-        shorten_overlong_terms(two.engine, notify_of_moved_end)
+    for _upgrade in range(2):
+        run_conversion(two.engine, "overlong_terms")
 
     assert (acts_for_governor(two, end - DAY), acts_for_governor(two, end)) == ([DEPUTY], [])
     assert kept(two, select(ActingOrder.acted_until).filter_by(person_id=DEPUTY)) == [now if end < now else None]

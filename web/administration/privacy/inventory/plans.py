@@ -272,5 +272,6 @@ TABLES: Final = (
     ),
     table("plan_cycle_due", Treatment.NONE, "plain:step,unit", NO_PERSONAL_DATA),
     table("plan_cycle_unit", Treatment.NONE, "plain:unit,level,name,region,cluster", NO_PERSONAL_DATA),
+    table("data_conversion", Treatment.NONE, "plain:last_key", NO_PERSONAL_DATA),
     table("plan_setting", Treatment.NONE, "plain:name,value", NO_PERSONAL_DATA),
 )

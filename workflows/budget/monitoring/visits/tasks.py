@@ -28,7 +28,6 @@ from workflows.budget.monitoring.visits.errors import IncompleteCheck
 from workflows.budget.monitoring.visits.models import CheckRequest, Visit
 from workflows.budget.monitoring.visits.states import UsageVerdict
 from workflows.budget.monitoring.year_end.review import update_review_task
-from workflows.budget.upgrade.changed_amounts import announce_changed_amounts
 from workflows.core.calendar.local_time import day_of, moment_of
 from workflows.core.database.handler_context import ActorContext
 from workflows.core.form_values import mapping, text
@@ -87,7 +86,6 @@ class CheckTasks(TimedDuty):
             _update_tasks(uow, year, uow.session.scalars(requests).all())
             if year.process_instance_id:
                 follow_up.synchronize_year_process(uow, year)
-                announce_changed_amounts(uow, year)
                 update_review_task(uow, year)
                 notify_of_outdated_release(uow, year.id)
         uow.session.flush()

@@ -49,7 +49,6 @@ from workflows.plans.content.offers.record import (
 from workflows.plans.content.offers.recording import add_event, update_revisions
 from workflows.plans.content.offers.relays import missing_relays
 from workflows.plans.content.offers.texts import required_reason
-from workflows.plans.content.offers.upgrade_notice import UPGRADED, notify_of_pickable_copies
 from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.content.storage.offer_notifications import notify_of_offers, position_of
 from workflows.plans.content.storage.removed_offers import OfferFate
@@ -486,8 +485,5 @@ class ProposalsOfMovedPlans(TimedDuty):
         query = select(Document).where(Document.id.in_(holder_ids)).order_by(Document.id).limit(_BATCH_SIZE)
         holders = uow.session.scalars(query.with_for_update(skip_locked=True)).all()
         for holder in holders:
-            own_row = uow.session.get(ProposalTask, (holder.id, holder.unit, TaskKind.DISAGREEMENT))
-            if own_row and own_row.plan_state == UPGRADED:
-                notify_of_pickable_copies(uow, holder)
             reconcile(uow, holder)
         return len(holders)

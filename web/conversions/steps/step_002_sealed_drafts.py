@@ -6,12 +6,12 @@ record.
 
 from __future__ import annotations
 
-import datetime as dt
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from web.conversions.conversion import Conversion, Installation
 from workflows.core.form_values import number
 from workflows.plans.editions.lifecycle import seal_edition
 from workflows.plans.editions.required_files import UNIT_DECISION_STEPS
@@ -20,21 +20,16 @@ from workflows.plans.models import Document, Edition, PlanStep, Sending
 from workflows.plans.states import EditionState, StepState
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from engine import UnitOfWork
 
 
-def seal_submitted_drafts(engine: ProcessEngine) -> None:
-    """Seal the drafts on which an open task decides. If there are none, the database is only read."""
-    with engine.reading() as read:
-        candidates = _drafts_with_open_decision(read.session)
-        edition_ids = [
-            edition_id
-            for task_id, edition_id, edition_number in candidates
-            if number(read.tasks.get(task_id).variables, "edition") == edition_number
-        ]
-    for edition_id in edition_ids:
-        with engine.unit_of_work() as uow:
-            _seal(uow.session, edition_id, uow.now)
+def _submitted_drafts(read: UnitOfWork) -> list[int]:
+    """Return the IDs of the drafts on which an open task decides."""
+    return [
+        edition_id
+        for task_id, edition_id, edition_number in _drafts_with_open_decision(read.session)
+        if number(read.tasks.get(task_id).variables, "edition") == edition_number
+    ]
 
 
 def _drafts_with_open_decision(session: Session) -> list[tuple[str, int, int]]:
@@ -60,7 +55,10 @@ def _drafts_with_open_decision(session: Session) -> list[tuple[str, int, int]]:
     ]
 
 
-def _seal(session: Session, edition_id: int, now: dt.datetime) -> None:
-    edition = session.get_one(Edition, edition_id)
-    session.get_one(Document, edition.document_id, with_for_update=True)  # same lock order as uploads
-    seal_edition(session, edition, EditionState.SUBMITTED, now=now)
+def _seal(uow: UnitOfWork, edition_id: int, _installation: Installation) -> None:
+    edition = uow.session.get_one(Edition, edition_id)
+    uow.session.get_one(Document, edition.document_id, with_for_update=True)  # same lock order as uploads
+    seal_edition(uow.session, edition, EditionState.SUBMITTED, now=uow.now)
+
+
+CONVERSION: Final = Conversion("Sealing the submitted drafts", _submitted_drafts, _seal, batch_size=20)

@@ -1,18 +1,17 @@
-"""Shortens acting orders and absences that an earlier release allowed to outlast their appointments.
-
-This runs at start-up and needs no worker.
-"""
+"""Shortens acting orders and absences that an earlier release allowed to outlast their appointments."""
 
 from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import ColumnElement, or_, select, union
 from sqlalchemy.orm import Session
 
-from workflows.organization.delegation.dependent_terms import NotifyOfNewEnd, notify_if_substitute_term_changed
+from web.conversions.conversion import Conversion, Installation
+from workflows.notifications.acting_orders import notify_of_moved_end
+from workflows.organization.delegation.dependent_terms import notify_if_substitute_term_changed
 from workflows.organization.models import Absence, ActingOrder, PositionAppointment
 from workflows.organization.positions.departures import (
     DependentTerm,
@@ -25,29 +24,20 @@ from workflows.organization.positions.departures import (
 from workflows.organization.positions.endings import acted_until
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from engine import UnitOfWork
 
 
-def shorten_overlong_terms(engine: ProcessEngine, notify: NotifyOfNewEnd) -> None:
-    """End each overlong order and absence with its appointment. Nothing is written if there are none."""
-    with engine.reading() as read:
-        appointment_ids = [
-            appointment.id
-            for appointment in _candidate_appointments(read.session, read.now)
-            if _overlong_terms(read.session, appointment, read.now)
-        ]
-    for appointment_id in appointment_ids:
-        with engine.unit_of_work() as uow:
-            _shorten_terms(
-                uow.session,
-                uow.session.get_one(PositionAppointment, appointment_id, with_for_update=True),
-                uow.now,
-                notify,
-            )
+def _outlasted_appointments(read: UnitOfWork) -> list[tuple[int, int]]:
+    """Return the end and the ID of each appointment that a term outlasts. The earliest end thus shortens it first."""
+    return [
+        (int(appointment.valid_to.timestamp()), appointment.id)
+        for appointment in _candidate_appointments(read.session, read.now)
+        if appointment.valid_to and _overlong_terms(read.session, appointment, read.now)
+    ]
 
 
 def _candidate_appointments(session: Session, now: dt.datetime) -> Sequence[PositionAppointment]:
-    """Return the appointments that end before an order or absence that names their holder, earliest end first."""
+    """Return the appointments that end before an order or absence that names their holder."""
 
     def outlasts_appointment(table: type[DependentTerm]) -> ColumnElement[bool]:
         ends_later = (table.valid_to > now) & (table.valid_to > PositionAppointment.valid_to)
@@ -64,11 +54,7 @@ def _candidate_appointments(session: Session, now: dt.datetime) -> Sequence[Posi
         .join(Absence, Absence.substitute_id == PositionAppointment.person_id)
         .where(outlasts_appointment(Absence)),
     )
-    return session.scalars(
-        select(PositionAppointment)
-        .where(PositionAppointment.id.in_(appointment_ids))
-        .order_by(PositionAppointment.valid_to, PositionAppointment.id)
-    ).all()
+    return session.scalars(select(PositionAppointment).where(PositionAppointment.id.in_(appointment_ids))).all()
 
 
 def _overlong_terms(session: Session, appointment: PositionAppointment, now: dt.datetime) -> list[DependentTerm]:
@@ -79,10 +65,11 @@ def _overlong_terms(session: Session, appointment: PositionAppointment, now: dt.
     return [row for row in rows if row.valid_to is None or row.valid_to > max(end, row.valid_from, now)]
 
 
-def _shorten_terms(
-    session: Session, appointment: PositionAppointment, now: dt.datetime, notify: NotifyOfNewEnd
-) -> None:
+def _shorten_terms(uow: UnitOfWork, key: tuple[int, int], _installation: Installation) -> None:
     """Shorten the terms that outlast an appointment. Work already done under an order stays valid."""
+    session, now = uow.session, uow.now
+    _end, appointment_id = key
+    appointment = session.get_one(PositionAppointment, appointment_id, with_for_update=True)
     if (end := effective_end(appointment)) is None:
         return
     for row in _overlong_terms(session, appointment, now):
@@ -90,6 +77,11 @@ def _shorten_terms(
         end_dependent_term(row, appointment, end, now)
         if isinstance(row, ActingOrder):
             row.acted_until = authority_end
-        notify_if_substitute_term_changed(session, row, appointment, now, notify)
+        notify_if_substitute_term_changed(session, row, appointment, now, notify_of_moved_end)
     if end <= now:
         settle_dependent_terms(session, appointment, successor_of(session, appointment, now), now)
+
+
+CONVERSION: Final = Conversion(
+    "Shortening overlong acting orders", _outlasted_appointments, _shorten_terms, batch_size=1
+)

@@ -1,9 +1,14 @@
-"""Tells a cluster once which accepted projects release 1.0.0 kept out of its action plan's pick list."""
+"""Tells a cluster which accepted projects release 1.0.0 kept out of its action plan's pick list."""
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import TYPE_CHECKING, Final
 
+from sqlalchemy import select
+
+from web.conversions.conversion import Conversion, Installation
+from workflows.plans.content.models import ProposalTask
 from workflows.plans.content.objects.funders import funded_amounts, funder_of
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.offers.queries import offers_in_projects
@@ -16,11 +21,24 @@ from workflows.plans.states import VOID_STATES, PlanLevel
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-UPGRADED: Final = "upgraded"
+_UPGRADED: Final = "upgraded"
 """The migration writes this in place of the plan's state that each row of `ProposalTask` has last seen."""
 
 
-def notify_of_pickable_copies(uow: UnitOfWork, plan: Document) -> None:
+def _marked_plans(read: UnitOfWork) -> Iterable[int]:
+    return read.session.scalars(select(ProposalTask.document_id).filter_by(plan_state=_UPGRADED))
+
+
+def _notify_and_unmark(uow: UnitOfWork, document_id: int, _installation: Installation) -> None:
+    """Notify the planners. An empty state then makes the worker check the plan's proposals again."""
+    plan = uow.session.get_one(Document, document_id, with_for_update=True)
+    for row in uow.session.scalars(select(ProposalTask).filter_by(document_id=plan.id, plan_state=_UPGRADED)).all():
+        row.plan_state = ""
+        if row.unit == plan.unit:
+            _notify_of_pickable_copies(uow, plan)
+
+
+def _notify_of_pickable_copies(uow: UnitOfWork, plan: Document) -> None:
     """Name the copies that still say "the province's budget", which now counts as the cluster's."""
     if plan.level != PlanLevel.CLUSTER or plan.state in VOID_STATES:
         return
@@ -33,3 +51,8 @@ def notify_of_pickable_copies(uow: UnitOfWork, plan: Document) -> None:
     if offers := offers_in_projects(uow.session, plan, copies):
         names = " · ".join(project.body.name for project in copies)
         notify_of_offers(uow.session, plan, [offers[0].row], now=uow.now, fate=OfferFate.PICKABLE, name=names)
+
+
+CONVERSION: Final = Conversion(
+    "Finding the projects that clusters can pick", _marked_plans, _notify_and_unmark, batch_size=10
+)
