@@ -68,15 +68,12 @@ def process_of(session: Session, event: InstanceEvent) -> Process:
     Raises:
         InvalidArgument: The session is not the one that the engine passed to the listener.
     """
-    find_process = _host_session(session).find_process
-    if find_process is None:
-        raise InvalidArgument("Expected the session of a unit of work, but this one has no access to processes.")
-    return find_process(int(event.instance_id))
+    return _host_session(session).find_process(int(event.instance_id))
 
 
 def element_of(session: Session, task: Task) -> Element | None:
     """Return a task's step from the cached diagram, or None if the session's engine does not have that step."""
-    if not isinstance(session, HostSession) or session.find_version is None:
+    if not isinstance(session, HostSession):
         return None
     try:
         return session.find_version(task.definition_id).elements.get(task.element_id)
@@ -123,8 +120,8 @@ class HostSession(Session):
         now: dt.datetime | None = None,
         *,
         read_only: bool = False,
-        find_process: Callable[[int], Process] | None = None,
-        find_version: Callable[[int], Process] | None = None,
+        find_process: Callable[[int], Process],
+        find_version: Callable[[int], Process],
     ) -> None:
         self._joined = connection
         self.find_process = find_process

@@ -140,10 +140,6 @@ class TaskLists:
             return {}
         return {task.id: task for task in self._select(select(TaskRow.__table__).where(_TASK.id.in_(ids)))}
 
-    def ask_open_in_ahead(self, instance_id: str, *, limit: int) -> None:
-        """Prefetch the result of `open_in` with the next query, to save a database round trip."""
-        _OPEN_BY_INSTANCE.ahead(self._tx.connection, self._open_in_parameters(instance_id, limit))
-
     def open_in(self, instance_id: str, *, limit: int) -> list[Task]:
         """Return an instance's open tasks, oldest first, using a precompiled query."""
         rows = _OPEN_BY_INSTANCE.rows(self._tx.connection, self._open_in_parameters(instance_id, limit))

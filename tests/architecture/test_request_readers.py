@@ -21,7 +21,6 @@ REASONS = {
     "web/core/forms/confirm_effects.py": "A confirmation page carries every entry of any form.",
     "web/core/forms/confirm_questions.py": "It asks the plausibility questions of any form.",
     "web/core/forms/repair_fields.py": "It is the editor of a process instance's variables.",
-    "web/core/http/moved_pages.py": "It passes the filters of a former page on to its successor.",
     "web/core/http/post_redirect_get.py": "It keeps all arguments in the URL of a stored page.",
     "web/core/http/submitted_forms.py": "It keeps every entry of a refused form.",
     "web/core/http/uploads.py": "It receives uploaded files.",

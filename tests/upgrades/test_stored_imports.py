@@ -13,7 +13,7 @@ from sqlalchemy import select
 
 from tests.support.imports.list_files import workbook
 from tests.support.imports.old_imports import migrate_in
-from tests.support.imports.project_lists import upload
+from tests.support.imports.project_lists import choose_columns, upload
 from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.page_text import texts_at
 from tests.support.participation.opinion_pages import DESK
@@ -35,7 +35,7 @@ def test_stored_previews_of_every_kind_survive_the_upgrade(database_url, tmp_pat
         migrate_in(product.engine, web_content_list=[unrecognised])  # The others also pass through a downgrade.
         planner, admin = product.browser(PLANNER), product.browser("demo-th-system-admin")
         assert texts_at(planner.get(f"{LAMPANG}/import/3"), "//*[@data-unrecognised]")
-        planner.post(f"{LAMPANG}/import/3/columns", {"column-0": "name", "column-1": "year:2028"})
+        choose_columns(planner, f"{LAMPANG}/import/3", kind="projects", A="name", B="year:2028")
 
         for browser, url, action, shown in (
             (planner, f"{DESK}/import/1", "/import/7", "ขอฝายเพิ่ม"),

@@ -10,24 +10,20 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import Any, Final, NamedTuple
 
-from flask import Blueprint, Flask, current_app, g, get_template_attribute, redirect, request
+from flask import Blueprint, Flask, current_app, g, get_template_attribute, request
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
-from werkzeug.wrappers import Response
 
 from web.core.composition import present_user
 from web.core.http.assets import asset
 from web.core.http.url_cache import cached_url_for, with_query
 from web.core.inputs import Parameter, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.installation_scope import own_unit
-from web.core.permissions.route_guards import may_open, signed_in
+from web.core.permissions.route_guards import may_open
 from web.core.runtime.context_locals import present_app
 from web.core.text.template_texts import language
 
 blueprint = Blueprint("navigation", __name__)
-set_access_heading(blueprint, "account")
 blueprint.add_app_template_global(own_unit)
 
 _PAGES_EXTENSION: Final = "saanphaen.places"
@@ -255,14 +251,6 @@ def rail_part(macro: str) -> str:
 def _render_menu_macro(macro: str, menu: tuple[MenuEntry, ...], _language: str, _icons: str) -> str:
     markup: str = get_template_attribute("macros/rail.html", macro)(menu)
     return markup
-
-
-@blueprint.get("/places")
-@signed_in
-@describe_route(_l("Redirect to the home page"), expect.ANY_USER)
-def index() -> Response:
-    """Redirect the URL that earlier releases used for a list of all pages."""
-    return redirect(cached_url_for("tasks.home"), code=303)
 
 
 class _MessagesQuery(Query):

@@ -73,11 +73,9 @@ class NotificationQuery(Query):
 
 
 class MarkReadAction(Action):
-    """The newest message that the list showed, and the page of the list to return to."""
+    """The newest message that the list showed."""
 
     upto = Parameter(lambda text: int(text) if 0 <= int(text) <= MAX_ID else None)
-    show = Code()
-    before = Code()
 
 
 @blueprint.get("")
@@ -148,17 +146,6 @@ def follow(message_id: int) -> AnyResponse:
     elif not target_url:
         flash(_("You cannot open this item in your current position."), "due")
     return redirect(target_url or url_for("notifications.index"), code=303)
-
-
-@blueprint.post("/<int:message_id>/read")
-@signed_in
-@describe_route(_l("Mark a message as read"), expect.FOREIGN_RECORD_IGNORED)
-def read_one(message_id: int) -> AnyResponse:
-    """Mark one message as read. Only the pages of earlier releases have a button for this."""
-    with unit_of_work() as uow:
-        mark_read(uow.session, current_user.person_id, min(message_id, MAX_ID), now=uow.now)
-    sent = MarkReadAction()
-    return redirect(url_for("notifications.index", show=sent.show or None, before=sent.before or None), code=303)
 
 
 @blueprint.post("/read")

@@ -24,7 +24,7 @@ from web.core.text.formatting import short_date
 from web.core.text.labels import CYCLE_STATES, label
 from web.core.text.plan_content import KINDS
 from web.core.text.translated_names import in_both_languages, translated
-from web.plans.documents.letter_page import LETTER_NAMES
+from web.plans.documents.letter_page import LETTER_NAMES, letters_url
 from web.plans.plan_page.status import plan_status_label
 from web.plans.working_copy import content_edit_url, plan_url_arguments, reads_working_copy
 from workflows.core.database.read_cache import once_per_reading, shared_row
@@ -243,7 +243,7 @@ def _describe_letters(search: SearchRequest, hits: Sequence[SearchHit]) -> Itera
         name = LETTER_NAMES[LetterKind(entry.kind)] if entry.kind else _("Recorded from paper")
         yield Result(
             title=f"{name} {facts['number']}".strip(),
-            url=url_for("papers.letters", **plan_url_arguments(plan.key)),
+            url=letters_url(plan.key),
             icon="send",
             context=[translated(plan.title)],
             status=short_date(dt.date.fromisoformat(facts["date"])),

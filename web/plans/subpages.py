@@ -89,8 +89,10 @@ SUBPAGES: Final = (
     ),
     subpages(
         Subpage(
-            "papers.letters",
+            "plans.plan",
             "submission invitation",
+            title=_l("The letters and minutes of a plan"),
+            arguments={"tab": "documents", "_anchor": "letters"},
             names=(_l("Letters and minutes"),),
             template="papers/_letters.html",
         ),

@@ -237,8 +237,6 @@ def plan(cycle: str, unit: str) -> str | AnyResponse:
         document = visible_document(read, current_user, key)
         view = PlanView(read, current_user, document)
         requested_tab = PlanQuery().tab
-        if requested_tab == "tasks":
-            return redirect(url_for(".plan", cycle=cycle, unit=unit), code=303)
         if requested_tab == EVIDENCE and not document.is_registered:
             evidence_url = url_for(".plan", cycle=cycle, unit=unit, tab="documents", open=EVIDENCE, _anchor=EVIDENCE)
             return redirect(evidence_url, code=303)

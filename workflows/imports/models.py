@@ -91,7 +91,5 @@ class RememberedChoice(Base):
     heading: Mapped[Txt] = mapped_column(primary_key=True)  # a hash of the column's heading; empty for the table
     value: Mapped[Txt]
     import_id: Mapped[int | None] = mapped_column(BIG)  # the import in which it was made, whose undo deletes it
-    former_heading: Mapped[Txt | None]  # With `former_field`, an older release's mapping, which a downgrade restores.
-    former_field: Mapped[Txt | None]
     magnitude: Mapped[int | None]  # the power of ten of the average amount in baht
     changed_at: Mapped[Moment]

@@ -64,7 +64,7 @@ def invite_200(nan, planner):
 
 def hold_the_consultation(nan, planner, phone, links):
     desk = planner.page
-    planner.go(f"{AREA}/invitations")
+    planner.go(f"{AREA}/meetings")
     url = planner.address + desk.locator("[data-row-link]").first.get_attribute("href")
     consultation.add_late_invitee(desk, url)
     consultation.check_in_at_the_desk(desk, url, links[:4])

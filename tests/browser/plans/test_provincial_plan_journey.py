@@ -237,7 +237,7 @@ def _submit(desk: Desk, key: str) -> None:
     desk.page.goto(f"{desk._address}/tasks/{desk.page.get_attribute('[data-task]', 'data-task')}?detail=all")
     assert flaws(desk.page) == []
     desk.send("ลงนาม")
-    desk.sit_down(PLANNER).page.goto(f"{desk._address}/plans/{key}/letters")
+    desk.sit_down(PLANNER).page.goto(f"{desk._address}/plans/{key}?tab=documents#letters")
     letter = desk.page.locator("[data-letter-kind=submission]")
     letter.get_by_label("เลขที่หนังสือ").fill("ลพ 0017.2/1570")
     letter.get_by_role("button", name="บันทึก").click()

@@ -72,7 +72,6 @@ WITHOUT_PREPARED_RECORD: Final = {
     "projects.remove_form",
     "projects.list_show",
     "projects.list_returned",
-    "projects.list_columns",
     "projects.text_show",
     "projects.show_offer",
 }
@@ -186,7 +185,7 @@ def test_reading_a_project_a_list_or_an_offer_leaves_the_database_as_it_was(perm
             assert (shown.status_code, "ฝาย" in shown.text) == (200, True), address
     for address in (project, f"{project}/remove", text, sent, f"{sent}/returned"):
         assert permission_site.ask(who, "GET", address).status_code == 200, address
-    assert permission_site.ask(who, "GET", f"{theirs}/columns").status_code == 200
+    assert permission_site.ask(who, "GET", theirs).status_code == 200
     assert set(differences(permission_site, before)) <= LEFT_BY_READING
 
 

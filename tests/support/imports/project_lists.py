@@ -86,3 +86,17 @@ def answer_questions(browser, address: str, *answers: str):
 def agency(product: Product) -> str:
     with product.engine.reading() as read:
         return read.session.get_one(Unit, "TH-52-AGRI").name_th
+
+
+def choose_columns(browser, url, *, kind="", **meanings):
+    """Choose the meanings of columns, by their letters, in the form that the preview draws."""
+    choices_url = f"/imports/{url.rpartition('/')[2]}/choices"
+    if kind:
+        browser.post(choices_url, {"kind": kind})
+    page = html.fromstring(browser.get(f"{url}?sheet_edit=1").text)
+    (form,) = page.xpath("//form[.//select[starts-with(@name, 'choice:column:')]]")
+    sent = dict(form.form_values())
+    for letter, meaning in meanings.items():
+        (name,) = form.xpath(f".//select[starts-with(@name, 'choice:column:{letter}@')]/@name")
+        sent[name] = meaning
+    return browser.post(choices_url, sent)

@@ -121,6 +121,7 @@ def test_a_column_that_breaks_a_matching_total_is_only_offered(session):
 def test_columns_from_before_the_upgrade_apply_to_any_layout(session, field):
     migration = import_module("migrations.versions.20261231_0951_remembered_choices")
     with Operations.context(MigrationContext.configure(session.connection())):
+        import_module("migrations.versions.20270105_0990_former_column_mappings").downgrade()
         migration.downgrade()
         values = f"'TH-52', 'projects', 'เจ้าเรื่อง', '{field}', '2026-12-01 00:00:00'"
         session.execute(text(f"INSERT INTO web_list_column VALUES ({values})"))

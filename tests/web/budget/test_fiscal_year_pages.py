@@ -69,8 +69,6 @@ def test_project_changes_get_a_tab_with_the_first_request(office):
 
 
 def test_results_hold_the_indicators_and_offer_the_year_end_from_july(office):
-    planner = office.browser("planner")
-    assert planner.get("/budget/1/indicators?show=behind").location == "/budget/1/evaluation?show=behind#indicators"
     office.go_to("2027-06-30")
     assert page(office, "/budget/2/evaluation").xpath("//@data-year-end") == []
     office.go_to("2027-07-01")

@@ -131,7 +131,3 @@ def test_a_section_links_to_the_pages_that_newcomers_expect_there(office):
     for url, endpoints in expected.items():
         links = html.fromstring(admin.get(url).text).xpath("//main//a/@href")
         assert {routes.build(endpoint) for endpoint in endpoints} <= {link.partition("?")[0] for link in links}
-
-
-def test_the_former_list_of_pages_redirects(office):
-    assert office.browser("admin").get("/places").location == "/"

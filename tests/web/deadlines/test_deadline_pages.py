@@ -187,7 +187,7 @@ def test_what_a_day_of_the_month_has_no_room_for_is_one_click_away(tmp_path: Pat
 def test_the_map_and_the_rates_say_in_a_table_what_they_draw(product: Product) -> None:
     desk = browser(product, NESDC)
 
-    country, rates = desk.get("/deadlines/map", follow_redirects=True).text, words(desk.get("/deadlines/rates").text)
+    country, rates = desk.get("/deadlines").text, words(desk.get("/deadlines/rates").text)
 
     assert country.count("data-area=") == 77
     assert map_classes(country)["TH-52"] == "ไม่เกินหนึ่งเดือน"

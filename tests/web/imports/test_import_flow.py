@@ -22,8 +22,7 @@ from tests.support.plans.writing import add_content_object, content_of
 from tests.support.plans.writing_pages import AGRI, DUE
 from web.administration.privacy.exports import export
 from web.administration.privacy.person import find_subject
-from web.administration.privacy.sections import with_aliases
-from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.models import StoredImport
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.organization.models import PositionAppointment
 from workflows.organization.positions.appointments import ProposedAppointment, appoint_all
@@ -172,7 +171,7 @@ def test_a_command_reuses_the_mapped_columns_but_needs_their_year(product, sqlit
     assert content_of(product).money(uid_of(product, "ซ่อมถนน")) == {2029: 80_000_000}
 
 
-def test_privacy_reports_list_imports_as_staff_lists_and_content_lists(product, sqlite_url, tmp_path):
+def test_privacy_reports_list_imports_of_every_kind(product, sqlite_url, tmp_path):
     for case in CASES.values():
         upload(product.browser(case.person), case, case.file())
     with product.engine.unit_of_work() as uow:
@@ -183,18 +182,14 @@ def test_privacy_reports_list_imports_as_staff_lists_and_content_lists(product, 
             for one in (ADMIN, PLANNER)
         )
         uow.session.execute(update(StoredImport).values(changed_at=uow.now.replace(year=2000)))
-    assert [(row["province"], row["taken_at"]) for row in admin["web_staff_list"]["rows"]] == [("TH-52", None)]
-    projects, opinions = planner["web_content_list"]["rows"]
-    assert projects["document_id"] == opinions["document_id"] == int(projects["scope"])
+    assert [(row["kind"], row["scope"]) for row in admin["import_file"]["rows"]] == [
+        ("staff", "TH-52"),
+        ("holidays", ""),
+    ]
+    assert len(planner["import_file"]["rows"]) == 2
 
     report = Command(sqlite_url, tmp_path)("privacy", "sweep").stdout
-    assert re.findall(r"web_(\w+)_list\W+(\d+)", report) == [("content", "3"), ("staff", "1")]
-
-
-@pytest.mark.parametrize("scope", ["TH-52", "TH-52/2570", ""])
-def test_an_import_that_belongs_to_no_plan_is_exported_without_one(scope):
-    for kind in set(ImportKind) - {ImportKind.STAFF}:
-        assert with_aliases(None, StoredImport.__tablename__, {"kind": kind, "scope": scope})["document_id"] is None
+    assert re.findall(r"import_file\W+(\d+)", report) == ["4"]
 
 
 @pytest.mark.parametrize("kind", ["staff", "holidays"])

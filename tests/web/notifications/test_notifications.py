@@ -75,7 +75,6 @@ def test_everybody_sees_their_own_messages_only(office: Office) -> None:
 
     assert "ยังไม่มีการแจ้งเตือน" in browser.get("/notifications").text
     assert browser.get(f"/notifications/{mine}").status_code == 404
-    assert browser.post(f"/notifications/{mine}/read").status_code == 303
     browser.post("/notifications/read")
     assert "ยังไม่ได้อ่าน 1 รายการ" in office.browser("somchai").get("/notifications").text
 
@@ -148,7 +147,7 @@ def test_one_is_marked_as_read_and_the_others_stay(office: Office) -> None:
     first, second = tell(office, name="หนึ่ง"), tell(office, name="สอง")
     browser = office.browser("somchai")
 
-    browser.post(f"/notifications/{first}/read")
+    browser.get(f"/notifications/{first}")
 
     unread = browser.get("/notifications?show=unread").text
     assert "“สอง”" in unread

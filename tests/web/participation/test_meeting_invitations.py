@@ -431,7 +431,7 @@ def test_the_minutes_take_their_date_from_the_desk_and_offer_chairs_from_the_reg
 def test_one_list_and_one_page_lead_to_everything_about_a_consultation(product):
     record_minutes(product)
     browser = planner(product)
-    meetings = browser.get(browser.get("/participation/TH-52/invitations").location)
+    meetings = browser.get("/participation/TH-52/meetings")
     (url,) = html.fromstring(meetings.text).xpath("//*[@data-meetings]//a/@href")
     page = html.fromstring(browser.get(url).text)
 

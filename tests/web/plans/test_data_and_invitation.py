@@ -255,7 +255,7 @@ def test_time_contact_and_date_of_the_letter_are_told_alike_and_minutes_show_wha
 
     planner, when = browser_in_position(product, PLANNER), "วันศุกร์ที่ 6 มีนาคม 2569 เวลา 09:30 น."
     (letter,) = texts_in(planner.get(f"/plans/{key}/invitation").text, "//*[@class='letter-sheet']")
-    assert f'/plans/{key}/letters"' in planner.get(f"/plans/{key}/invitation").text
+    assert f'/plans/{key}?tab=documents#letters"' in planner.get(f"/plans/{key}/invitation").text
     assert letter.startswith("ศาลากลางจังหวัดลำพูน ลงวันที่ 27 กุมภาพันธ์ 2569")
     assert "ด้วยจังหวัดลำพูนได้จัดทำ" in letter
     assert "วันศุกร์ที่ 6 มีนาคม 2569 เวลา 09.30 น. ณ หอประชุม และผ่านสื่ออิเล็กทรอนิกส์" in letter

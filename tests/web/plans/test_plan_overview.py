@@ -85,11 +85,10 @@ def test_each_tab_leads_to_a_page_with_the_same_tabs(drafting):
         assert not page.xpath("//*[@class='hash'][not(ancestor::details[not(@open)])]")
 
 
-def test_the_url_of_a_merged_view_leads_to_its_new_place(drafting):
-    planner, plan = drafting.browser(PLANNER), f"/plans/{LAMPANG}"
-    moves = {"?tab=tasks": "", "?tab=proof": "?tab=documents&open=proof#proof", "/letters": "?tab=documents#letters"}
+def test_the_evidence_of_a_drafted_plan_opens_among_its_documents(drafting):
+    plan = f"/plans/{LAMPANG}"
 
-    assert {old: planner.get(plan + old).location.removeprefix(plan) for old in moves} == moves
+    assert drafting.browser(PLANNER).get(f"{plan}?tab=proof").location == f"{plan}?tab=documents&open=proof#proof"
 
 
 def test_an_overdue_side_task_takes_no_headline_on_the_page_or_in_the_list(drafting):

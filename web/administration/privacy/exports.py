@@ -12,7 +12,6 @@ from sqlalchemy.orm import Session
 
 from web.administration.privacy import person_rows
 from web.administration.privacy.person import DataSubject
-from web.administration.privacy.sections import sections, with_aliases
 from web.administration.privacy.table_descriptions import ColumnKind, TableDescription
 
 EXPORT_FORMAT: Final = "saanphaen-person/1"
@@ -85,12 +84,11 @@ def _export_table(
         else description.columns_of_kind(ColumnKind.DATA)
     )
     opening = json.dumps(metadata, ensure_ascii=False)[:-1]
-    for name, in_section in sections(description.table).items():
-        separator = ""
-        for row in person_rows.iter_rows(session, description, or_(*applicable) & in_section, hidden=hidden):
-            if not separator:
-                yield f',\n  {json.dumps(name)}: {opening}, "rows": ['
-            yield f"{separator}\n   {json.dumps(with_aliases(session, description.table, row), ensure_ascii=False)}"
-            separator = ","
-        if separator:
-            yield "]}"
+    separator = ""
+    for row in person_rows.iter_rows(session, description, or_(*applicable), hidden=hidden):
+        if not separator:
+            yield f',\n  {json.dumps(description.table)}: {opening}, "rows": ['
+        yield f"{separator}\n   {json.dumps(row, ensure_ascii=False)}"
+        separator = ","
+    if separator:
+        yield "]}"

@@ -11,7 +11,6 @@ from sqlalchemy import ColumnElement, Row, Table, func, literal, or_, select
 from sqlalchemy.orm import Session
 
 from web.administration.privacy.person import DataSubject
-from web.administration.privacy.sections import sections
 from web.administration.privacy.table_descriptions import ColumnKind, TableDescription
 from web.administration.privacy.tables import table
 
@@ -72,12 +71,11 @@ def contains_text(session: Session, column: ColumnElement[Any], text: str) -> Co
 def counts(
     session: Session, conditions: Iterable[tuple[TableDescription, ColumnElement[bool] | None]]
 ) -> dict[str, int]:
-    """Count the rows of several tables by their section in reports, with one statement."""
+    """Count the rows of several tables with one statement."""
     counted = {
-        name: select(func.count()).select_from(table_of(description)).where(condition, within).scalar_subquery()
+        description.table: select(func.count()).select_from(table_of(description)).where(condition).scalar_subquery()
         for description, condition in conditions
         if condition is not None
-        for name, within in sections(description.table).items()
     }
     return dict(zip(counted, session.execute(select(*counted.values())).one(), strict=True)) if counted else {}
 

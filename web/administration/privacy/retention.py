@@ -14,7 +14,6 @@ from sqlalchemy.orm import Session
 from engine import SYSTEM, ProcessEngine, SystemClock
 from web.administration.privacy.index_cleanup import clean_after_purge
 from web.administration.privacy.models import PrivacyAction
-from web.administration.privacy.sections import sections
 from web.administration.privacy.tables import table
 from web.core.config.settings import Settings
 from web.core.http import post_redirect_get
@@ -50,7 +49,6 @@ class RetentionRule:
     table: str
     before: dt.datetime
     expired_condition: ColumnElement[bool]
-    section: str = ""  # its name in reports, if that is not the table's
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,7 +66,7 @@ def rules(settings: Settings, now: dt.datetime) -> list[RetentionRule]:
         _rule("note_delivery", "created_at", now - settings.keep_notifications),
         _rule("web_task_draft", "updated_at", now - settings.keep_drafts),
         _rule("web_kept_page", "created_at", now - post_redirect_get.LIFETIME),
-        *_imports(now - IMPORT_RETENTION),
+        _rule("import_file", "changed_at", now - IMPORT_RETENTION),
         _books_of_drafts(now - DRAFT_BOOK_RETENTION),
         _rule("committee_pack", "made_at", now - PACK_RETENTION),
         _rule("web_draft_presence", "seen_at", now - dt.timedelta(days=1)),
@@ -101,9 +99,7 @@ def rules(settings: Settings, now: dt.datetime) -> list[RetentionRule]:
 def count_expired(engine: ProcessEngine, settings: Settings, store: DirectoryStore) -> list[ExpiredCount]:
     """Count the expired rows and files without changing anything."""
     with engine.reading() as read:
-        counts = [
-            ExpiredCount(rule.section or rule.table, _count(read.session, rule)) for rule in rules(settings, read.now)
-        ]
+        counts = [ExpiredCount(rule.table, _count(read.session, rule)) for rule in rules(settings, read.now)]
     counts.append(ExpiredCount(_ADDRESS_LOGS, len(expired_address_logs(settings.data_dir, SystemClock().now()))))
     return [*counts, ExpiredCount("files", sum(len(paths) for paths in _unused_file_batches(engine, store)))]
 
@@ -124,7 +120,7 @@ def purge_expired(
             removed += batch
             if progress is not None:
                 progress(removed, max(total, removed))
-        counts.append(ExpiredCount(rule.section or rule.table, count))
+        counts.append(ExpiredCount(rule.table, count))
     address_logs = expired_address_logs(settings.data_dir, SystemClock().now())
     for path in address_logs:
         path.unlink(missing_ok=True)
@@ -138,14 +134,6 @@ def purge_expired(
 
 def _rule(name: str, column: str, before: dt.datetime) -> RetentionRule:
     return RetentionRule(name, before, table(name).c[column] < before)
-
-
-def _imports(before: dt.datetime) -> list[RetentionRule]:
-    rule = _rule("import_file", "changed_at", before)
-    return [
-        RetentionRule(rule.table, before, rule.expired_condition & within, name)
-        for name, within in sections(rule.table).items()
-    ]
 
 
 def _ended_sessions(before: dt.datetime) -> RetentionRule:

@@ -20,19 +20,6 @@ from workflows.core.form_values import rows
 
 
 @dataclass(frozen=True, slots=True)
-class Panel:
-    """The format of `add_panel`, kept for extensions. It is shown among the documents of the task."""
-
-    id: str
-    title: str
-    template: str  # Empty if the panel only shows a warning.
-    context: Mapping[str, Any] = field(default_factory=dict)
-    open: bool = False
-    first: bool = False  # the same as `open`
-    warns: str = ""  # the template of a warning at the top of the page
-
-
-@dataclass(frozen=True, slots=True)
 class TaskSubject:
     """The subject of a task as its inbox row shows it, such as "แผนพัฒนาจังหวัดลำปาง" of "จังหวัดลำปาง"."""
 
@@ -42,7 +29,6 @@ class TaskSubject:
     history_url: str = ""  # Set if the subject's history spans more than one process instance.
 
 
-PanelMaker = Callable[[Any, Task], Panel | None]
 Contributor = Callable[[Any, Task], Contribution | None]
 """Takes the read context (services and session) and the task, and returns a contribution or None."""
 
@@ -104,15 +90,6 @@ class Panels:
         """
         self.contributors.append(Registration(order, contributor, frozenset(details)))
         self.contributors.sort(key=lambda registration: registration.order)
-
-    def add_panel(self, maker: PanelMaker, *, order: int) -> None:
-        """Show an extension's panel among the documents of a task. New code uses `contribute`."""
-
-        def contributor(reading: Any, task: Task) -> Contribution | None:
-            panel = maker(reading, task)
-            return Contribution("tasks/slots/legacy_panel.html", {"panel": panel}) if panel else None
-
-        self.contribute(contributor, order=order, details=["documents"])
 
     def add_subjects(self, finder: SubjectFinder) -> None:
         """Register a function that finds the subjects of business keys."""

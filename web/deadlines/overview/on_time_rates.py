@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from flask import render_template, url_for
+from flask import render_template
 from flask_babel import lazy_gettext as _l
-from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading
-from web.core.http.moved_pages import redirect_with_filters
 from web.core.inputs import OneOf, Query
 from web.core.pagination import UncountedPage
 from web.core.permissions import expect
@@ -70,14 +68,6 @@ def rates() -> str:
             region_name=region_name,
             **_cause_context(read, filters, filters.narrow_units(full_extent)),
         )
-
-
-@blueprint.get("/causes")
-@signed_in
-@describe_route(_l("Redirect to the causes of delay"), expect.ANY_USER)
-def causes() -> Response:
-    """Redirect the URL that earlier releases used for a page with only the causes."""
-    return redirect_with_filters(url_for("deadlines.rates"))
 
 
 def _cause_context(read: Reading, filters: DeadlineFilters, extent: VisibleUnits) -> dict[str, object]:

@@ -14,10 +14,8 @@ from typing import Any
 from flask import Blueprint, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
-from werkzeug.wrappers import Response
 
 from web.core.composition import reading
-from web.core.http.moved_pages import redirect_with_filters
 from web.core.http.preferences import select_locale
 from web.core.pagination import UncountedPage
 from web.core.permissions import expect
@@ -111,14 +109,6 @@ def index() -> str:
             min_units_for_board=MIN_UNITS_FOR_BOARD,
             address_of=deadline_url_prefix(),
         )
-
-
-@blueprint.get("/map")
-@signed_in
-@describe_route(_l("Redirect to the overdue map"), expect.ANY_USER)
-def country() -> Response:
-    """Redirect the URL that earlier releases used for a page with only the map."""
-    return redirect_with_filters(url_for("deadlines.index"))
 
 
 def place_name(place: DeadlineBoardUnit) -> str:

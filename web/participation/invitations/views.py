@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from flask import flash, redirect, url_for
+from flask import flash, redirect
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -27,7 +27,6 @@ from web.participation.invitations.page import (
     participation_chart,
     personal_url,
 )
-from web.participation.stakeholders.layout import unit_frame
 from workflows.participation.invitations import issuing, queries
 from workflows.participation.invitations.queries import InviteeRecords
 from workflows.participation.invitations.replies import record_reply
@@ -42,14 +41,6 @@ class InviteeFilter(Query):
 
     name = Code(name="q")
     reply = OneOf((*labels.REPLIES, "none"))
-
-
-@blueprint.get("")
-@signed_in
-@describe_route(_l("Meetings"), expect.UNIT_READERS)
-def index(unit: str) -> Response:
-    """Redirect to the list of all meetings."""
-    return redirect(url_for("committees.index", unit=unit_frame(unit).unit), 303)
 
 
 @blueprint.get(MEETING_PATH)

@@ -6,7 +6,6 @@ from web.plans.cycles import (  # noqa: F401  # they add their pages
     add_units,
     decisions,
     open_cycle,
-    remarks,
     reopen_intake,
     rescheduling,
     stage_board,

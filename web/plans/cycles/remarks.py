@@ -6,20 +6,11 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
-from flask import url_for
-from flask_babel import lazy_gettext as _l
-from werkzeug.wrappers import Response
-
-from web.core.composition import Reading, reading
-from web.core.http.moved_pages import redirect_with_filters
+from web.core.composition import Reading
 from web.core.inputs import Code, Query
 from web.core.pagination import CursorPage, cursor_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.partner_masking import mask_for_partner_by_key
-from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
-from web.plans.cycles.views import blueprint, read_board
 from workflows.plans.models import Cycle
 from workflows.plans.queries.remarks import RemarksOfPlan, RemarkStatus, remarks_for_plans
 from workflows.plans.queries.review.open_remarks import plans_with_open_remarks
@@ -57,13 +48,3 @@ def read_open_remarks(read: Reading, cycle: Cycle, units: Collection[str]) -> Op
         unanswered = tuple(entry for entry in plan.remarks if entry.remark.state == ObservationState.OPEN)
         plans[unit_of[plan.plan_key]] = mask_for_partner_by_key(read, plan.plan_key, replace(plan, remarks=unanswered))
     return OpenRemarks(plans, pagination, is_requested=bool(after) or query.section == "remarks")
-
-
-@blueprint.get("/<code>/remarks")
-@signed_in
-@describe_route(_l("Redirect to the open remarks of a cycle"), expect.CYCLE_VIEWERS)
-def remarks(code: str) -> Response:
-    """Redirect the URL that earlier releases used for a page of open remarks."""
-    with reading() as read:
-        read_board(read, code)
-    return redirect_with_filters(url_for("cycles.decisions", code=code, show="remarks"))

@@ -6,14 +6,12 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
-from flask import render_template, url_for
+from flask import render_template
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
-from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading
 from web.core.display.stages import STAGE_LABELS
-from web.core.http.moved_pages import redirect_with_filters
 from web.core.inputs import Many, OneOf, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -83,16 +81,6 @@ def show(code: str) -> str:
             funder=query.funder,
             funder_labels=FUNDER_LABELS,
         )
-
-
-@blueprint.get("/<code>/clusters")
-@signed_in
-@describe_route(_l("Redirect to the board of a cycle"), expect.CYCLE_VIEWERS)
-def overview(code: str) -> Response:
-    """Redirect the URL that earlier releases used for the counts by cluster."""
-    with reading() as read:
-        read_board(read, code)
-    return redirect_with_filters(url_for("cycles.cycle", code=code))
 
 
 def _cluster_row(group: ClusterGroup, opened: Collection[str]) -> ClusterRow:

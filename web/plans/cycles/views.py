@@ -15,11 +15,9 @@ from urllib.parse import urlencode
 from flask import Blueprint, render_template, url_for
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
-from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, current_or_new_reading, directory, reading
 from web.core.display.skipped_step_labels import skipped_step_labels_by_plan
-from web.core.http.moved_pages import redirect_with_filters
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
@@ -116,14 +114,6 @@ def restart_url(code: str, unit: str | None = None) -> str:
         if is_action_key(code):
             return url_for("action_plans.new", year=cycle.fiscal_year)
         return f"{url_for('cycles.new')}?{urlencode({'from': code})}"
-
-
-@blueprint.get("")
-@signed_in
-@describe_route(_l("Redirect to the list of plans"), expect.ANY_USER)
-def index() -> Response:
-    """Redirect the URL that earlier releases used for a list of cycles."""
-    return redirect_with_filters(url_for("plans.index"))
 
 
 @blueprint.get("/<code>/steps")

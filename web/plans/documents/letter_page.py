@@ -157,6 +157,7 @@ def _slots(context: Mapping[str, object]) -> Contribution:
     return Contribution("papers/slots/letters.html", context, _("Letters and minutes"))
 
 
+@blueprint.app_template_global()
 def letters_url(plan_key: str) -> str:
     """Return the URL of the letters on a plan's Documents tab."""
     return url_for("plans.plan", tab="documents", _anchor="letters", **plan_url_arguments(plan_key))

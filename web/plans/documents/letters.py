@@ -81,16 +81,6 @@ class LetterAction(Action):
     only_seal = Button()
 
 
-@blueprint.get(_LETTERS_URL)
-@signed_in
-@describe_route(_l("The letters and minutes of a plan"), expect.PLAN_VIEWERS)
-def letters(cycle: str, unit: str) -> Response:
-    """Redirect to the letters on the plan's Documents tab."""
-    with reading() as read:
-        key = visible_document(read, current_user, plan_key(cycle, unit)).plan_key
-    return redirect(letters_url(key), code=303)
-
-
 @blueprint.get(f"{_LETTERS_URL}/<kind>.<suffix>")
 @signed_in
 @describe_route(

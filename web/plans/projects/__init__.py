@@ -15,10 +15,9 @@ from web.plans.projects.call import intake_routes  # noqa: F401
 from web.plans.projects.call import views as call_views  # noqa: F401
 from web.plans.projects.cluster_offers import views as cluster_offers_views  # noqa: F401 - Registers routes.
 from web.plans.projects.cluster_offers.task_panels import install_panels
+from web.plans.projects.importing import views as importing_views  # noqa: F401
 from web.plans.projects.importing import (
-    legacy_columns,  # noqa: F401 - Registers routes.
     word_import,  # noqa: F401
 )
-from web.plans.projects.importing import views as importing_views  # noqa: F401
 
 __all__ = ["install_panels"]

@@ -89,10 +89,7 @@ def _release_fields(release: ReleasedYear) -> _Row:
 
 
 def _baht_fields(money: BudgetBreakdown) -> _Row:
-    amounts = {name: getattr(money, name) for name in ("budget", *MAIN_PARTS)}
-    amounts["returned_or_lapsed"] = money.returned + money.lapsed
-    amounts |= {name: getattr(money, name) for name in (*PARTS, *EXCESSES)}
-    return {f"{name}_baht": to_fixed_baht(satang) for name, satang in amounts.items()}
+    return {f"{name}_baht": to_fixed_baht(getattr(money, name)) for name in ("budget", *MAIN_PARTS, *PARTS, *EXCESSES)}
 
 
 def _district_fields(code: str, money: BudgetBreakdown) -> _Row:

@@ -21,7 +21,7 @@ from workflows.plans.states import CycleKind
 def test_the_list_of_plans_links_to_the_cycle_and_names_its_next_date(product: Product) -> None:
     product.clock.advance(days=11)  # the work plans were due on the seventh day
 
-    page = desk(product).get("/cycles", follow_redirects=True).text
+    page = desk(product).get("/plans").text
 
     assert "กำหนดถัดไป: หน่วยงานส่งข้อมูล" in page
     assert f'href="/cycles/{CYCLE}"' in page
@@ -63,7 +63,7 @@ def test_a_cycle_without_a_unit_of_ones_own_is_as_if_it_did_not_exist(product: P
     browser = product.browser("demo-th58-planner")  # Mae Hong Son is not in this cycle
 
     assert CYCLE not in browser.get("/plans").text
-    for path in ("", "/clusters", "/steps", "/remarks", "/calendar"):
+    for path in ("", "/steps", "/decisions", "/calendar"):
         assert browser.get(f"/cycles/{CYCLE}{path}").status_code == 404
         assert desk(product).get(f"/cycles/FY1-NEW{path}").status_code == 404
 
@@ -75,7 +75,7 @@ def test_the_address_filters_and_folds(product: Product) -> None:
 
     assert rows(browser.get(f"/cycles/{CYCLE}?state=late").text) == ["TH-50", "TH-51"]
     assert rows(browser.get(f"/cycles/{CYCLE}?cluster=NU1&state=on_time").text) == ["NU1", "TH-52"]
-    assert rows(browser.get(f"/cycles/{CYCLE}/clusters?q=ลำพูน", follow_redirects=True).text) == ["TH-51"]
+    assert rows(browser.get(f"/cycles/{CYCLE}?q=ลำพูน").text) == ["TH-51"]
     nothing = browser.get(f"/cycles/{CYCLE}?region=SOUTH").text
     assert "ไม่พบหน่วยงานตามเงื่อนไขที่เลือก" in nothing
     folded = browser.get(f"/cycles/{CYCLE}/steps?fold=NU1").text

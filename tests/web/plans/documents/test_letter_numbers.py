@@ -56,7 +56,7 @@ def test_the_number_reaches_the_letter_the_plan_and_the_audit_report(product, pl
         assert number in audited
         assert audited.count("notice-late") == alarms
         search_indexer(product.engine).run_due()
-        assert f"{plan}/letters" in planner.get(f"/search?q={serial}&group=letters").text
+        assert f"{plan}?tab=documents#letters" in planner.get(f"/search?q={serial}&group=letters").text
 
 
 def test_an_older_page_does_not_replace_a_letters_number(product, plan):

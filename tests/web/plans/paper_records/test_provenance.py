@@ -207,7 +207,7 @@ def test_the_secretary_prints_the_draft_and_the_governor_is_notified_of_the_sign
         assert WET in read(nan.browser("governor"), "/notifications")
         if letter == "invitation":
             assert WET in read(secretary, f"/plans/{nan.key}/invitation", '//p[@class="letter-close"]')
-            assert f'/plans/{nan.key}/letters"' not in secretary.get(f"/plans/{nan.key}/invitation").text
+            assert f'/plans/{nan.key}?tab=documents#letters"' not in secretary.get(f"/plans/{nan.key}/invitation").text
             assert WET in read(secretary, f"/plans/{nan.key}?tab=consultations", "//dl")
             nan.employ("auditor", "auditor@TH")
             assert WET in read(nan.browser("auditor"), "/audit?act=edition_decided")

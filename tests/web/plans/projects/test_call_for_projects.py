@@ -49,7 +49,7 @@ def import_drafts(browser, *rows):
 def test_a_proposal_counts_only_once_it_is_accepted_and_keeps_its_issue(drafting):
     engine, actor = drafting.engine, drafting.holder(AGRI).actor
     planner, office = drafting.browser(PLANNER), drafting.browser(actor.id)
-    assert office.get(CALL).status_code == 403
+    assert office.post(CALL).status_code == 403
     assert find_elements(office.get(PROJECTS_TAB), "//*[@data-not-invited]")
     assert AGRI in find_elements(planner.get(f"{CALL}/invite"), "//input[@checked]/@value")
     invitation = {"offices": AGRI, "due:day": "20", "due:month": "3", "due:year": "2569"}
@@ -57,7 +57,6 @@ def test_a_proposal_counts_only_once_it_is_accepted_and_keeps_its_issue(drafting
     (task,) = engine.tasks(process_id="project-call")
     assert f'"{PROPOSALS}"' in office.get(f"/tasks/{task.id}").text
     assert find_elements(office.get(PROJECTS_TAB), "//*[@class='empty']//a/@href") == [PROPOSALS]
-    assert office.get(f"{CALL}?page=2").location == f"{PROPOSALS}?drafts=2"
     plan(drafting, Item(uid="water", body=Issue(name="น้ำ")))
 
     (uid,) = import_drafts(office, ("ชื่อโครงการ", "ประเด็นการพัฒนา", "ปี 2571 (บาท)"), ("ฝาย", "น้ำ", 500_000))

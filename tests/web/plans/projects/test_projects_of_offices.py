@@ -13,7 +13,7 @@ from sqlalchemy import select
 
 from engine import TaskFilter
 from tests.support.imports.list_files import workbook
-from tests.support.imports.project_lists import HEADS, agency, take, upload
+from tests.support.imports.project_lists import HEADS, agency, choose_columns, take, upload
 from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.pages.page_text import texts_at
@@ -211,21 +211,19 @@ def test_columns_are_said_once_and_remembered_for_the_office(drafting: Product) 
     assert len(texts_at(asked, "//select[starts-with(@name, 'choice:column:')]")) == len(heads)
     with drafting.engine.reading() as read:
         assert "5678" not in read.session.get_one(StoredImport, int(address.rpartition("/")[2])).source
-    refused = planner.post(f"{address}/columns", {"column-1": "unit", "column-2": "year:x"})
-    assert (refused.status_code, len(texts_at(refused, "//*[@data-error-summary]"))) == (422, 1)
 
     staff = workbook(("ชื่อ - สกุล", "ตำแหน่ง", "หน่วยงาน"), ("นายก้อง สมมติ", "นักวิชาการเกษตร", "สำนักงานเกษตรจังหวัด"))
     other = planner.get(upload(planner, staff).location, follow_redirects=True)
     assert "ไม่น่าจะเป็นบัญชีโครงการ แต่น่าจะเป็นบัญชีรายชื่อบุคลากร" in texts_at(other, "//*[@data-other-kind]")[0]
     assert not texts_at(other, "//*[@id='take']")
 
-    chosen = {"column-0": "name", "column-1": "unit", "column-2": "year:2028", "column-3": "year:2029"}
-    shown = planner.get(planner.post(f"{address}/columns", chosen).location)
+    shown = planner.get(choose_columns(planner, address, A="name", B="unit", C="year:2028", D="year:2029").location)
     assert (texts_at(shown, "//*[@data-line]/h2"), "2,800,000" in texts_at(shown, "//*[@data-read]")[0]) == (
         ["สร้างฝาย"],
         True,
     )
     assert "(สี)" in texts_at(shown, "//*[@data-notices]")[0]
+    take(planner, address)
     variant = upload(planner, workbook(heads[3::-1], (100_000, 1, "แขวง", "ถนน"))).location
     again = planner.get(planner.post(f"/imports/{variant.rpartition('/')[2]}/choices", {"act": "reuse"}).location)
     assert (texts_at(again, "//*[@data-line]/h2"), bool(texts_at(again, "//*[@data-remembered]"))) == (["ถนน"], True)
@@ -240,12 +238,10 @@ def test_columns_are_said_once_and_remembered_for_the_office(drafting: Product) 
     nameless = workbook(("ชุดโครงการ", "เรื่อง", "ตัวชี้วัด", "ปี 2571", "ปี 2572"), ("น้ำ", "ฝาย", "พื้นที่รับน้ำ", 9000, 9000))
     assert "data-unrecognised" in planner.get(upload(planner, nameless).location).text, "its money is no indicator"
     misread = upload(planner, workbook(("โครงการ", "ชื่อเต็ม", "ปี 2571"), ("ก.1", "ขุดสระ", 90_000))).location
-    planner.post(f"{misread}/columns", {"column-1": "name"})
+    choose_columns(planner, misread, A="ignore", B="name")
     assert texts_at(planner.get(misread), "//*[@data-line]/h2") == ["ขุดสระ"]
     figures = upload(planner, workbook(("สิ่งที่วัด", "ก่อน", "หลัง"), ("พื้นที่ป่า", 12.5, 13))).location
-    planner.post(
-        f"{figures}/columns?kind=indicators", {"column-0": "measure", "column-1": "year:2024", "column-2": "year:2025"}
-    )
+    choose_columns(planner, figures, kind="indicators", A="measure", B="year:2024", C="year:2025")
     take(planner, figures)
     (forest,) = plan(drafting).every(Indicator)
     assert (forest.body.name, {one.year: one.actual for one in forest.body.values}) == ("พื้นที่ป่า", {2024: 12.5, 2025: 13})

@@ -1,13 +1,9 @@
 """The fixed layout of the task page: what features can contribute, and what loads on demand."""
 
-from pathlib import Path
-
 from jinja2 import ChoiceLoader, DictLoader
 from lxml import html
 
-import web
 from web.core.composition import EXTENSION
-from web.core.task_panels.registry import Panel
 from web.core.task_panels.slots import Contribution
 
 
@@ -67,19 +63,3 @@ def test_a_detail_is_computed_on_demand_and_opens_with_or_without_scripts(office
     assert (part.tag, part.xpath("string(//*[@data-costly])")) == ("details", "loaded")
     assert not opened(office, task, "?detail=unknown").xpath("//details[@data-detail]")
     assert office.engine.task(task.id).assignee is None
-
-
-def test_the_panel_of_an_extension_moves_into_the_slots(office):
-    panel = Panel("old", "Title", "body.html", {"text": "kept"}, first=True, warns="warning.html")
-    panels = with_templates(office, body="<p>{{ context.text }}</p>", warning="check {{ panel.title }}")
-    panels.add_panel(lambda *_: panel, order=1)
-
-    page = opened(office, office.start())
-
-    assert page.xpath("//*[@data-detail='documents']/section/*/text()") == ["Title", "kept"]
-    assert page.xpath("//*[@data-concerns]//li/div/text()") == ["check Title"]
-
-
-def test_the_application_registers_no_panel():
-    sources = Path(web.__file__).parent.rglob("*.py")
-    assert [path.name for path in sources if ".add_panel(" in path.read_text(encoding="utf-8")] == []

@@ -47,8 +47,6 @@ def test_each_number_leads_to_those_plans(office: Office, admin: Browser) -> Non
     }
     (card,) = html.fromstring(admin.get(f"/processes/{version}?view=whole").text).xpath("//*[@data-map-step='draft']")
     assert (card.xpath("a/@href"), card.xpath("*[@data-tone]/text()")) == ([address], ["ดำเนินการ 2", "เกินกำหนด 1"])
-    assert admin.get(f"/processes/{version}/steps/draft?only=late").location == f"{address}&only=late"
-    assert admin.get(f"/processes/{version}?state=active").location == f"/processes/{version}/history?state=active"
     assert set(runs_in(admin.get(f"/processes/{version}?cases=all").text)) == {late, in_time, further.instance_id}
     everyone = admin.get(address).text
     assert runs_in(everyone) == [late, in_time]
@@ -106,7 +104,7 @@ def test_a_plan_becomes_late_without_anybody_touching_it(office: Office, admin: 
     assert tokens(office.browser("admin").get(f"/processes/{version}").text)["draft"][1][0] == "เกินกำหนด 1"
 
 
-@pytest.mark.parametrize("address", ["/steps/nothing", "/steps/draft?only=x", "?stage=x", "?step=x", "?only=x"])
+@pytest.mark.parametrize("address", ["?stage=x", "?step=x", "?only=x"])
 def test_what_is_no_step_or_list_is_not_found(office: Office, admin: Browser, address: str) -> None:
     assert admin.get(f"/processes/{newest(office)}{address}").status_code == 404
 

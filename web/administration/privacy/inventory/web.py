@@ -114,7 +114,7 @@ TABLES: Final = (
     table(
         "import_remembered_choice",
         Treatment.NONE,
-        "plain:office,kind,layout,aspect,heading,value,former_heading,former_field",
+        "plain:office,kind,layout,aspect,heading,value",
         NO_PERSONAL_DATA,
     ),
     table(

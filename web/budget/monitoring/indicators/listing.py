@@ -31,9 +31,9 @@ class IndicatorList(NamedTuple):
     selected_filter: str
 
 
-def indicators_url(year_id: int, show: str = "", page: int | None = None) -> str:
+def indicators_url(year_id: int) -> str:
     """Return the URL of a year's indicators."""
-    return url_for("evaluation.year", year_id=year_id, show=show or None, page=page, _anchor="indicators")
+    return url_for("evaluation.year", year_id=year_id, _anchor="indicators")
 
 
 def load_indicator_list(read: Reading, year: BudgetYear) -> IndicatorList:

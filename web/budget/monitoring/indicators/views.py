@@ -14,7 +14,6 @@ from web.budget.monitoring.indicators import labels
 from web.budget.monitoring.indicators.forms import ActualForm
 from web.budget.monitoring.indicators.listing import IndicatorQuery, indicators_url
 from web.core.composition import Reading, current_access, reading
-from web.core.pagination import int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
@@ -26,16 +25,6 @@ from workflows.data.permissions import DataAccess
 blueprint: Final = Blueprint("plan_indicators", __name__, url_prefix="/budget/<int:year_id>/indicators")
 set_access_heading(blueprint, "budget")
 blueprint.record_once(lambda state: state.app.jinja_env.globals.update(indicator_words=labels))
-
-
-@blueprint.get("")
-@signed_in
-@describe_route(_l("Indicators"), expect.UNIT_READERS)
-def index(year_id: int) -> Response:
-    """Redirect to the year's results, which list the indicators."""
-    with reading() as read:
-        load_readable_year(read, year_id)
-    return redirect(indicators_url(year_id, IndicatorQuery().show, int_cursor("page")), code=303)
 
 
 @blueprint.get("/values")

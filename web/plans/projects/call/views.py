@@ -10,7 +10,6 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import reading, transact
-from web.core.pagination import int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
@@ -53,16 +52,6 @@ def answer_proposals(cycle: str, unit: str) -> Response:
     flash(_("Proposals answered: %(count)s", count=len(saved.result)), "done")
     mention_late_referral(key, form, len(saved.result))
     return redirect(received_url(cycle, unit), code=303)
-
-
-@blueprint.get("/call", endpoint="call")
-@signed_in
-@describe_route(_l("Call for projects"), expect.PROVINCE_DRAFT_EDITORS)
-def show_call(cycle: str, unit: str) -> Response:
-    """Redirect to the list of proposals, which has the drafts."""
-    with reading() as read:
-        require_call(read, cycle, unit)
-    return redirect(url_for(".proposals", cycle=cycle, unit=unit, drafts=int_cursor("page")), code=303)
 
 
 @blueprint.post("/call")

@@ -4,7 +4,6 @@ from tests.web.core.record_forms.routes import CHANGES_STATE, OWN_DATA, READS, N
 from web.notifications.template_form import TemplateForm
 
 ROUTES = {
-    "notifications.read_one": NoOverwrite("It only marks the sender's own messages as read."),
     "notifications.read_all": NoOverwrite("It only marks the sender's own messages as read."),
     "notification_settings.save": OWN_DATA,
     "notification_settings.add_mute": OWN_DATA,

@@ -66,7 +66,6 @@ ROUTES = {
     "projects.end_call": NoOverwrite("It ends the offices' tasks, and keeps their drafts and proposals."),
     "projects.explain_disagreement": ADDS,
     "projects.invite_offices": NoOverwrite("It starts new tasks, and a replaced task stays in the history."),
-    "projects.list_map": NoOverwrite("It changes how a preview reads its file, and nothing in the plan."),
     "projects.list_submit": READS,
     "projects.list_take": OwnVersion(
         "seen", "test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_again"
