@@ -3,19 +3,19 @@
 For SQLite and for PostgreSQL: instances at every kind of wait, a planning year at half-time, a plan with its documents,
 running cases on shipped and on edited diagrams, a province and its cluster with their records, an office with its own
 templates, diagrams from the step dialog, contracts beside sheets, and accepted offers. The fixture also holds the
-deployed files, an uploaded file, sealed letters and exchange files, a manifest with the expected outcomes, and the
-interface that the version offers to programs.
+deployed files, an uploaded file, sealed letters and exchange files, and a manifest with the expected outcomes.
 
 - `manifest.json` describes the cases and records, with the release's own results. These include wrong ones, so a test
   that expects a corrected figure names it.
 - `documents.json` has the hashes of a submitted plan's content, documents and letters.
 - `sealed/` has sealed letters and exchange files with their certificates, but no private key.
 - `customised.json` and `data/` have the results of an office's own templates, and its file store.
-- `json_output.json` and `inputs/` have command lines, their input files and the fields that they print with `--json`.
-- `promises.json` is the public interface.
 
 Older fixtures lack some of these, and those of development builds are named after their commits. Version 1.0.0 is
 commit `2fb75b350`, whose fixture supplements the one named `1.0.0`.
+
+The command also replaces the recorded interface in `tests/fixtures/interface/` with this release's: `promises.json`, and
+the command lines in `json_output.json` with their `inputs/` and the fields that they print with `--json`.
 """
 
 from __future__ import annotations
@@ -47,7 +47,7 @@ from tests.upgrades import (
     spending,
     story,
 )
-from tests.upgrades.promises import offered
+from tests.upgrades.promises import INTERFACE, PROMISES, offered
 from tests.upgrades.records import UNITS
 from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 
@@ -55,7 +55,6 @@ _DEPLOYED: Final = (
     "SELECT d.key, d.version, f.name, r.content FROM bpm_process_definition d"
     " JOIN bpm_bundle_file f ON f.definition_id = d.id JOIN bpm_resource r ON r.sha256 = f.sha256"
 )
-PROMISES: Final = "promises.json"
 RELEASES: Final = Path(__file__).resolve().parents[1] / "fixtures" / "releases"
 CHECKSUMS: Final = RELEASES.with_name("release_checksums.json")
 
@@ -79,7 +78,13 @@ def build(version: str) -> Path:
         unfinished = Path(place, version)  # A build that fails leaves nothing among the releases.
         unfinished.mkdir()
         _fill(unfinished, binaries, Path(place))
+        interface = Path(place, "interface")
+        json_output.record(unfinished, interface, Path(place, "commands"))
+        promises = json.dumps(offered(), ensure_ascii=False, indent=1, sort_keys=True)
+        (interface / PROMISES.name).write_text(promises + "\n", "utf-8")
         shutil.copytree(unfinished, folder)
+        shutil.rmtree(INTERFACE)
+        shutil.copytree(interface, INTERFACE)
     checksums = json.loads(CHECKSUMS.read_text("utf-8")) | {version: checksum(folder)}
     CHECKSUMS.write_text(json.dumps(checksums, indent=1) + "\n", "utf-8")
     return folder
@@ -119,8 +124,6 @@ def _fill(folder: Path, binaries: Path, place: Path) -> None:
     if missing := cases.processes_without_case(manifest):
         raise SystemExit(f"Expected a running case of every shipped process, but found none of {sorted(missing)}.")
     (folder / "manifest.json").write_text(json.dumps(manifest, ensure_ascii=False, indent=1) + "\n", "utf-8")
-    (folder / PROMISES).write_text(json.dumps(offered(), ensure_ascii=False, indent=1, sort_keys=True) + "\n", "utf-8")
-    json_output.record(folder, place / "commands")
 
 
 def _write(url_of: Callable[[str], str], keep: Callable[[str, str], None], folder: Path, kind: str) -> dict[str, Any]:

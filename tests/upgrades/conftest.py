@@ -28,7 +28,7 @@ MANIFESTS = {
     folder.name: json.loads((folder / "manifest.json").read_text("utf-8")) for folder in sorted(RELEASES.iterdir())
 }
 VERSIONS = [version for version, manifest in MANIFESTS.items() if "supplements" not in manifest]
-"""The complete fixtures. A supplement holds only what its commit offers and stores beyond another fixture."""
+"""The complete fixtures. A supplement holds only what its commit stores beyond another fixture."""
 BRIEF = ["c1dc1fab1", "1.0.0", "1.1.0"]
 """The releases that run only the tests that name them, because the other tests would repeat an earlier release's."""
 IN_DEPTH = [version for version in VERSIONS if version not in BRIEF]

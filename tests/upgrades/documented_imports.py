@@ -1,4 +1,4 @@
-"""Finds the Python names that the manual tells people to use."""
+"""Finds the Python names that the manual tells users to use. The pages for contributors promise nothing."""
 
 import re
 
@@ -11,12 +11,13 @@ _DOTTED_NAME = re.compile(rf"`({_MODULE}\.\w+)[`(]")
 _NAMES_FROM_MODULE = re.compile(rf"((?:`\w+(?:\([^`]*\))?`(?:,|\s+or|\s+and)?\s+)+)from\s+`({_MODULE})`")
 # The engine's logger. A module of this name exists only if `saanphaen` is imported before `engine`.
 _LOGGERS = {"saanphaen.engine"}
+_FOR_CONTRIBUTORS = ("CONTRIBUTING.md", "CHANGELOG.md", "docs/architecture.md", "docs/development/", "docs/recipes/")
 
 
 def documented_imports():
     """Return the dotted names in examples and in the text. Some of them, such as `saanphaen.log`, name files."""
     names = set()
-    for page in PAGES:
+    for page in (page for page in PAGES if not page.startswith(_FOR_CONTRIBUTORS)):
         for module, imports in _FROM_IMPORT.findall("\n".join(python_examples(page))):
             names.update(f"{module}.{name}" for name in re.findall(r"(?:^|[(,])\s*(\w+)", imports))
         text = (ROOT / page).read_text("utf-8")

@@ -1,6 +1,6 @@
 """Records the JSON that a release's commands print, and runs the same command lines with later code.
 
-The fixture stores each command line and its input files, so a change to this module affects only new fixtures.
+The recording has each command line and its input files, so a change to this module affects only the next one.
 """
 
 import gzip
@@ -80,18 +80,18 @@ _COMMAND_LINES = {
 """The command lines for each database. They run in this order, so an export shows what an import has added."""
 
 
-def record(release, work_dir):
-    """Write the input files into a release's fixture, and record the fields that the commands print."""
-    _write_inputs(release / "inputs")
-    outputs = run_commands(release, _COMMAND_LINES, work_dir)
-    recorded = {"outputs": outputs, "not_recorded": NOT_RECORDED}
-    (release / RECORDED).write_text(json.dumps(recorded, ensure_ascii=False, indent=1) + "\n", "utf-8")
+def record(release, interface, work_dir):
+    """Write the input files into the folder `interface`, and record there the fields that the commands print."""
+    _write_inputs(interface / "inputs")
+    outputs = run_commands(release, interface, _COMMAND_LINES, work_dir)
+    recorded = {"release": release.name, "outputs": outputs, "not_recorded": NOT_RECORDED}
+    (interface / RECORDED).write_text(json.dumps(recorded, ensure_ascii=False, indent=1) + "\n", "utf-8")
 
 
-def run_commands(release, command_lines, work_dir):
+def run_commands(release, interface, command_lines, work_dir):
     """Run command lines with `--json` on upgraded copies of a release's databases, and return their fields."""
-    for folder in ("inputs", "files", "sealed"):
-        copytree(release / folder, work_dir / folder)
+    for folder in (interface / "inputs", release / "files", release / "sealed"):
+        copytree(folder, work_dir / folder.name)
     outputs = {}
     with chdir(work_dir), socket.socket() as closed_port:
         closed_port.bind(("127.0.0.1", 0))  # `doctor` must not reach a web server that runs on this machine.
@@ -154,6 +154,6 @@ def _write_inputs(folder):
     )
     files["spending.xlsx"] = spending.report_file()
     files["staff.xlsx"] = staff_list_pages.workbook(*staff_list_pages.GOOD)
-    folder.mkdir()
+    folder.mkdir(parents=True)
     for name, content in files.items():
         (folder / name).write_bytes(content)

@@ -1,7 +1,6 @@
-"""What a version offers to programs: `engine`, documented imports, commands, routes, the HTTP APIs and settings.
+"""What a version's manual offers to programs: the engine, imports, commands, routes, the HTTP APIs and settings.
 
-A release keeps its own as `promises.json` beside the databases that it leaves behind; `test_promises.py` holds every
-later version against them.
+The last release's are recorded in `PROMISES`, and `test_promises.py` compares the present code with them.
 """
 
 from __future__ import annotations
@@ -12,6 +11,7 @@ import pkgutil
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from collections.abc import Set as AbstractSet
+from pathlib import Path
 from typing import Any
 
 import click
@@ -25,7 +25,11 @@ from web.core.config.settings import PREFIX, Settings
 from web.core.display.people_directory import OrganizationDirectory
 from workflows.install import open_engine
 
+INTERFACE = Path(__file__).resolve().parents[1] / "fixtures" / "interface"
+PROMISES = INTERFACE / "promises.json"
 Told = dict[str, Any]
+# The routes for programs, outside the HTTP APIs: /healthz, /metrics, /line/events and files such as /p/data/7.csv.
+_FOR_PROGRAMS = re.compile(r"/healthz|/metrics|/line/events|/p/.*\.(csv|json|rdf)")
 _ANY = ("**", "*…")
 _MARKS = {
     inspect.Parameter.KEYWORD_ONLY: "*",
@@ -142,7 +146,7 @@ def _routes(opened: engine.ProcessEngine) -> Told:
     found: Told = {}
     for rule in create_app(settings, engine=opened, people=OrganizationDirectory()).url_map.iter_rules():
         found.setdefault(rule.rule, set()).update((rule.methods or set()) - {"HEAD", "OPTIONS"})
-    return {path: sorted(methods) for path, methods in sorted(found.items())}
+    return {path: sorted(methods) for path, methods in sorted(found.items()) if _FOR_PROGRAMS.fullmatch(path)}
 
 
 def _settings() -> Told:
@@ -162,10 +166,10 @@ def broken(was: dict[str, Told], present: dict[str, Told]) -> Iterator[str]:
     """Yield what an earlier version promised and the present one does not keep."""
     for name, told in was["engine"].items():
         yield from _broken_name(f"engine.{name}", told, present["engine"].get(name))
-    imports = imported(was.get("imports", ()))  # a name must stay even if the manual no longer mentions it
-    for name, description in was.get("imports", {}).items():
+    imports = imported(was["imports"])  # a name must stay even if the manual no longer mentions it
+    for name, description in was["imports"].items():
         yield from _broken_name(name, description, imports.get(name))
-    yield from broken_operations(was.get("api", {}), present["api"])
+    yield from broken_operations(was["api"], present["api"])
     for path, told in was["commands"].items():
         yield from _broken_command(path, told, present["commands"].get(path))
     yield from (f"{method} {path}: gone" for method, path in sorted(_addresses(was) - _addresses(present)))

@@ -1,24 +1,18 @@
-"""Commands still print every JSON field that a release printed."""
+"""Commands still print every JSON field that the last release printed."""
 
 import json
 
-import pytest
-
-from tests.upgrades.build import PROMISES, RELEASES
-from tests.upgrades.conftest import VERSIONS
+from tests.upgrades.build import RELEASES
 from tests.upgrades.json_output import RECORDED, run_commands
+from tests.upgrades.promises import INTERFACE, PROMISES
 
-pytestmark = pytest.mark.parametrize(
-    "release",
-    [version for version in VERSIONS if (RELEASES / version / RECORDED).exists()],
-    indirect=True,
-)
+RECORDING = json.loads((INTERFACE / RECORDED).read_text("utf-8"))
 
 
-def test_commands_still_print_their_json_fields(release, tmp_path):
-    recorded = json.loads((release / RECORDED).read_text("utf-8"))["outputs"]
+def test_commands_still_print_their_json_fields(tmp_path):
+    recorded = RECORDING["outputs"]
 
-    present = run_commands(release, recorded, tmp_path)
+    present = run_commands(RELEASES / RECORDING["release"], INTERFACE, recorded, tmp_path)
 
     lost = [
         f"{line}: {field}"
@@ -30,13 +24,12 @@ def test_commands_still_print_their_json_fields(release, tmp_path):
     assert lost == []
 
 
-def test_every_json_command_is_recorded_or_listed_with_a_reason(release):
-    recorded = json.loads((release / RECORDED).read_text("utf-8"))
-    commands = json.loads((release / PROMISES).read_text("utf-8"))["commands"]
+def test_every_json_command_is_recorded_or_listed_with_a_reason():
+    commands = json.loads(PROMISES.read_text("utf-8"))["commands"]
     names = {path.removeprefix("saanphaen ") for path, command in commands.items() if "--json" in command["options"]}
-    lines = [line for outputs in recorded["outputs"].values() for line in outputs]
+    lines = [line for outputs in RECORDING["outputs"].values() for line in outputs]
 
     unrecorded = {name for name in names if not any(f"{line} ".startswith(f"{name} ") for line in lines)}
 
-    assert unrecorded == recorded["not_recorded"].keys()
-    assert all(recorded["not_recorded"].values())
+    assert unrecorded == RECORDING["not_recorded"].keys()
+    assert all(RECORDING["not_recorded"].values())

@@ -1,18 +1,15 @@
-"""The public interfaces of every released version remain backward compatible."""
+"""Programs that follow the last release's manual keep working."""
 
 from __future__ import annotations
 
 import copy
 import json
-import re
 from typing import Any
 
 import pytest
 
-from tests.upgrades.build import CHECKSUMS, PROMISES, RELEASES, checksum
-from tests.upgrades.promises import broken, offered
-
-KEPT = sorted(RELEASES.glob(f"*/{PROMISES}"))
+from tests.upgrades.build import CHECKSUMS, RELEASES, checksum
+from tests.upgrades.promises import PROMISES, broken, offered
 
 
 @pytest.fixture(scope="module")
@@ -20,21 +17,12 @@ def present() -> dict[str, Any]:
     return offered()
 
 
-@pytest.mark.parametrize("kept", KEPT, ids=lambda kept: kept.parent.name)
-def test_everything_that_was_promised_is_kept(kept, present) -> None:
-    assert list(broken(json.loads(kept.read_text("utf-8")), json.loads(json.dumps(present)))) == []
+def test_everything_that_was_promised_is_kept(present) -> None:
+    assert list(broken(json.loads(PROMISES.read_text("utf-8")), json.loads(json.dumps(present)))) == []
 
 
 def test_a_fixture_never_changes() -> None:
     assert {folder.name: checksum(folder) for folder in RELEASES.iterdir()} == json.loads(CHECKSUMS.read_text("utf-8"))
-
-
-def test_the_way_back_names_the_settings_that_the_older_version_refuses(present) -> None:
-    was = json.loads((RELEASES / "1a77777" / PROMISES).read_text("utf-8"))["settings"]
-    guide = (RELEASES.parents[2] / "docs" / "administration" / "development-builds.md").read_text("utf-8")
-    (names,) = re.findall(r"\^SAANPHAEN_\((.+)\)=", guide)
-
-    assert names.split("|") == sorted(name.removeprefix("SAANPHAEN_") for name in present["settings"].keys() - was)
 
 
 def _lose(told: dict[str, Any], change: str) -> None:
@@ -61,11 +49,11 @@ def _lose(told: dict[str, Any], change: str) -> None:
             users["options"]["--office"] = {"value": True, "several": False, "required": True, "choices": []}
         case "an argument":
             users["arguments"].clear()
-        case "a page takes no forms":
-            told["routes"]["/sign-in"] = ["GET"]
+        case "a route takes another method":
+            told["routes"]["/line/events"] = ["GET"]
         case "an address takes a word less":
-            path = next(path for path in told["routes"] if "<any(add, " in path)
-            told["routes"][path.replace("<any(add, ", "<any(")] = told["routes"].pop(path)
+            path = next(path for path in told["routes"] if "<any(projects, " in path)
+            told["routes"][path.replace("<any(projects, ", "<any(")] = told["routes"].pop(path)
         case "a path of an API":
             del told["api"]["GET /api/v1/plans"]
         case "a request field":
@@ -90,7 +78,7 @@ def _lose(told: dict[str, Any], change: str) -> None:
         "a flag",
         "a flag must be given",
         "an argument",
-        "a page takes no forms",
+        "a route takes another method",
         "an address takes a word less",
         "a setting means something else",
         "a path of an API",

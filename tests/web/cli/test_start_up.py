@@ -42,7 +42,7 @@ def test_the_areas_load_their_rare_parts_on_first_use():
 
 
 def test_reading_a_list_loads_neither_the_interpreter_nor_the_plans():
-    file = RELEASE / "inputs" / "staff.xlsx"
+    file = RELEASE.parents[1] / "interface" / "inputs" / "staff.xlsx"
 
     output, modules = output_and_modules(RUN_COMMAND, "read", "staff", file, "--province", "TH-52", "--json")
 

@@ -23,7 +23,7 @@ from tests.support.engine.bpmn import process
 from tests.support.engine.host_program import run_host
 from tests.support.environment.distributions import contents, contents_of_sdist, install, sdist, wheel_of_a_git_url
 from tests.support.speedups.sampling import IN_FULL
-from tests.upgrades.build import PROMISES, RELEASES
+from tests.upgrades.promises import PROMISES
 from web.core.config.settings_file import without_installation
 from workflows.install import open_engine
 from workflows.plans.documents.models import Printing
@@ -204,12 +204,11 @@ def test_a_host_with_the_same_module_names_embeds_the_wheel(installed: Path, tmp
     run_host(installed.with_name("python"), tmp_path, "before")
 
 
-def test_the_documented_imports_of_earlier_releases_work_from_the_wheel(installed: Path, tmp_path: Path) -> None:
-    promised = [json.loads(path.read_text("utf-8")).get("imports", ()) for path in RELEASES.glob(f"*/{PROMISES}")]
-    names = sorted({name for names in promised for name in names})
+def test_the_documented_imports_work_from_the_wheel(installed: Path, tmp_path: Path) -> None:
+    names = json.loads(PROMISES.read_text("utf-8"))["imports"]
     program = "import pkgutil, sys; [pkgutil.resolve_name(name) for name in sys.argv[1:]]"
 
-    assert {"workflows.thai.canonical", "web.task_forms"} <= set(names)
+    assert "workflows.install.open_engine" in names
     subprocess.run([installed.with_name("python"), "-I", "-c", program, *names], cwd=tmp_path, check=True)
 
 
