@@ -32,13 +32,13 @@ REASONS = {
     "web/core/record_forms/parameters.py": "It implements the hidden fields of declared forms.",
     "web/core/record_forms/uploads.py": "It implements the file fields of declared forms.",
     "web/deadlines/holidays/imports.py": "It receives an upload and the ticked rows of its preview.",
+    "web/conversions/steps/step_007_stored_forms/staffing_forms.py": "It reads a stored form in place of the request.",
     "web/imports/flow.py": "It receives the uploaded files of every import.",
     "web/imports/importer.py": "It passes the options of an upload to the importer's reader.",
     "web/imports/views.py": "It receives the grid in which the user corrects how a sheet is read.",
     "web/organization/accounts/reauthentication.py": (
         "It carries any submitted form through the identity confirmation page."
     ),
-    "web/organization/approvals/stored_forms.py": "It reads a stored form in place of the request.",
     "web/organization/staffing/staff_import/views.py": (
         "It receives the answers for each row of an uploaded staff list."
     ),

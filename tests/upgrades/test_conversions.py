@@ -8,12 +8,15 @@ import pytest
 from sqlalchemy import select
 
 from engine import DatabaseUnavailable, InvalidArgument, ProcessEngine
-from tests.support.core.conversions import make_pending
+from tests.support.core.conversions import make_pending, run_conversion
 from web.conversions import runner
 from web.conversions.conversion import Conversion
 from web.conversions.pending import pending_conversions, step_modules
 from workflows.core.models import DataConversion, Setting
 from workflows.install import open_engine
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.models import Preference
+from workflows.notifications.preference_commands import get_preferences
 
 KEYS = [("record", number) for number in range(7)]
 
@@ -95,3 +98,25 @@ def test_a_conversion_that_needs_the_settings_waits_for_the_command(database_url
 
     with closing(ProcessEngine.open(database_url)) as engine, engine.reading() as read:
         assert pending_conversions(read.session) == [2]
+
+
+@pytest.mark.parametrize(
+    ("choices", "digest", "channels", "timing"),
+    [
+        ('{"*": ["email"], "proposal_decided": []}', True, (), "morning"),
+        ('{"*": [], "proposal_decided": ["line"]}', False, ("line",), "at_once"),
+        ('{"proposal_decided": [], "not_migrated": ["email"]}', True, ("email",), "morning"),
+    ],
+)
+def test_older_notification_settings_keep_their_meaning(sqlite_url, choices, digest, channels, timing):
+    with closing(open_engine(sqlite_url)) as engine:
+        with engine.unit_of_work() as uow:
+            uow.session.add(
+                Preference(person_id="a", choices=choices, digest=digest, language="th", changed_at=uow.now)
+            )
+
+        run_conversion(engine, "notification_preferences")
+
+        with engine.reading() as read:
+            preferences = get_preferences(read.session, "a")
+    assert (preferences.channels(MessageKind.NOT_MIGRATED), preferences.new_tasks) == (channels, timing)

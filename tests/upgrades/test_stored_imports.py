@@ -1,4 +1,4 @@
-"""Previews that were stored before the shared import flow keep their URLs and can be imported.
+"""Previews that were stored before the shared import flow can be imported.
 
 The fixture holds the rows that uploads left in the tables of commit 7c84de6d. Its opinions and its staff list share id 1.
 """
@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 from sqlalchemy import select
 
+from tests.support.core.conversions import run_conversion
 from tests.support.imports.list_files import workbook
 from tests.support.imports.old_imports import migrate_in
 from tests.support.imports.project_lists import choose_columns, upload
@@ -33,12 +34,13 @@ def test_stored_previews_of_every_kind_survive_the_upgrade(database_url, tmp_pat
         unrecognised = rows["web_content_list"].pop(2)
         migrate_in(product.engine, **rows)
         migrate_in(product.engine, web_content_list=[unrecognised])  # The others also pass through a downgrade.
+        run_conversion(product.engine, "import_results")
         planner, admin = product.browser(PLANNER), product.browser("demo-th-system-admin")
         assert texts_at(planner.get(f"{LAMPANG}/import/3"), "//*[@data-unrecognised]")
         choose_columns(planner, f"{LAMPANG}/import/3", kind="projects", A="name", B="year:2028")
 
         for browser, url, action, shown in (
-            (planner, f"{DESK}/import/1", "/import/7", "ขอฝายเพิ่ม"),
+            (planner, f"{DESK}/import/7", "/import/7", "ขอฝายเพิ่ม"),
             (planner, f"{LAMPANG}/import/2", "/import/2", "900,000"),
             (planner, f"{LAMPANG}/import/3", "/import/3", "800,000"),
             (planner, f"{LAMPANG}/import/text/4", "/text/4", "ป่าไม้"),

@@ -23,7 +23,7 @@ class Installation:
 
     def __init__(self, engine: ProcessEngine, settings: Settings | None) -> None:
         self.engine = engine
-        self._settings = settings
+        self.given_settings = settings  # None in `open_engine`
 
     @property
     def settings(self) -> Settings:
@@ -32,13 +32,13 @@ class Installation:
         Raises:
             DatabaseUnavailable: The upgrade was started without settings.
         """
-        if self._settings is None:
+        if self.given_settings is None:
             raise DatabaseUnavailable(
                 "Expected the installation's settings, which a conversion of its data needs, but `open_engine` has"
                 " none; finish the upgrade with `saanphaen db upgrade`.",
                 reason="needs_settings",
             )
-        return self._settings
+        return self.given_settings
 
     @cached_property
     def files(self) -> DirectoryStore:

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import DatabaseUnavailable
+from engine import DatabaseUnavailable, has_only_engine_tables, open_database
 from web.conversions import steps
 from workflows.core.models import DataConversion
 from workflows.organization.geography import NATION
@@ -35,6 +35,16 @@ def pending_conversions(session: Session) -> list[int]:
     finished = set(session.scalars(select(DataConversion.number).where(DataConversion.finished_at.is_not(None))))
     pending = [number for number in step_modules() if number not in finished]
     return pending if pending and session.get(Unit, NATION) is not None else []
+
+
+def read_pending_conversions(url: str) -> list[int]:
+    """Return the unfinished conversions of a database whose schema is up to date. An engine-only one has none."""
+    database = open_database(url)
+    try:
+        with Session(database) as session:
+            return [] if has_only_engine_tables(database) else pending_conversions(session)
+    finally:
+        database.dispose()
 
 
 def require_converted(engine: ProcessEngine) -> None:

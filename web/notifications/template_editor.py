@@ -52,8 +52,6 @@ from workflows.notifications.templates import (
     newest_wording,
     wording_versions,
 )
-from workflows.organization.approvals.lifecycle import RequestOutdated
-from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.geography import NATION
 from workflows.organization.roles import ADMIN, ADMINISTRATOR
 
@@ -181,7 +179,7 @@ def save() -> Response | str | tuple[str, int]:
 
 def _form(read: Reading, selection: TemplateSelection, initial: Mapping[str, object] | None = None) -> TemplateForm:
     def load(source: Reading) -> StoredTemplate:
-        return StoredTemplate(_template_version(source, selection), _effective_template(source, selection))
+        return StoredTemplate(_template_version(source, selection), effective_template(source, selection))
 
     return TemplateForm(read, load, initial, language=selection.language, needs_reason=selection.draft is None)
 
@@ -201,34 +199,6 @@ def _save(selection: TemplateSelection, form: TemplateForm) -> Saved[None] | Non
     if (draft := selection.draft) is None:
         return form.submit_change(command)
     return form.submit(lambda uow: _save_in_draft(uow, draft.id, selection, form.text(), form.version))
-
-
-@converts("message_texts.save")
-def _from_stored_form(read: Reading, stored_form: StoredForm) -> ChangeMessageText:
-    """Convert a form that an earlier release stored for approval into its command.
-
-    The form names neither the template nor its language, so they are found by the title and old text in the summary.
-    """
-    title, _label, texts = stored_form.summary.split("\n", 2)
-    names: set[str] = set()
-    for locale in LANGUAGES:
-        with force_locale(locale):
-            names.update(name for name, label in MESSAGE_TEXTS.items() if str(label) == title)
-    current_templates = {
-        (name, code): _effective_template(read, TemplateSelection(name, code, None))
-        for name in names
-        for code in LANGUAGES
-    }
-    matches = [key for key, old in current_templates.items() if texts.startswith(f"{old.subject}\n{old.body}\n")]
-    if len(matches) != 1:
-        raise RequestOutdated
-    subject, body = (
-        "" if stored_form.first("act") == "shipped" else stored_form.first(part).replace("\r\n", "\n").strip()
-        for part in ("subject", "body")
-    )
-    return ChangeMessageText(
-        *matches[0], subject, body, stored_form.number("seen"), stored_form.first("reason").strip()
-    )
 
 
 def _save_in_draft(
@@ -264,7 +234,7 @@ def _page(
         title=MESSAGE_TEXTS[selection.name],
         languages=LANGUAGES,
         form=form,
-        conflicting_template=_effective_template(read, selection) if has_conflict else None,
+        conflicting_template=effective_template(read, selection) if has_conflict else None,
         example=preview_email(read, selection.name, selection.language, example) if example else None,
         placeholders=template_language.INLINE_PLACEHOLDERS,
         blocks=template_language.BLOCKS,
@@ -306,7 +276,7 @@ def _draft_checksums(read: Reading, draft: Draft) -> dict[tuple[str, str], int]:
     }
 
 
-def _effective_template(read: Reading, selection: TemplateSelection) -> MessageTemplate:
+def effective_template(read: Reading, selection: TemplateSelection) -> MessageTemplate:
     """Return the template that applies, preferring the draft's own."""
     content = None if selection.draft is None else read.drafts.files(selection.draft.id).get(selection.file)
     if content is not None:

@@ -50,7 +50,7 @@ class StoredImport(Base):
     )
 
     id: Mapped[Key]
-    former_id: Mapped[int | None] = mapped_column(BIG)  # its id in the tables and URLs of an earlier release
+    former_id: Mapped[int | None] = mapped_column(BIG)  # its id in an earlier table, which only a downgrade reads
     kind: Mapped[Txt]
     table_kind: Mapped[Txt]  # what its table was read as, such as projects or indicators
     # What the file is imported into. `ImportKind` lists the meaning for each kind.

@@ -84,8 +84,7 @@ def find_import(
     """Return an import if it has this kind and scope."""
     if import_id not in _VALID_IDS:
         return None
-    query = select(StoredImport).filter_by(kind=kind.value, scope=scope)
-    query = query.where((StoredImport.id == import_id) | (StoredImport.former_id == import_id))
+    query = select(StoredImport).filter_by(id=import_id, kind=kind.value, scope=scope)
     return session.scalar(query.with_for_update().execution_options(populate_existing=True) if lock else query)
 
 

@@ -185,11 +185,6 @@ class AccountChangeKind(StrEnum):
     REINSTATED = "reinstated"  # the end of the owner's appointment to the position `group` was withdrawn
 
 
-def kind_of_stored(kind: str, facts: Mapping[str, object]) -> MessageKind:
-    """Return the kind of a stored message. Older `not_migrated` messages are stored as `proposal_decided`."""
-    return MessageKind.NOT_MIGRATED if kind == MessageKind.PROPOSAL_DECIDED and "batch" in facts else MessageKind(kind)
-
-
 def is_security_notice(kind: MessageKind) -> bool:
     """Return whether a message concerns access to the recipient's account, so that a closed account also gets it."""
     return kind in SECURITY_KINDS

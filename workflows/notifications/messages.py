@@ -18,7 +18,7 @@ from sqlalchemy.orm import Session, aliased
 
 from engine import Prepared
 from workflows.notifications.grouping import IS_ANNOUNCEMENT, IS_NEWS, find_groups, is_newest, topic_of
-from workflows.notifications.kinds import MessageKind, is_sent_after_departure, kind_of_stored
+from workflows.notifications.kinds import MessageKind, is_sent_after_departure
 from workflows.notifications.models import UNREAD_NEW_TASK, Delivery, Notification
 from workflows.notifications.preferences import IN_APP_ONLY, NewTaskTiming, RecipientSettings, load_recipient_settings
 from workflows.notifications.scheduling import schedule_deliveries
@@ -229,8 +229,8 @@ def _fetch_messages(session: Session, statement: Select[Any]) -> list[Notificati
     return [
         NotificationMessage(
             id=row.id,
-            facts=(facts := orjson.loads(row.facts)),
-            kind=kind_of_stored(row.kind, facts),
+            facts=orjson.loads(row.facts),
+            kind=MessageKind(row.kind),
             created_at=row.created_at,
             read_at=row.read_at,
             gathered_at=row.gathered_at,

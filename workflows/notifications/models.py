@@ -92,7 +92,7 @@ class Preference(Base):
     person_id: Mapped[Txt] = mapped_column(primary_key=True)
     choices: Mapped[Txt]  # JSON: the channels by kind of message
     digest: Mapped[bool]  # whether non-urgent messages are combined each morning
-    new_tasks: Mapped[Txt | None]  # when new tasks are sent; if None, `digest` decides
+    new_tasks: Mapped[Txt | None]  # when new tasks are sent; None only until the upgrade has converted the row
     quiet_from: Mapped[Txt | None]  # Thai time, such as 20:00
     quiet_to: Mapped[Txt | None]
     language: Mapped[Txt]

@@ -97,15 +97,10 @@ def parse_preferences(row: Row[Any] | Preference | None) -> NotificationPreferen
         kind: tuple(channel for channel in EXTERNAL_CHANNELS if channel in names)
         for kind, names in json.loads(row.choices).items()
     }
-    # Rows saved before `not_migrated` was a kind of its own chose its channels under `proposal_decided`.
-    if MessageKind.PROPOSAL_DECIDED in channels_by_kind:
-        channels_by_kind.setdefault(str(MessageKind.NOT_MIGRATED), channels_by_kind[MessageKind.PROPOSAL_DECIDED])
     quiet = None
     if row.quiet_from and row.quiet_to:
         quiet = QuietHours(dt.time.fromisoformat(row.quiet_from), dt.time.fromisoformat(row.quiet_to))
-    # Rows saved before this setting existed treat new tasks like other non-urgent messages.
-    default_timing = NewTaskTiming.MORNING if row.digest else NewTaskTiming.AT_ONCE
-    new_tasks = NewTaskTiming(row.new_tasks) if row.new_tasks else default_timing
+    new_tasks = NewTaskTiming(str(row.new_tasks))
     return NotificationPreferences(
         choices=channels_by_kind, digest=row.digest, new_tasks=new_tasks, quiet=quiet, language=row.language
     )

@@ -17,3 +17,7 @@ def make_pending(engine, name):
 def run_conversion(engine, name, settings=None):
     make_pending(engine, name)
     convert_old_data(engine, settings)
+
+
+def convert_stored_forms(product):
+    run_conversion(product.engine, "stored_forms", product.app.extensions["saanphaen"].settings)

@@ -11,14 +11,12 @@ from hypothesis import strategies as st
 from workflows.core.calendar import BANGKOK
 from workflows.notifications.channels import Channel
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.models import Preference
 from workflows.notifications.preferences import (
     IN_APP_ONLY,
     NewTaskTiming,
     NotificationPreferences,
     QuietHours,
     RecipientSettings,
-    parse_preferences,
 )
 from workflows.notifications.scheduling import after_quiet_hours, next_morning, schedule_deliveries
 
@@ -156,16 +154,3 @@ def test_silence_ends_within_a_day_and_is_never_broken(minutes: int, start: dt.t
     assert now <= leaves < now + dt.timedelta(days=1)
     assert not quiet.covers(leaves.astimezone(BANGKOK).time())
     assert now < next_morning(now) < now + dt.timedelta(days=1)
-
-
-@pytest.mark.parametrize(
-    ("choices", "channels"),
-    [
-        ('{"*": ["email"], "proposal_decided": []}', ()),
-        ('{"*": [], "proposal_decided": ["line"]}', (Channel.LINE,)),
-        ('{"proposal_decided": [], "not_migrated": ["email"]}', (Channel.EMAIL,)),
-        ('{"*": ["email"]}', (Channel.EMAIL,)),
-    ],
-)
-def test_not_migrated_follows_the_choice_for_proposal_decided_until_it_has_its_own(choices, channels) -> None:
-    assert parse_preferences(Preference(choices=choices)).channels(MessageKind.NOT_MIGRATED) == channels

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from engine import Actor
+from tests.support.core.conversions import run_conversion
 from tests.support.engine.bpmn import process
 from tests.support.processes.statutory_step import files_of
 from tests.support.product import Product
@@ -135,6 +136,7 @@ def test_the_requester_is_notified_only_of_a_migration_that_leaves_a_case_behind
         stored = uow.session.get_one(Notification, message.id)
         assert stored.kind == MessageKind.NOT_MIGRATED
         stored.kind = MessageKind.PROPOSAL_DECIDED
+    run_conversion(product.engine, "migration_notices")
     assert "ไม่ได้ย้าย 1 เรื่อง" in browser.get("/notifications").text
 
 

@@ -37,7 +37,7 @@ from web.core.forms.change_commands import (
     who_is_asked,
 )
 from web.core.forms.repair_fields import reason_problem
-from web.core.inputs import Code, Flag, Parameter, QueryOrAction, RecordId, SearchText
+from web.core.inputs import Flag, Parameter, QueryOrAction, RecordId, SearchText
 from web.core.pagination import Page, cursor_page, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -50,9 +50,9 @@ from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.core.thai import tidy
 from workflows.organization.approvals import changes
 from workflows.organization.approvals.change_queries import find_changes, get_change
-from workflows.organization.approvals.changes import DifferencesNotSeen, approve, close
+from workflows.organization.approvals.changes import approve, close
 from workflows.organization.approvals.commands import ChangeCommand, command_of
-from workflows.organization.approvals.differences import ApprovalDifference, fingerprint, read_differences
+from workflows.organization.approvals.differences import ApprovalDifference, read_differences
 from workflows.organization.approvals.lifecycle import RequestAnswered, RequestOutdated
 from workflows.organization.approvals.models import ChangeRequest, RequestState
 from workflows.organization.authority import administers
@@ -82,7 +82,6 @@ class AnswerForm(Form):
     """The answer to a change request. Only a rejection needs a reason."""
 
     note = LongText(_l("Reason for rejection"), limit=MAX_REASON_LENGTH, required=False, one_of=True, height=2)
-    seen = Code()  # the fingerprint of the differences that the page showed
     outdated = Flag()
 
 
@@ -126,7 +125,7 @@ def _mark(row: ApprovalDifference, translated: TranslatedDifference) -> MarkedRo
 class ChangeRequestReview:
     """The result of reviewing a change request, for display on its page."""
 
-    command: ChangeCommand[Any] | None  # None for a form from an earlier release that is closed or no longer valid
+    command: ChangeCommand[Any] | None  # None for a request that was answered as a form of an earlier release
     rows: Sequence[ApprovalDifference]
     outdated_reason: str = ""  # why it cannot be approved
     is_unchecked: bool = False  # the request is pending, but too large to check on a page view
@@ -210,7 +209,7 @@ def answer_act(number: int, answer: str) -> str | Response | tuple[str, int]:
         ), 403
     try:
         if state is RequestState.APPROVED:
-            return _approve(change_request, form.seen)
+            return _approve(change_request)
         if outdated_reason:
             return _close_outdated(number, outdated_reason)
         transact(lambda uow: close(uow, number, state, note=form.note))
@@ -274,24 +273,22 @@ def _render_list(text: str) -> str:
         )
 
 
-def _approve(change_request: ChangeRequest, seen: str) -> str | Response | tuple[str, int]:
+def _approve(change_request: ChangeRequest) -> str | Response | tuple[str, int]:
     """Apply a request, or close it as outdated.
 
     If the command has a result that is shown only once, such as a printed sign-in link, that page is the response.
     """
     number = change_request.id
-    command = command_of(change_request) if change_request.kind else review(change_request).command
+    command = command_of(change_request) if change_request.kind else None
     page_url = url_for("operations.asked_act", number=number)
     presentation = presentation_of(command.kind if command is not None else "")
     if change_request.is_waiting and presentation.needs_proof and not current_user.confirmed:
         flash(_("Nothing has changed yet. Confirm your identity, then approve it again."), "due")
         return redirect(url_for("own_password.confirm", next=page_url), code=303)
     try:
-        outcome = transact(lambda uow: approve(uow, number, seen=seen))
+        outcome = transact(lambda uow: approve(uow, number))
     except RequestAnswered:
         raise
-    except DifferencesNotSeen as error:
-        return _render_request(number, problem=why_outdated(None, error)), 409
     except (DomainError, EngineError) as error:
         return _close_outdated(number, why_outdated(command, error))
     if presentation.done is None:
@@ -334,8 +331,6 @@ def _render_request(number: int, *, form: AnswerForm | None = None, problem: str
             tables=tables,
             is_unchecked=result.is_unchecked,
             reason=getattr(result.command, "reason", ""),
-            # The form sends this back, so that only the differences that were shown can be approved.
-            seen=fingerprint(result.rows),
             names=directory().names_then(read.session, {change_request.asked_by, change_request.answered_by or ""}),
             may_approve=may_approve_repair(read, change_request.asked_by),
             is_own=change_request.asked_by == current_user.person_id,

@@ -85,10 +85,8 @@ def current(ctx: click.Context) -> None:
 
     Exit with status 1 if they differ, or if a conversion of old data is pending.
     """
-    from sqlalchemy.orm import Session
-
-    from engine import has_only_engine_tables, head_revision
-    from web.conversions.pending import pending_conversions
+    from engine import head_revision
+    from web.conversions.pending import read_pending_conversions
     from web.core.config.databases import read_schema_revision
 
     url = _database_url()
@@ -98,9 +96,7 @@ def current(ctx: click.Context) -> None:
     print_line(f"product  {required}")
     if installed != required:
         ctx.exit(1)
-    with _connect(url) as database, Session(database) as session:
-        pending = [] if has_only_engine_tables(database) else pending_conversions(session)
-    if pending:
+    if pending := read_pending_conversions(url):
         print_line(f"pending  conversions {', '.join(map(str, pending))}: run `saanphaen db upgrade`")
         ctx.exit(1)
 

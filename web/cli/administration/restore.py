@@ -127,6 +127,8 @@ def _print_missing(hashes: Sequence[str]) -> None:
 
 
 def _print_result(restored: RestoreResult, settings: Settings) -> None:
+    from web.conversions.pending import read_pending_conversions
+
     audit = restored.manifest.audit
     rows = sum(restored.manifest.counts.values())
     print_line(f"Restored as of {restored.manifest.made_at}: {rows:,} rows, {restored.files} uploaded files added.")
@@ -144,6 +146,8 @@ def _print_result(restored: RestoreResult, settings: Settings) -> None:
         print_line(restored.previous_database_note)
     if restored.is_outdated:
         print_line(f"The database is at {restored.manifest.revision}: run `saanphaen db upgrade` next.")
+    elif read_pending_conversions(settings.database_url):
+        print_line("The backup holds data that is not converted yet: run `saanphaen db upgrade` next.")
 
 
 def _print_what_was_undone(settings: Settings) -> None:

@@ -20,11 +20,9 @@ from web.core.text.escalation import describe_levels, describe_timing
 from web.core.text.translated_names import translated
 from web.deadlines.escalation.forms import AssignmentForm, EditPolicyForm, NewPolicyForm
 from web.deadlines.escalation.page import NEW, index_page, render_policy_page, step_titles
-from web.organization.approvals.stored_forms import fill_from_stored
 from workflows.deadlines.due_dates import read_escalation_policies
-from workflows.deadlines.due_dates.escalation_commands import AssignPolicy, SavePolicy
+from workflows.deadlines.due_dates.escalation_commands import SavePolicy
 from workflows.deadlines.due_dates.escalation_policy import EscalationPolicy, parse_levels
-from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.roles import ADMINISTRATOR
 
 blueprint = Blueprint("ladders", __name__, url_prefix="/ladders")
@@ -87,16 +85,6 @@ def _find_policy(read: Reading, name: str) -> EscalationPolicy | None:
 
 
 # Earlier releases stored an approval request as its raw form. These functions convert such forms into commands.
-@converts("ladders.save")
-def _stored_policy(read: Reading, stored_form: StoredForm) -> SavePolicy:
-    form = NewPolicyForm()
-    form.omit("name")
-    return fill_from_stored(read, form, stored_form.form).command(stored_form.arguments["name"])
-
-
-@converts("ladders.assign")
-def _stored_assignment(read: Reading, stored_form: StoredForm) -> AssignPolicy:
-    return fill_from_stored(read, AssignmentForm(read), stored_form.form).command()
 
 
 def _describe_level_json(_read: Reading, level_json: str) -> str:

@@ -7,7 +7,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, reading
+from web.core.composition import reading
 from web.core.inputs import Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -19,13 +19,9 @@ from web.core.text.formatting import short_date
 from web.deadlines.holidays.forms import HolidayForm, WithdrawalForm
 from web.deadlines.holidays.moved_due_dates import MovedDueDates, apply_calendar_change, preview_moved_due_dates
 from web.deadlines.holidays.views import blueprint
-from web.organization.approvals.stored_forms import fill_from_stored
 from workflows.core.calendar import CalendarChange
 from workflows.core.calendar.errors import HolidayNotFound, HolidayRefused
 from workflows.core.calendar.queries import StoredHoliday, get_holiday
-from workflows.deadlines.holidays.commands import ChangeCalendar
-from workflows.organization.approvals.lifecycle import RequestOutdated
-from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.roles import ADMINISTRATOR
 
 
@@ -132,18 +128,6 @@ def _submit(holiday_id: int | None) -> str | tuple[str, int] | Response:
 
 
 # Earlier releases stored an approval request as its raw form. These functions convert such forms into commands.
-@converts("holidays.add", "holidays.correct_submit")
-def _stored_holiday(read: Reading, stored_form: StoredForm) -> ChangeCalendar:
-    existing = get_holiday(read.session, stored_form.arguments["holiday_id"]) if stored_form.arguments else None
-    form = fill_from_stored(read, HolidayForm(existing), stored_form.form)
-    if form.is_duplicate(read):
-        raise RequestOutdated
-    return ChangeCalendar(form.calendar_change(), form.reason())
-
-
-@converts("holidays.withdraw_submit")
-def _stored_withdrawal(_read: Reading, stored_form: StoredForm) -> ChangeCalendar:
-    return ChangeCalendar(CalendarChange(withdraw=[stored_form.arguments["holiday_id"]]), stored_form.first("v:note"))
 
 
 def _render_edit_page(

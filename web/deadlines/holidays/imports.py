@@ -43,7 +43,7 @@ from workflows.core.calendar.gaps import new_shipped_holidays
 from workflows.core.calendar.queries import holidays_between
 from workflows.deadlines.holidays.commands import ChangeCalendar
 from workflows.deadlines.holidays.exports import as_csv
-from workflows.deadlines.holidays.imports import HolidayLine, HolidayProblem, decode, open_holidays, read_lines
+from workflows.deadlines.holidays.imports import HolidayLine, HolidayProblem, decode, open_holidays
 from workflows.deadlines.holidays.stored_imports import HolidayReader, load_holidays
 from workflows.deadlines.recalculation.commands import FIRST_DAY, LAST_DAY, MAX_NAME_LENGTH
 from workflows.imports.drafts import draft_of, record_keys, update_draft
@@ -56,7 +56,6 @@ from workflows.imports.reading import read_table
 from workflows.imports.store import ParsedFile, choices_of, options_of, outcome_of, require_preview
 from workflows.organization.approvals.commands import ChangeCommand
 from workflows.organization.approvals.lifecycle import RequestOutdated
-from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.geography import NATION, areas_of_code
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.structure.installation_scope import served_holiday_areas
@@ -207,14 +206,14 @@ class HolidayImporter(TableImporter):
 
     @override
     def reader(self, _name: str, options: Mapping[str, Any], /) -> HolidayReader:
-        return HolidayReader(find_area, _area(options), options["text"])
+        return HolidayReader(find_area, chosen_area(options), options["text"])
 
     @override
     def read(self, read: Reading, name: str, file: bytes, /) -> ParsedFile:
         if len(file) > MAX_FILE_BYTES:
             raise too_large(SizeLimit.MEGABYTES, MAX_FILE_BYTES // 1_000_000)
         # Phone and ID numbers are masked before the text is stored.
-        reader = self.reader(name, {"area": _area(request.form), "text": mask_numbers(decode(file))})
+        reader = self.reader(name, {"area": chosen_area(request.form), "text": mask_numbers(decode(file))})
         opened = open_holidays(file, with_hidden=UploadOptions().with_hidden)
         return read_table(read.session, reader, opened, {}, office=current_user_office())
 
@@ -276,7 +275,7 @@ class HolidayImporter(TableImporter):
         previewed_revision = HolidayImportAction().calendar_revision
         return ChangeCalendar(
             CalendarChange(add=selected_holidays(lines)),
-            _note(request.form),
+            import_note(request.form),
             previewed_revision,
             stored.id,
             stored.revision,
@@ -361,7 +360,7 @@ def _update_preview(importer: HolidayImporter, import_id: int, seen_revision: in
         options = options_of(stored)
         name = stored.name
         revision = stored.revision
-        area = _area(request.form)
+        area = chosen_area(request.form)
         is_same_text = (
             request.form.get("text", options["text"]).strip().splitlines() == options["text"].strip().splitlines()
         )
@@ -376,16 +375,6 @@ def _update_preview(importer: HolidayImporter, import_id: int, seen_revision: in
     return import_id, False
 
 
-@converts("holidays.file_submit")
-def _from_stored_form(read: Reading, stored_form: StoredForm) -> ChangeCalendar:
-    """Convert an approval request that an earlier release stored as a raw form into a command."""
-    form = MultiDict((name, value) for name, values in stored_form.form.items() for value in values)
-    lines = compare_with_calendar(read, read_lines(form.get("text", ""), area_of=find_area, area=_area(form)), form)
-    if not selected_holidays(lines) or any(line.chosen and line.is_unseen for line in lines):
-        raise RequestOutdated
-    return ChangeCalendar(CalendarChange(add=selected_holidays(lines)), _note(form))
-
-
 def _shipped_csv() -> str:
     """Return the holidays that an upgrade has brought as text to import. Raises `ReadingRefused` without any."""
     with reading() as read:
@@ -395,9 +384,11 @@ def _shipped_csv() -> str:
     return as_csv(holidays).decode()
 
 
-def _area(form: Mapping[str, str]) -> str:
+def chosen_area(form: Mapping[str, str]) -> str:
+    """Return the area that the form names, or else the whole country."""
     return find_area(form.get("area", "")) or NATION
 
 
-def _note(form: Mapping[str, str]) -> str:
+def import_note(form: Mapping[str, str]) -> str:
+    """Return the typed note, or a standard one if it is empty."""
     return validate_text_length(form.get("note", "").strip(), MAX_NOTE_LENGTH) or str(_("Import holidays"))

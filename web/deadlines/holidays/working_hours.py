@@ -26,12 +26,8 @@ from web.deadlines.holidays.moved_due_dates import (
     recalculate_briefly,
 )
 from web.deadlines.holidays.views import blueprint
-from web.organization.approvals.stored_forms import fill_from_stored
 from workflows.core.calendar import DEFAULT_HOURS
 from workflows.core.calendar.queries import working_hours_in_force
-from workflows.deadlines.holidays.commands import ChangeCalendar
-from workflows.organization.approvals.lifecycle import RequestOutdated
-from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.geography import provinces
 from workflows.organization.positions.titles import unit_name
 from workflows.organization.roles import ADMINISTRATOR
@@ -99,18 +95,6 @@ def announced_submit() -> str | tuple[str, int] | Response:
 
 
 # Earlier releases stored an approval request as its raw form. These functions convert such forms into commands.
-@converts("holidays.hours_submit")
-def _stored_hours(read: Reading, stored_form: StoredForm) -> ChangeCalendar:
-    area = stored_form.first("v:area")
-    form = fill_from_stored(read, HoursForm({area: area}), stored_form.form)
-    if form.closes <= form.opens:
-        raise RequestOutdated
-    return ChangeCalendar(form.calendar_change(), form.note)
-
-
-@converts("holidays.announced_submit")
-def _stored_announcement(read: Reading, stored_form: StoredForm) -> ChangeCalendar:
-    return fill_from_stored(read, AnnouncedForm(read), stored_form.form).command()
 
 
 def _render_hours_page(read: Reading, form: Form, moves: MovedDueDates | None = None, *, changed: bool = False) -> str:

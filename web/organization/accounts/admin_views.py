@@ -25,7 +25,7 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.forms.change_commands import submit_change
-from web.core.inputs import Code, Parameter, Query, SearchText
+from web.core.inputs import Action, Code, Parameter, Query, SearchText
 from web.core.pagination import cursor_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -56,7 +56,6 @@ from web.organization.accounts.my_account.sessions import END_REASON_LABELS, MAX
 from web.organization.accounts.reauthentication import requires_reauthentication
 from web.organization.accounts.security_log import log_security_event
 from web.organization.accounts.sign_in_names import address_of_person, sign_in_names_of
-from web.organization.approvals.stored_forms import StorableAction
 from workflows.core.database.ids import MAX_ID, is_valid_id
 from workflows.core.errors import DomainError
 from workflows.core.form_values import MAX_REASON_LENGTH
@@ -65,7 +64,6 @@ from workflows.notifications.delivery.log import notification_facts_by_id
 from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, MessageKind
 from workflows.notifications.models import Delivery
 from workflows.notifications.states import DeliveryState
-from workflows.organization.approvals.stored_forms import converts
 from workflows.organization.errors import AdministratorNeeded
 from workflows.organization.people_search import Among, Others
 from workflows.organization.positions.capacities import capacities_of_any
@@ -99,7 +97,7 @@ class AccountQuery(Query):
     person = Code(limit=MAX_CODE_LENGTH)
 
 
-class AccountAction(StorableAction):
+class AccountAction(Action):
     """The values that the buttons of the account pages send."""
 
     identity = Parameter(int, default=0)
@@ -362,19 +360,6 @@ def _submit(command: AccountCommand[Any]) -> str | Response | tuple[str, int]:
 
 def _unlink_command(account_id: int, sent: AccountAction) -> UnlinkIdentity:
     return UnlinkIdentity(account_id, sent.identity if is_valid_id(sent.identity) else 0)
-
-
-# Earlier releases stored a waiting request as its web form. These functions convert such forms to commands.
-converts("users.set_closed")(
-    lambda _uow, form: SetAccountClosed(
-        form.arguments["account_id"], form.first("closed") == "1", form.first("reason").strip()
-    )
-)
-converts("users.take_identity_off")(
-    lambda _uow, form: _unlink_command(form.arguments["account_id"], AccountAction(form))
-)
-converts("users.reset_second_factor")(lambda _uow, form: ResetSecondFactor(form.arguments["account_id"]))
-converts("users.send_link")(lambda _uow, form: IssueSignInSlip(form.arguments["account_id"]))
 
 
 def _render_account_list(read: Reading) -> str:

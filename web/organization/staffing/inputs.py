@@ -5,8 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping
 
-from web.core.inputs import Code, Parameter
-from web.organization.approvals.stored_forms import StorableAction
+from web.core.inputs import Action, Code, Parameter
 
 
 def _shown_values(text: str) -> Mapping[str, str]:
@@ -14,7 +13,7 @@ def _shown_values(text: str) -> Mapping[str, str]:
     return {str(key): str(value) for key, value in values.items()} if isinstance(values, dict) else {}
 
 
-class StaffingAction(StorableAction):
+class StaffingAction(Action):
     """Says which of a page's forms was sent, and about which term."""
 
     act = Code()

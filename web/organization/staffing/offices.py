@@ -23,12 +23,10 @@ from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import signed_in
 from web.core.text import labels
 from web.core.text.template_texts import language
-from web.organization.approvals.stored_forms import fill_from_stored
 from web.organization.staffing.confirmations import office_closed
 from web.organization.staffing.inputs import StaffingAction
 from web.organization.staffing.office_forms import ClosingForm, EditOfficeForm, NewOfficeForm, require_head
 from web.organization.staffing.views import blueprint
-from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.models import Unit
 from workflows.organization.positions.titles import unit_name
 from workflows.organization.roles import IN_PROVINCES
@@ -152,13 +150,6 @@ def _close_office(form: ClosingForm) -> None:
         if outcome.request is not None and outcome.waits:
             raise WaitsForAnother(outcome.request, back_url)
     office_closed(command, None)
-
-
-@converts("staffing.change_office")
-def _stored_closing(uow: UnitOfWork, stored_form: StoredForm) -> CloseOffice:
-    """Convert a form that an earlier release stored for approval into its command."""
-    office = uow.session.get_one(Unit, stored_form.arguments["unit"])
-    return fill_from_stored(uow, ClosingForm(office), stored_form.form).closing()
 
 
 def get_headed_unit(read: Reading, unit: str) -> Unit:

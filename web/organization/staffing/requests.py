@@ -2,10 +2,6 @@
 
 from __future__ import annotations
 
-import json
-from collections.abc import Collection
-from typing import Final
-
 from flask import abort, flash, redirect, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -13,25 +9,19 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.core.composition import Reading, current_or_new_reading, transact
+from web.core.composition import current_or_new_reading, transact
 from web.core.forms.change_commands import who_is_asked
 from web.core.http.preferences import safe_page_url
 from web.core.http.submitted_forms import form_source_url
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import opens, signed_in
-from web.organization.staffing.views import ID_DIGIT_LIMIT, blueprint
+from web.organization.staffing.views import blueprint
 from workflows.organization.approvals.change_queries import find_changes, get_change
 from workflows.organization.approvals.changes import close
 from workflows.organization.approvals.commands import command_of
 from workflows.organization.approvals.lifecycle import RequestAnswered, RequestNotFound
 from workflows.organization.approvals.models import ChangeRequest, RequestState
-from workflows.organization.approvals.stored_forms import StoredForm
-from workflows.organization.models import ActingOrder, PositionAppointment
-
-# The inputs of forms stored by earlier releases that name a person or position, and those that name a term.
-_SUBJECT_INPUTS: Final = ("v:person", "v:same", "v:position")
-_TERM_INPUTS: Final = ("which", "after", "v:holding")
 
 
 @blueprint.app_template_global()
@@ -45,28 +35,10 @@ def own_requests(about: str = "") -> list[tuple[ChangeRequest, str]]:
     with current_or_new_reading() as read:
         waiting = find_changes(read.session, waiting=True, requester=current_user.person_id)
         return [
-            (change, who_is_asked(read, change)) for change in waiting if not about or about in _subjects(read, change)
+            (change, who_is_asked(read, change))
+            for change in waiting
+            if not about or about in command_of(change).subjects(read.session)
         ]
-
-
-def _subjects(read: Reading, request: ChangeRequest) -> Collection[str]:
-    """Return the people and positions that a request is about."""
-    if request.kind:
-        return command_of(request).subjects(read.session)
-    stored_form = StoredForm(*json.loads(request.payload))  # from an earlier release
-    inputs = stored_form.fields
-    subjects = {*map(str, stored_form.arguments.values()), *(inputs.get(name, "") for name in _SUBJECT_INPUTS)}
-    for name in _TERM_INPUTS:
-        kind, _colon, number = inputs.get(name, "").rpartition(":")
-        if number.isascii() and number.isdecimal() and len(number) < ID_DIGIT_LIMIT:
-            term = (
-                read.session.get(ActingOrder, int(number))
-                if kind == "order"
-                else read.session.get(PositionAppointment, int(number))
-            )
-            if term is not None:
-                subjects |= {term.person_id, term.position}
-    return subjects
 
 
 @blueprint.post("/offices/requests/<int:number>/withdrawn")

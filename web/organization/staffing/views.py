@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, Final
+from typing import Final
 
 from flask import Blueprint, abort, redirect, render_template, url_for
 from flask_babel import lazy_gettext as _l
@@ -17,7 +17,6 @@ from flask_login import current_user
 from sqlalchemy import func, or_, select
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
 from web.core.composition import Reading, composition, directory, reading
 from web.core.display.acting_orders import substitution_notes
 from web.core.forms.people_picker import manages_all_units
@@ -30,20 +29,16 @@ from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import signed_in
 from web.core.task_panels.registry import TaskSubject
 from web.core.text.escalation import current_role_names
-from web.organization.approvals.stored_forms import fill_from_stored
 from web.organization.staffing.barred_signers import warnings_about_eligible_substitutes
 from web.organization.staffing.forms import ActingOrderForm, AppointmentForm, EndTermForm, StaffingForm
 from web.organization.staffing.inputs import StaffingAction
 from web.organization.staffing.permissions import check_position, may_staff, rules_for_current_user, staffs_province
 from web.organization.staffing.terms import Term, as_terms
-from workflows.organization.approvals.lifecycle import RequestOutdated
-from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.directory.staff import count_terms, current_terms_in, terms_in_position
 from workflows.organization.geography import NATION, province_of
 from workflows.organization.models import ActingOrder, Position, PositionAppointment, Unit
 from workflows.organization.positions.substitutes import holders_at
 from workflows.organization.roles import IN_PROVINCES, role_of, split_group
-from workflows.organization.staffing.preview import StaffingCommand
 from workflows.organization.staffing.rules import POLICY
 from workflows.organization.structure.installation_scope import offered_positions
 from workflows.organization.units import unit_names
@@ -213,7 +208,7 @@ def change(position: str) -> str | tuple[str, int] | Response:
         check_position(read, position)
         if action in {"appoint", "order"} and not may_staff(read, position, delegating=action == "order"):
             abort(403)
-        form = _form(read, position, sent) or abort(404)
+        form = sent_position_form(read, position, sent) or abort(404)
     if not form.save():
         with reading() as read:
             return position_page(read, position, {action: form}), form.status
@@ -222,14 +217,7 @@ def change(position: str) -> str | tuple[str, int] | Response:
     return redirect(url_for("staffing.show", position=position), code=303)
 
 
-@converts("staffing.change")
-def _stored_change(uow: UnitOfWork, stored_form: StoredForm) -> StaffingCommand[Any]:
-    if (form := _form(uow, stored_form.arguments["position"], StaffingAction(stored_form))) is None:
-        raise RequestOutdated
-    return fill_from_stored(uow, form, stored_form.form).command()
-
-
-def _form(read: Reading, position: str, sent: StaffingAction) -> StaffingForm | None:
+def sent_position_form(read: Reading, position: str, sent: StaffingAction) -> StaffingForm | None:
     """Return the form that was sent, or None if it names a term that this position does not have."""
     if sent.act == "appoint":
         return AppointmentForm(read, position)

@@ -26,10 +26,8 @@ from web.core.permissions.route_guards import requires_admin_or_auditor, require
 from web.core.record_forms import Choice, Day, EditForm, LegacyRevision, LongText
 from web.core.text.escalation import current_role_names, role_display_name
 from web.core.text.formatting import bangkok_date, long_date
-from web.organization.approvals.stored_forms import fill_from_stored
 from workflows.core.errors import DomainError
 from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.models import SubstituteRule
 from workflows.organization.positions.substitute_rules import (
     Substitutes,
@@ -197,13 +195,6 @@ def change(role: str) -> Response | tuple[str, int]:
         "done",
     )
     return redirect(url_for("substitutes.show", role=role), code=303)
-
-
-@converts("substitutes.change")
-def _from_stored_form(read: Reading, stored_form: StoredForm) -> ChangeSubstitutes:
-    return fill_from_stored(read, RuleForm(read, stored_form.arguments["role"]), stored_form.form).command(
-        stored_form.number("seen")
-    )
 
 
 def _rule(read: Reading, role: str) -> SubstitutionRuleView:

@@ -25,7 +25,6 @@ from web.core.text.plan_content import GAPS
 from web.plans.checks.blueprint import blueprint
 from web.plans.required_files.forms import RulesForm
 from web.plans.required_files.views import step_titles
-from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.plans.content.checks.blocking_rules import SUBMISSION_STEPS, rules_at
 from workflows.plans.content.checks.findings import Gap
@@ -67,10 +66,10 @@ def rules() -> str:
 @describe_route(_l("Change which findings block a step"), expect.ADMINS, heading="administration")
 def save_rules() -> Response | tuple[str, int]:
     """Change which findings block a step, or every submission step. Only changed choices are saved."""
-    step = _step(StepSelection().step)
+    step = step_with_code(StepSelection().step)
     form = _rules_form()
     with reading() as read:
-        command = _command(read, step, form.entries)
+        command = blocking_rules_command(read, step, form.entries)
     chosen_demands = {Gap(rule.code): rule.demand for rule in command.rules}
     form.is_needed = command.relaxes
     outcome = form.attempt(lambda: submit_change(command))
@@ -81,7 +80,7 @@ def save_rules() -> Response | tuple[str, int]:
     return redirect(url_for("findings.rules", step="/".join(step)), code=303)
 
 
-def _command(read: Reading, step: SendingStep, form: Mapping[str, str]) -> ChangeBlockingFindings:
+def blocking_rules_command(read: Reading, step: SendingStep, form: Mapping[str, str]) -> ChangeBlockingFindings:
     """Build the command from a form, in which "ask:GAP" is the new level and "was:GAP" the one shown."""
     step_changes: list[RuleChange] = []
     for gap in Gap:
@@ -100,13 +99,8 @@ def _command(read: Reading, step: SendingStep, form: Mapping[str, str]) -> Chang
     return ChangeBlockingFindings((*step_changes, *other_changes), form.get("reason", "").strip())
 
 
-@converts("findings.save_rules")
-def _from_stored_form(read: Reading, stored_form: StoredForm) -> ChangeBlockingFindings:
-    """Rebuild the command of an approval request that was stored as form fields."""
-    return _command(read, _step(stored_form.fields.get("step", "")), stored_form.fields)
-
-
-def _step(code: str) -> SendingStep:
+def step_with_code(code: str) -> SendingStep:
+    """Return the step with this code, or else the first one."""
     return _STEPS.get(code, STEPS_WITH_FILE_RULES[0])
 
 
@@ -115,7 +109,7 @@ def _rules_form() -> RulesForm:
 
 
 def _page(chosen_demands: Mapping[Gap, Demand], form: RulesForm) -> str:
-    step = _step(StepSelection().step)
+    step = step_with_code(StepSelection().step)
     with reading() as read:
         step_rules = rules_at(read.session, step)
         names = describe_authors(

@@ -38,8 +38,7 @@ from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.thai import canonical
 from workflows.core.typed_values.years import parse_year
 from workflows.organization.approvals.change_queries import get_change
-from workflows.organization.approvals.changes import command_of_change
-from workflows.organization.approvals.stored_forms import StoredForm, converts
+from workflows.organization.approvals.commands import command_of
 from workflows.organization.geography import clusters, provinces
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.plans.documents import form_versions
@@ -123,7 +122,7 @@ def index() -> str:
         return _page(_initial_fields(), {})
     with reading() as read:
         change = get_change(read.session, number)
-        command = command_of_change(read, change) if change.act == "forms" else None
+        command = command_of(change) if change.kind == AddFormVersion.kind else None
         if not isinstance(command, AddFormVersion):
             abort(404)
         fields = _fields_of(command.template(read.now))
@@ -131,11 +130,12 @@ def index() -> str:
 
 
 def _fields_of(version: Template) -> dict[str, str]:
-    fields = _normalize_fields({name: str(getattr(version, name) or "") for name in _FIELDS})
+    fields = normalize_fields({name: str(getattr(version, name) or "") for name in _FIELDS})
     return fields | {name: getattr(version, name) or shipped() for name, shipped in _BUILTIN_TEXTS.items()}
 
 
-def _command(fields: Mapping[str, str]) -> AddFormVersion:
+def form_version_command(fields: Mapping[str, str]) -> AddFormVersion:
+    """Return the command that adds a version with these fields. A text that equals the shipped one is not stored."""
     custom = {
         name: "" if fields[name].strip() == shipped().strip() else fields[name]
         for name, shipped in _BUILTIN_TEXTS.items()
@@ -153,13 +153,8 @@ def _command(fields: Mapping[str, str]) -> AddFormVersion:
     )
 
 
-@converts("papers.save")
-def _from_stored_form(_read: Reading, stored_form: StoredForm) -> AddFormVersion:
-    """Rebuild the command of an approval request that was stored as form fields."""
-    return _command(_normalize_fields(stored_form.fields))
-
-
-def _normalize_fields(submitted: Mapping[str, str]) -> dict[str, str]:
+def normalize_fields(submitted: Mapping[str, str]) -> dict[str, str]:
+    """Return every field of the form, with defaults for the missing ones and Unix line ends."""
     defaults = {"letters": shipped_letters(), **dict.fromkeys(("letter", "added_to"), str(LetterKind.DATA_REQUEST))}
     # "plan" and "letter" select a preview, and "seen" is the ID of the newest version that the page showed.
     names = (*_FIELDS, "plan", "letter", "added_field", "added_to", "asked", "seen")
@@ -184,7 +179,7 @@ def _initial_fields() -> dict[str, str]:
 @describe_route(_l("Put a new version of the forms in force"), expect.ADMINS.checked, heading="administration")
 def save() -> Response:
     """Test a new version, then preview a document with it or put it in force. Errors name the faulty line."""
-    fields = _normalize_fields(request.form)
+    fields = normalize_fields(request.form)
     sample = next((form for form in SAMPLES if EditorAction().sample == form), None)
     with reading() as read:
         if problems := _problems(read, fields, needs_note=sample is None and not EditorAction().add_field):
@@ -194,7 +189,7 @@ def save() -> Response:
             fields |= {"letters": letters, "letter": fields["added_to"], "added_field": ""}
         if EditorAction().add_field:
             return make_response(_page(fields, {}))
-        command = _command(fields)
+        command = form_version_command(fields)
         style = form_versions.load_style(read.session, command.template(read.now))
         day = day_of(read.now)
     return _preview_or_submit(fields, command, style, sample, day)

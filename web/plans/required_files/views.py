@@ -28,7 +28,6 @@ from web.core.permissions.route_guards import requires_admin_or_auditor, require
 from web.core.text.labels import FILE_ROLES
 from web.core.text.translated_names import translated
 from web.plans.required_files.forms import RulesForm
-from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.plans.editions.required_files import (
     STEPS_WITH_FILE_RULES,
@@ -88,7 +87,7 @@ def index() -> str:
 def save() -> Response | tuple[str, int]:
     """Save the requirements. Only changed ones are written, so that concurrent edits are not undone."""
     form = _rules_form()
-    command = _command_from_form(form.entries)
+    command = required_files_command(form.entries)
     unsaved = {(rule.step, FileRole(rule.code)): rule.demand for rule in command.rules}
     form.is_needed = command.relaxes
     outcome = form.attempt(lambda: submit_change(command))
@@ -101,7 +100,8 @@ def save() -> Response | tuple[str, int]:
     return redirect(url_for("enclosures.index"), code=303)
 
 
-def _command_from_form(form: Mapping[str, str]) -> ChangeRequiredFiles:
+def required_files_command(form: Mapping[str, str]) -> ChangeRequiredFiles:
+    """Return the command that changes the rules whose submitted level differs from the one shown."""
     rules: list[RuleChange] = []
     for step in STEPS_WITH_FILE_RULES:
         for role in UPLOADED_FILE_ROLES:
@@ -111,11 +111,6 @@ def _command_from_form(form: Mapping[str, str]) -> ChangeRequiredFiles:
             if after in set(Demand) and before in set(Demand) and after != before:
                 rules.append(RuleChange(step, str(role), Demand(before), Demand(after)))
     return ChangeRequiredFiles(tuple(rules), form.get("reason", "").strip())
-
-
-@converts("enclosures.save")
-def _from_stored_form(_read: Reading, stored_form: StoredForm) -> ChangeRequiredFiles:
-    return _command_from_form(stored_form.fields)
 
 
 def _rules_form() -> RulesForm:

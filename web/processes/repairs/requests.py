@@ -41,7 +41,6 @@ from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.organization.approvals.lifecycle import RequestAnswered
 from workflows.organization.approvals.models import RequestState
 from workflows.organization.approvals.rule_command import ChangeApprovalRule
-from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.safeguards.last_administrator import is_only_administrator, lock_administration
 from workflows.organization.safeguards.two_person_rule import (
@@ -149,12 +148,6 @@ def save_repair_rule() -> Response | tuple[str, int]:
     else:
         flash(_("Saved. This applies to all future repairs."), "done")
     return redirect(url_for("processes.repair_requests"), code=303)
-
-
-@converts("processes.save_repair_rule")
-def _from_stored_form(_read: Reading, stored_form: StoredForm) -> ChangeApprovalRule:
-    """Convert an approval request that was stored as raw form data into its command."""
-    return ChangeApprovalRule(tuple(stored_form.form.get("act", ())), stored_form.first("reason").strip())
 
 
 @blueprint.get("/processes/repairs/<int:request_id>")

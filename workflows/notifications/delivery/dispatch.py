@@ -32,7 +32,7 @@ from workflows.notifications.delivery.digests import (
     postpone_for_quiet_hours,
     postpone_to_working_morning,
 )
-from workflows.notifications.kinds import OFFICE_HOUR_KINDS, SECURITY_KINDS, MessageKind, kind_of_stored
+from workflows.notifications.kinds import OFFICE_HOUR_KINDS, SECURITY_KINDS, MessageKind
 from workflows.notifications.messages import NotificationMessage
 from workflows.notifications.models import WAITING, Delivery, Notification, Preference
 from workflows.notifications.preferences import NotificationPreferences, parse_preferences
@@ -324,8 +324,8 @@ def _build_parcel(
         messages=tuple(
             NotificationMessage(
                 id=row.notification_id,
-                facts=(facts := json.loads(row.facts)),
-                kind=kind_of_stored(row.kind, facts),
+                facts=json.loads(row.facts),
+                kind=MessageKind(row.kind),
                 created_at=row.created_at,
                 read_at=row.read_at,
             )

@@ -2,8 +2,8 @@
 
 The two-person rule lists the actions, such as appointing somebody, that need approval. A command for such an action is
 stored as a `ChangeRequest` with its differences: the before and after values that the approver sees. In a request,
-`act` is the action and `says` is a summary. An empty `kind` marks a request from an earlier release, which stored a web
-form instead of a command.
+`act` is the action and `says` is a summary. An empty `kind` marks a request that was answered under an earlier release,
+which stored no command.
 """
 
 from __future__ import annotations
@@ -25,13 +25,11 @@ from workflows.core.errors import N_, DomainError
 from workflows.organization.approvals.commands import COMMANDS_BY_KIND, ChangeCommand, command_of, payload_of
 from workflows.organization.approvals.differences import (
     ApprovalDifference,
-    fingerprint,
     read_differences,
     write_differences,
 )
 from workflows.organization.approvals.lifecycle import RequestOutdated, RequestQueue, as_requester
 from workflows.organization.approvals.models import ChangeRequest, RequestState
-from workflows.organization.approvals.stored_forms import convert_stored_form
 from workflows.organization.approvals.unit_staff import headed_unit, is_office_position, office_holders, second_people
 from workflows.organization.authority import administers
 from workflows.organization.roles import split_group
@@ -60,14 +58,6 @@ class RequesterNotAuthorized(DomainError):
     code = "requester_not_authorized"
     status = HTTPStatus.CONFLICT
     user_message = N_("The requester no longer has the permission. Someone else must submit the change.")
-
-
-class DifferencesNotSeen(DomainError):
-    """Expected the fingerprint of the current differences. Review the request, then approve it again."""
-
-    code = "differences_not_seen"
-    status = HTTPStatus.CONFLICT
-    user_message = N_("Nothing has changed yet. Review the changes below, then approve them again.")
 
 
 @dataclass(frozen=True, slots=True)
@@ -223,27 +213,21 @@ def review(uow: UnitOfWork, request: ChangeRequest) -> tuple[ChangeCommand[Any],
     if not can_sign_in(uow.session, [request.asked_by]):
         raise RequesterNotAuthorized(request_id=request.id)
     try:
-        command = command_of_change(uow, request)
+        command = command_of(request)
         with as_requester(uow, request):
             command.check(uow)
             rows = command.differences(uow)
     except NotAuthorized as error:
         raise RequesterNotAuthorized(request_id=request.id) from error
-    if request.kind and not _is_as_requested(command, request, rows, day_of(uow.now)):
+    if not _is_as_requested(command, request, rows, day_of(uow.now)):
         raise RequestOutdated(request_id=request.id)
     return command, rows
 
 
-def approve(uow: UnitOfWork, number: int, *, seen: str = "") -> ChangeOutcome[Any]:
-    """Approve a request and apply its command in the requester's name. Raises what `review` and `close` raise.
-
-    A form from an earlier release has no stored differences. For such a request, `seen` must be the `fingerprint` of
-    the rows that `review` returned, or `DifferencesNotSeen` is raised.
-    """
+def approve(uow: UnitOfWork, number: int) -> ChangeOutcome[Any]:
+    """Approve a request and apply its command in the requester's name. Raises what `review` and `close` raise."""
     request = _QUEUE.answer(uow, number, RequestState.APPROVED)
     command, rows = review(uow, request)
-    if not request.kind and seen != fingerprint(rows):
-        raise DifferencesNotSeen(request_id=number)
     request.kind, request.payload, request.differences = _request_columns(command, rows).values()
     with as_requester(uow, request):
         return ChangeOutcome(request, _apply(uow, command, request.id))
@@ -266,12 +250,11 @@ def expire(uow: UnitOfWork, request: ChangeRequest) -> None:
         _QUEUE.settle(uow.session, request, RequestState.OUTDATED, uow.now)
 
 
-def command_of_change(uow: UnitOfWork, request: ChangeRequest) -> ChangeCommand[Any]:
-    """Load the command of a request. A form from an earlier release is converted."""
-    if request.kind:
-        return command_of(request)
-    with as_requester(uow, request):
-        return convert_stored_form(uow, request)
+def expire_with_notice(uow: UnitOfWork, request: ChangeRequest, reason: str) -> None:
+    """Mark a waiting request as outdated, and tell the requester why. The caller checks the permission."""
+    request.note = reason
+    expire(uow, request)
+    _QUEUE.notify(uow, request, _QUEUE.requesters(request))
 
 
 def _strictest_action(uow: UnitOfWork, command: ChangeCommand[Any]) -> tuple[str, ApprovalMode]:

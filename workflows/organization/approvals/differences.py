@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import datetime as dt
-import hashlib
 import json
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -53,11 +52,6 @@ def read_differences(encoded: str) -> list[ApprovalDifference]:
         ApprovalDifference(*(tuple(CodedValue(*value) for value in cell) for cell in row))
         for row in json.loads(encoded)
     ]
-
-
-def fingerprint(rows: Sequence[ApprovalDifference]) -> str:
-    """Return a hash that identifies the rows that an approver saw."""
-    return hashlib.sha256(write_differences(rows).encode()).hexdigest()
 
 
 @contextmanager

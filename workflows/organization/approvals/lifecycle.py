@@ -133,7 +133,7 @@ class RequestQueue(ABC, Generic[R]):
         uow.session.add(request)
         uow.session.flush()
         if waits:
-            self._notify(uow, request, self.approvers(uow.session, request, uow.now))
+            self.notify(uow, request, self.approvers(uow.session, request, uow.now))
         return request
 
     def answer(self, uow: UnitOfWork, number: int, state: RequestState, note: str = "") -> R:
@@ -159,7 +159,7 @@ class RequestQueue(ABC, Generic[R]):
         request.answered_capacity = actor.capacity
         request.note = note
         self.settle(session, request, state, uow.now)
-        self._notify(uow, request, self.requesters(request))
+        self.notify(uow, request, self.requesters(request))
         return request
 
     def close(self, uow: UnitOfWork, number: int, state: RequestState, note: str) -> R:
@@ -177,7 +177,8 @@ class RequestQueue(ABC, Generic[R]):
             session, self._notification_key(request), self.notified(session, request, now), now
         )
 
-    def _notify(self, uow: UnitOfWork, request: R, people: Collection[str]) -> None:
+    def notify(self, uow: UnitOfWork, request: R, people: Collection[str]) -> None:
+        """Tell these people, apart from the actor, the present state of a request."""
         state = RequestState(request.state)
         others = set(people) - {uow.actor.id}
         facts = {"result": str(state), "note": request.note, **self.facts(uow, request)}

@@ -58,7 +58,7 @@ class ChangeRequest(Request):
     )
 
     act: Mapped[Txt]  # the action of the two-person rule
-    kind: Mapped[Txt]  # the kind of the command; empty if an earlier release stored a form
+    kind: Mapped[Txt]  # the kind of the command; empty if it was answered as a form of an earlier release
     payload: Mapped[Txt] = mapped_column("sent")  # JSON: the fields of the command, or that form
     differences: Mapped[Txt]  # JSON: the values before and after the change
     says: Mapped[Txt]  # a summary in the requester's language, for search and notifications; line 1 is the title

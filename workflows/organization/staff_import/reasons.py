@@ -26,6 +26,7 @@ class StaffImportReason(StrEnum):
     PERIOD = "period"  # The appointment ends before it begins.
     SHARED_EMAIL = "shared_email"  # Another person in the list has the email address.
     UNREADABLE = "unreadable"  # A cell cannot be read.
+    WORDED = "worded"  # The text is the whole reason.
 
 
 @dataclass(frozen=True, slots=True)

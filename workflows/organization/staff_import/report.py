@@ -27,6 +27,7 @@ class StaffImportReport:
     appointed: Sequence[tuple[str, str]]  # the position and name of people whom an answer appoints
     vacant: Sequence[str]
     names: Mapping[str, str]  # the names of offices, by code or placeholder
+    remarks: Sequence[str] = ()  # finished sentences about who was appointed
 
 
 def rejection_of(number: int, proposal: StaffImportProposal) -> Rejection:

@@ -228,6 +228,5 @@ def _serialise_plan(plan: RepairPlan) -> str:
 
 def _request_from_row(row: RowMapping) -> RepairRequested:
     values: dict[str, Any] = {**row, "instance_id": str(row["instance_id"]), "state": RequestState(row["state"])}
-    stored_places = json.loads(row["places"])  # Older rows store only the element.
-    places = {token: (place,) if isinstance(place, str) else tuple(place) for token, place in stored_places.items()}
+    places = {token: tuple(place) for token, place in json.loads(row["places"]).items()}
     return RepairRequested(**{**values, "plan": RepairPlan.read(row["plan"]), "places": places})

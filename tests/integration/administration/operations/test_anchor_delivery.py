@@ -7,6 +7,7 @@ import json
 import subprocess
 import threading
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -16,6 +17,7 @@ from engine import Ports, ProcessEngine, PublicKey, SignedAnchor, SigningKey, op
 from tests.integration.administration.operations.conftest import Installation
 from tests.support.administration.audit import outsider
 from tests.support.clock import ManualClock
+from tests.support.core.conversions import run_conversion
 from tests.support.engine.bpmn import process
 from tests.support.servers.scripted_smtp import ScriptedSmtp, scripted_smtp_server
 from web.administration.audit.anchors.delivery import Deliveries, anchor_delivery_channels
@@ -221,10 +223,12 @@ def test_who_got_anchors_before_goes_on_where_they_were(
         clock.advance(hours=1)
     with engine.unit_of_work() as uow:  # as the table stood when all mailboxes had one row
         uow.session.add(AnchorDelivery(channel="mail", delivered=1))
+    settings = Settings(smtp_url=clerk.url, mail_from="a@b.go.th", audit_mail_to=("c@d.go.th",))
 
-    sent = Deliveries(engine, Settings(smtp_url=clerk.url, mail_from="a@b.go.th", audit_mail_to=("c@d.go.th",))).send()
+    run_conversion(engine, "anchor_mailboxes", settings)
 
-    assert sent == 2
+    assert Deliveries(engine, settings).send() == 2
+    assert Deliveries(engine, replace(settings, audit_mail_to=("new@d.go.th",))).send() == 1
 
 
 def test_the_worker_lists_its_anchors_outside_the_database(sqlite_url, key, tmp_path) -> None:

@@ -55,3 +55,19 @@ def test_an_upgrade_creates_the_positions_of_newer_roles(prepared: Command) -> N
         code = connection.exec_driver_sql("SELECT code FROM org_position WHERE role = 'auditor'").scalar()
     database.dispose()
     assert code == "auditor@TH"
+
+
+def test_a_pending_conversion_is_reported_until_the_upgrade_runs_it(prepared: Command) -> None:
+    database = open_database(prepared.url)
+    with database.begin() as connection:
+        connection.exec_driver_sql("DELETE FROM data_conversion WHERE number = 11")
+        connection.exec_driver_sql("INSERT INTO web_anchor_delivery (channel, delivered) VALUES ('mail', 1)")
+    database.dispose()
+
+    for line in ("users list", "deploy", "db current", "doctor"):
+        answer = prepared(*line.split())
+        assert (answer.exit_code != 0, "saanphaen db upgrade" in answer.output) == (True, True), line
+
+    assert "Converted the data" in prepared("db", "upgrade").stdout
+    assert "Nothing to do" in prepared("db", "upgrade").stdout
+    assert [prepared(*line.split()).exit_code for line in ("users list", "db current")] == [0, 0]

@@ -5,12 +5,12 @@ The fixture holds the requests and the staff list that `send_all` left in the da
 
 import gzip
 import json
-import re
 from pathlib import Path
 
 import pytest
 from sqlalchemy import insert
 
+from tests.support.core.conversions import convert_stored_forms
 from tests.support.imports.old_imports import migrate_in
 from tests.support.organization.change_forms import differences
 from tests.support.organization.staffing_forms import IDS, add_people, send_all
@@ -33,14 +33,14 @@ def pending(two):
 
 
 def test_every_stored_form_shows_the_table_of_a_new_request_and_is_applied(two, first, second, pending):
+    convert_stored_forms(two)
     new = send_all(first)
 
     for name, number in pending.items():
         page, expected = (second.get(f"/approvals/{one}").text for one in (number, new[name]))
         assert "data-outdated" not in page + expected, name
         assert differences(page) == differences(expected) != [], name
-        seen = re.search(r'name="seen" value="(\w+)"', page)[1]
-        answer = second.post(f"/approvals/{number}/approved", {"seen": seen})
+        answer = second.post(f"/approvals/{number}/approved")
         assert answer.status_code == (200 if name == "slip" else 303), name
         assert differences(second.get(f"/approvals/{number}").text), name
         with two.engine.reading() as read:
@@ -55,8 +55,18 @@ def test_a_stored_form_about_a_term_that_has_ended_is_out_of_date(two, second, p
             uow.session.get_one(PositionAppointment, IDS[name]).valid_to = uow.now
     two.clock.advance(minutes=1)
 
+    convert_stored_forms(two)
+
     for name in ("follow", "move", "end"):
         assert "data-outdated" in second.get(f"/approvals/{pending[name]}").text, name
+
+
+def test_a_term_without_a_typed_date_can_be_approved_days_after_the_upgrade(two, pending):
+    two.clock.advance(days=2)
+    convert_stored_forms(two)
+    two.clock.advance(days=2)
+
+    assert "data-outdated" not in two.browser("demo-th-system-admin").get(f"/approvals/{pending['end']}").text
 
 
 @pytest.mark.parametrize("act", ["", "anything"])

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import io
+import json
 import re
 
 import pytest
 from openpyxl import load_workbook
 from sqlalchemy import select
 
+from tests.support.core.conversions import run_conversion
 from tests.support.organization.demo_people import ADMIN
 from tests.support.organization.staff_list_pages import (
     CLERK,
@@ -26,6 +28,7 @@ from tests.support.organization.staff_list_pages import (
 )
 from tests.support.product import Product
 from web.organization.staffing.staff_import.labels import REASON_MESSAGES
+from workflows.imports.models import StoredImport
 from workflows.organization.approvals.changes import submit
 from workflows.organization.models import Person
 from workflows.organization.positions.appointments import appoint, correct_person, register_person
@@ -105,6 +108,23 @@ def test_what_is_not_taken_comes_back_and_can_be_mended(drafting: Product) -> No
     assert "หน่วยงาน" in rows[1][-1]
     assert "นำเข้าทะเบียน 1 แถว" in again
     assert "มี 1 แถวที่ต้องแก้ไขก่อน" in untouched
+
+
+def test_a_result_that_an_earlier_release_stored_as_sentences_still_shows_them(drafting: Product) -> None:
+    browser = drafting.browser(ADMIN)
+    address = send(browser, workbook(*GOOD, UNCLEAR)).location
+    browser.post(address, {**fields(browser.get(address).text), "act": "take"})
+    with drafting.engine.unit_of_work() as uow:
+        stored = uow.session.scalars(select(StoredImport)).one()
+        counts = {name: value for name, value in json.loads(stored.outcome).items() if name not in {"report", "sum"}}
+        stored.outcome = json.dumps(counts | {"reasons": ["ไม่ตรง 100%"], "staffing": ["ยังไม่มีผู้ดำรงตำแหน่ง"]})
+
+    run_conversion(drafting.engine, "import_results")
+
+    page = browser.get(address).text
+    assert ("ไม่ตรง 100%" in page, "ยังไม่มีผู้ดำรงตำแหน่ง" in page) == (True, True)
+    rows = load_workbook(io.BytesIO(browser.get(f"{address}/returned").data)).active.iter_rows(values_only=True)
+    assert list(rows)[1][-1] == "ไม่ตรง 100%"
 
 
 def test_a_question_is_answered_where_it_is_asked(drafting: Product) -> None:

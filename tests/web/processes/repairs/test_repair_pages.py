@@ -9,6 +9,7 @@ import pytest
 from sqlalchemy import text
 
 from engine import SYSTEM, InstanceState, Task
+from tests.support.core.conversions import run_conversion
 from tests.support.engine.bpmn import process
 from tests.support.processes.repairs import (
     WHY,
@@ -168,6 +169,7 @@ def test_of_a_step_done_for_each_of_several_one_picks_asks_approves_and_reads_fo
 
     with office.engine.unit_of_work(SYSTEM) as uow:  # as it was written before items were
         uow.session.execute(text("UPDATE repair_request SET places = :old"), {"old": f'{{"{token.id}": "ask"}}'})
+    run_conversion(office.engine, "repair_places")
     assert "ข้ามขั้นตอน “ให้ความเห็น”" in admin.get(request).text
 
     second.post(f"{request}/approved", hidden_preview_fields(second.get(request).text))

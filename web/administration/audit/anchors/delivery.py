@@ -34,7 +34,6 @@ log = logging.getLogger("web.audit.anchors.delivery")
 _CLAIM_DURATION: Final = dt.timedelta(hours=1)  # for each anchor, because a mail server can be slow
 RETRY_DELAY: Final = dt.timedelta(minutes=5)  # after a failure
 _BATCH_SIZE: Final = 20
-_ALL_MAILBOXES: Final = "mail"  # the channel that all mailboxes shared in earlier releases
 Deliver = Callable[[SignedAnchor], object]
 
 
@@ -107,11 +106,6 @@ class Deliveries(Runner):
             if delivery is None:
                 # A new folder gets all anchors. A new mailbox starts at the latest, so that it is not flooded.
                 start_after = 0 if channel == FOLDER_CHANNEL else max(0, latest_anchor_number(uow.session) - 1)
-                if (
-                    channel != FOLDER_CHANNEL
-                    and (legacy_delivery := uow.session.get(AnchorDelivery, _ALL_MAILBOXES)) is not None
-                ):
-                    start_after = legacy_delivery.delivered
                 uow.session.add(AnchorDelivery(channel=channel, delivered=start_after))
                 uow.session.flush()
             claim_result = uow.session.execute(

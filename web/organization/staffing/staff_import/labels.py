@@ -30,7 +30,7 @@ from workflows.organization.staff_import.returning_staff import HAS_RETURNED
 from workflows.organization.staff_import.spellings import KEEP, POSITION_PREFIX, TAKE
 from workflows.organization.staff_import.term_dates import IN_TURN, NO_END, UNTIL
 
-REASON_MESSAGES: Final[Mapping[StaffImportReason, LazyString]] = {
+REASON_MESSAGES: Final[Mapping[StaffImportReason, LazyString | str]] = {
     StaffImportReason.ACTING: _l(
         "Somebody acts in this position. Enter the order with its number and date at the position."
     ),
@@ -56,6 +56,7 @@ REASON_MESSAGES: Final[Mapping[StaffImportReason, LazyString]] = {
     ),
     StaffImportReason.SHARED_EMAIL: _l("Row %(line)s has the same address: what is sent there reaches both."),
     StaffImportReason.UNREADABLE: _l("“%(text)s” cannot be read."),
+    StaffImportReason.WORDED: "%(text)s",
 }
 LINE_STATE_LABELS: Final[Mapping[LineState, LazyString]] = {
     LineState.NEW: _l("new"),
@@ -218,6 +219,7 @@ def _describe_place(option_kind: str, code: str, proposal: StaffImportProposal) 
 def describe_staffing(report: StaffImportReport) -> list[str]:
     """List the people who are appointed through an answer instead of a line, and the positions that stay vacant."""
     return [
+        *report.remarks,
         *(f"{proposed_position_title(position, report)}: {name}" for position, name in report.appointed),
         *(
             _(

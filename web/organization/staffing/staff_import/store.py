@@ -112,11 +112,11 @@ def save_choice(stored: StoredImport, choice: StaffImportChoices, *, now: dt.dat
     stored.changed_at = now
 
 
-def stored_report(outcome: Mapping[str, Any]) -> StaffImportReport | None:
-    """Return the report in an outcome. Earlier releases stored the sentences `reasons` and `staffing` instead."""
+def stored_report(outcome: Mapping[str, Any]) -> StaffImportReport:
+    """Return the report in an outcome."""
     from cattrs.preconf.json import make_converter
 
-    return make_converter().structure(outcome["report"], StaffImportReport) if "report" in outcome else None
+    return make_converter().structure(outcome["report"], StaffImportReport)
 
 
 def finish_import(

@@ -15,7 +15,6 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from typing_extensions import override
-from werkzeug.datastructures import MultiDict
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
@@ -44,10 +43,8 @@ from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.imports.drafts import draft_of
 from workflows.imports.errors import PreviewOutdated
 from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.store import ParsedFile, find_import, outcome_of
+from workflows.imports.store import ParsedFile, outcome_of
 from workflows.organization.approvals.commands import ChangeCommand
-from workflows.organization.approvals.lifecycle import RequestOutdated
-from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.geography import NATION, clusters, provinces
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.safeguards.account_status import units_manage_staff
@@ -215,7 +212,7 @@ class StaffImporter(TableImporter):
 
         assert isinstance(command, ImportStaffList)
         try:
-            submit_and_confirm(replace(command, reason=_reason(request.form)))  # The answers are saved by now.
+            submit_and_confirm(replace(command, reason=typed_reason(request.form)))  # The answers are saved by now.
         except ListChanged as error:
             raise PreviewOutdated(target=True) from error
 
@@ -343,23 +340,6 @@ def list_returned(province: str, list_id: int) -> Response:
     return pages.rejected_rows(_importer(province), list_id)
 
 
-@converts("staffing.list_change")
-def _stored_import(uow: UnitOfWork, stored_form: StoredForm) -> ImportStaffList:
-    from web.organization.staffing.staff_import.preview import choice_in_form
-    from web.organization.staffing.staff_import.store import choice_of
-
-    stored = find_import(
-        uow.session, ImportKind.STAFF, stored_form.arguments["province"], stored_form.arguments["list_id"]
-    )
-    if stored is None:
-        raise RequestOutdated
-    form = MultiDict((name, value) for name, values in stored_form.form.items() for value in values)
-    selection = Selection.of(choice_in_form(form, choice_of(stored)))
-    return ImportStaffList(
-        stored_form.arguments["province"], stored.id, selection, _reason(form), file_name=stored.name
-    )
-
-
 def _province_choices() -> list[tuple[str, str]]:
     areas = served_area_choices(clusters_too=True)
     with current_or_new_reading() as read:
@@ -372,7 +352,8 @@ def _importer(province: str) -> StaffImporter:
         return StaffImporter(read, province)
 
 
-def _reason(form: Mapping[str, str]) -> str:
+def typed_reason(form: Mapping[str, str]) -> str:
+    """Return the reason in the form, and refuse one that is too long."""
     return validate_text_length(form.get("reason", "").strip(), MAX_REASON_LENGTH)
 
 
@@ -382,8 +363,7 @@ def _outcome(stored: StoredImport) -> Mapping[str, Any]:
     from web.organization.staffing.staff_import.store import stored_report
 
     outcome = outcome_of(stored)
-    if (report := stored_report(outcome)) is None:
-        return outcome
+    report = stored_report(outcome)
     reasons = [describe_rejection(rejection, report) for rejection in report.rejections]
     return {**outcome, "reasons": reasons, "staffing": describe_staffing(report)}
 

@@ -2,30 +2,21 @@
 
 from __future__ import annotations
 
-from typing import Any, Final
-
 from flask_babel import gettext as _
 
 from web.core.composition import Reading
 from web.core.inputs import Code, Query
-from web.organization.approvals.stored_forms import fill_from_stored
 from web.organization.staffing.inputs import StaffingAction
 from web.organization.staffing.permissions import rules_for_current_user
-from web.organization.staffing.staff_members.forms import TermForm
 from web.organization.staffing.views import ID_DIGIT_LIMIT
-from workflows.organization.approvals.lifecycle import RequestOutdated
-from workflows.organization.approvals.stored_forms import StoredForm
 from workflows.organization.models import Person, PositionAppointment
-from workflows.organization.staffing.people import UndoDeparture
-from workflows.organization.staffing.preview import StaffingCommand
-from workflows.organization.staffing.term_commands import UndoAppointment, UndoEnd
+from workflows.organization.staffing.term_commands import UndoAppointment
 
 # The values of the form's `act` field.
 CORRECT = "term"
 UNDO_END = "go_on"
 UNDO_APPOINTMENT = "call_off"
 UNDO_DEPARTURE = "return"
-CORRECTION_ACTIONS: Final = frozenset({CORRECT, UNDO_END, UNDO_APPOINTMENT, UNDO_DEPARTURE})
 
 
 class TermQuery(Query):
@@ -48,23 +39,3 @@ def selected_appointment(read: Reading, person: Person) -> PositionAppointment |
     if appointment is None or appointment.person_id != person.id:
         return None
     return appointment if rules_for_current_user(read).may_change(appointment) else None
-
-
-def stored_correction(read: Reading, stored_form: StoredForm) -> StaffingCommand[Any]:
-    """Convert a correction form that an earlier release stored into its command."""
-    if stored_form.first("act") == UNDO_DEPARTURE:
-        return UndoDeparture(stored_form.arguments["person_id"])
-    appointment = (
-        read.session.get(PositionAppointment, int(stored_form.first("which")))
-        if stored_form.first("which").isdecimal()
-        else None
-    )
-    if appointment is None:
-        raise RequestOutdated
-    if stored_form.first("act") == UNDO_END:
-        return UndoEnd(appointment.id)
-    if stored_form.first("act") == UNDO_APPOINTMENT:
-        return undo_appointment_command(appointment.id, stored_form.first("why"))
-    form = fill_from_stored(read, TermForm(read, appointment), stored_form.form)
-    form.shown = StaffingAction(stored_form).shown
-    return form.command()

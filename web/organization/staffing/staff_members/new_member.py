@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any
 
 from flask import abort, redirect, render_template, url_for
 from flask_babel import gettext as _
@@ -12,7 +11,6 @@ from sqlalchemy import select
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading
 from web.core.inputs import Code, Query
 from web.core.permissions import expect
@@ -32,13 +30,10 @@ from web.organization.staffing.staff_members.person_field import CandidateForm
 from web.organization.staffing.staff_members.successor import render_successor_page
 from web.organization.staffing.views import blueprint
 from workflows.core.errors import DomainError
-from workflows.organization.approvals.lifecycle import RequestOutdated
-from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.errors import PositionTaken
 from workflows.organization.models import Position, Unit
 from workflows.organization.positions.titles import unit_name
 from workflows.organization.staffing.appointments import AddMember
-from workflows.organization.staffing.preview import StaffingCommand
 from workflows.organization.staffing.rules import StaffingRules
 from workflows.organization.structure.installation_scope import offered_positions
 
@@ -92,7 +87,7 @@ def new_member(unit: str) -> str:
     """Show the form that adds a staff member to an office."""
     with reading() as read:
         office_record = get_headed_unit(read, unit)
-        positions = _positions(read, office_record, rules_for_current_user(read)) or abort(403)
+        positions = fillable_positions(read, office_record, rules_for_current_user(read)) or abort(403)
         return _page(read, office_record, MemberForm(read, positions, StaffingAction(), NewMemberQuery().position))
 
 
@@ -103,7 +98,7 @@ def add_member(unit: str) -> str | tuple[str, int] | Response:
     """Appoint a person from the register, or a new person, to a position in an office."""
     with reading() as read:
         office_record = get_headed_unit(read, unit)
-        positions = _positions(read, office_record, rules_for_current_user(read)) or abort(403)
+        positions = fillable_positions(read, office_record, rules_for_current_user(read)) or abort(403)
         form = MemberForm(read, positions, StaffingAction())
     office_url = url_for("staffing.office", unit=unit)
     if form.save(back=office_url):
@@ -115,15 +110,7 @@ def add_member(unit: str) -> str | tuple[str, int] | Response:
         return successor_page or _page(read, office_record, form), form.status
 
 
-@converts("staffing.add_member")
-def _stored_member(uow: UnitOfWork, stored_form: StoredForm) -> StaffingCommand[Any]:
-    positions = _positions(uow, uow.session.get_one(Unit, stored_form.arguments["unit"]), StaffingRules(uow))
-    if not positions or stored_form.first("v:position") not in {"", *positions}:
-        raise RequestOutdated
-    return MemberForm(uow, positions, StaffingAction(stored_form)).stored_command(uow, stored_form)
-
-
-def _positions(read: Reading, office_record: Unit, rules: StaffingRules) -> Sequence[str]:
+def fillable_positions(read: Reading, office_record: Unit, rules: StaffingRules) -> Sequence[str]:
     """Return the positions of an open office that the user may fill."""
     query = select(Position.code).where(Position.unit == office_record.code, offered_positions(read.session, read.now))
     codes = read.session.scalars(query.order_by(Position.code)).all()

@@ -8,7 +8,7 @@ from __future__ import annotations
 from abc import ABC
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
-from typing import Any, Final
+from typing import Final
 
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -25,7 +25,6 @@ from web.core.record_forms import (
 from web.core.record_forms.field_set import Submission
 from web.core.task_forms import Field
 from web.core.task_forms.record_search import look_up
-from web.organization.approvals.stored_forms import fill_from_stored
 from web.organization.staffing.forms import StaffingForm, title_field
 from web.organization.staffing.inputs import StaffingAction
 from web.organization.staffing.periods import date_check_variables
@@ -35,12 +34,10 @@ from web.organization.staffing.staff_members.shared_emails import (
     offer_sharing,
     sharing_field,
 )
-from workflows.organization.approvals.stored_forms import StoredForm
 from workflows.organization.directory.staff import people_named, terms_of_person
 from workflows.organization.people_search import Among, Others
 from workflows.organization.roles import split_group
 from workflows.organization.staffing.appointments import AppointmentCandidate
-from workflows.organization.staffing.preview import StaffingCommand
 
 LEAVES = "leaves"
 KEEPS = "keeps"
@@ -94,15 +91,6 @@ class CandidateForm(StaffingForm, ABC):
         if person := self.known_person():
             return AppointmentCandidate(person, email=self.email, leaves_positions=self.present == LEAVES)
         return AppointmentCandidate(name=self.name, email=self.email)
-
-    def stored_command(self, read: Reading, stored_form: StoredForm) -> StaffingCommand[Any]:
-        """Convert a form that an earlier release stored.
-
-        A new name overrides text that was left in the search field.
-        """
-        ignored = "v:person:text" if stored_form.first("v:name").strip() else ""
-        submission = {name: texts for name, texts in stored_form.form.items() if name != ignored}
-        return fill_from_stored(read, self, submission).command()
 
     @override
     def people(self, read: Reading, /) -> People:

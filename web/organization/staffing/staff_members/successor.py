@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Sequence
-from typing import Any, Final
+from typing import Final
 
 from flask import abort, redirect, render_template, url_for
 from flask_babel import gettext as _
@@ -16,7 +16,6 @@ from sqlalchemy import or_, select
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading
 from web.core.inputs import Parameter, QueryOrAction
 from web.core.permissions import expect
@@ -34,29 +33,27 @@ from web.organization.staffing.views import blueprint
 from workflows.core.errors import DomainError
 from workflows.core.fiscal_years import FIRST_FISCAL_MONTH
 from workflows.core.form_values import MAX_REASON_LENGTH, as_day
-from workflows.organization.approvals.lifecycle import RequestOutdated
-from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.errors import PeriodRefused, PositionTaken
 from workflows.organization.geography import provinces
 from workflows.organization.models import PositionAppointment
 from workflows.organization.positions.departures import home_unit_of, orders_ending_with
 from workflows.organization.roles import role_of, split_group
 from workflows.organization.staffing.appointments import NameSuccessor
-from workflows.organization.staffing.preview import StaffingCommand
 from workflows.organization.staffing.rules import StaffingRules
 
 _TRANSFER_SEASON_START: Final = 4  # The month from which October's transfers become known.
 _MAX_ID_DIGITS: Final = 18
 
 
-def _appointment_id(text: str) -> int | None:
+def parse_appointment_id(text: str) -> int | None:
+    """Return the ID in a text, or None if it is no ID."""
     return int(text) if text.isascii() and text.isdecimal() and len(text) <= _MAX_ID_DIGITS else None
 
 
 class SuccessorQuery(QueryOrAction):
     """The appointment that the successor follows."""
 
-    after = Parameter(_appointment_id)
+    after = Parameter(parse_appointment_id)
 
 
 class SuccessorForm(CandidateForm):
@@ -151,18 +148,6 @@ def follow(position: str) -> str | tuple[str, int] | Response:
         return _page(read, position, leaving, form), form.status
 
 
-@converts("staffing.follow")
-def _stored_succession(uow: UnitOfWork, stored_form: StoredForm) -> StaffingCommand[Any]:
-    position = stored_form.arguments["position"]
-    after = _appointment_id(stored_form.first("after"))
-    leaving = _find_current_appointment(uow, position, after)
-    if after is not None and leaving is None:
-        raise RequestOutdated
-    return SuccessorForm(uow, position, leaving, StaffingRules(uow), StaffingAction(stored_form)).stored_command(
-        uow, stored_form
-    )
-
-
 def render_successor_page(read: Reading, position: str, error: PositionTaken, last_day: object) -> str | None:
     """Return the successor page, prefilled from a form that failed because the position has a current holder."""
     leaving = _outgoing_appointment(read, position)
@@ -188,11 +173,12 @@ def render_successor_page(read: Reading, position: str, error: PositionTaken, la
 def _outgoing_appointment(read: Reading, position: str) -> PositionAppointment | None:
     """Return the appointment that the URL or form names, or else that of a position's sole holder."""
     after = SuccessorQuery().after
-    appointment = _find_current_appointment(read, position, after)
+    appointment = find_current_appointment(read, position, after)
     return abort(404) if after is not None and appointment is None else appointment
 
 
-def _find_current_appointment(read: Reading, position: str, appointment_id: int | None) -> PositionAppointment | None:
+def find_current_appointment(read: Reading, position: str, appointment_id: int | None) -> PositionAppointment | None:
+    """Return the running appointment with this ID or, without an ID, that of the position's only holder."""
     not_ended = or_(PositionAppointment.valid_to.is_(None), PositionAppointment.valid_to > read.now)
     query = select(PositionAppointment).where(
         PositionAppointment.position == position, PositionAppointment.valid_from <= read.now, not_ended

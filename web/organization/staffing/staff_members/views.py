@@ -1,7 +1,6 @@
 """The page of a person, with their positions and the forms for corrections, transfers and departures.
 
-All forms post to one URL, and their `act` field says which was sent. `_stored_change` converts such a form into a
-command if an earlier release stored it for approval. The flash style "due" marks a warning.
+All forms post to one URL, and their `act` field says which was sent. The flash style "due" marks a warning.
 """
 
 from __future__ import annotations
@@ -15,7 +14,6 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading
 from web.core.display.change_authors import describe_authors
 from web.core.forms.change_commands import submit_change
@@ -23,33 +21,27 @@ from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.withdrawals.views import take_back
-from web.organization.approvals.stored_forms import fill_from_stored
 from web.organization.staffing.confirmations import submit_and_confirm
-from web.organization.staffing.edit_conflicts import RegisterEditForm
 from web.organization.staffing.forms import StaffingForm, staffing_field_error
 from web.organization.staffing.inputs import StaffingAction
 from web.organization.staffing.permissions import describe_appointers, rules_for_current_user
 from web.organization.staffing.staff_members.account_help import account_help
 from web.organization.staffing.staff_members.corrections import (
     CORRECT,
-    CORRECTION_ACTIONS,
     UNDO_APPOINTMENT,
     UNDO_DEPARTURE,
     UNDO_END,
     selected_appointment,
-    stored_correction,
 )
 from web.organization.staffing.staff_members.forms import DepartureForm, PersonForm, TermForm, TransferForm
 from web.organization.staffing.terms import as_terms, describe_corrections
 from web.organization.staffing.views import blueprint
 from workflows.core.errors import DomainError
 from workflows.organization.approvals.authors import STAFFING_ACTIONS
-from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.authority import administers
 from workflows.organization.directory.staff import terms_of_person
 from workflows.organization.geography import province_of
 from workflows.organization.models import Person, PositionAppointment
-from workflows.organization.positions.appointments import get_person
 from workflows.organization.positions.corrections import corrections_of
 from workflows.organization.positions.dates import last_day
 from workflows.organization.positions.departures import home_unit_of
@@ -101,7 +93,7 @@ def change_person(person_id: str) -> str | tuple[str, int] | Response:
         if action == CORRECT:
             form: StaffingForm = TermForm(read, selected_appointment(read, member) or abort(403))
         else:
-            form = _form(read, member, sent)
+            form = sent_person_form(read, member, sent)
     if form.save():
         return redirect(url_for("staffing.person", person_id=person_id), code=303)
     with reading() as read:
@@ -110,17 +102,8 @@ def change_person(person_id: str) -> str | tuple[str, int] | Response:
         return _page(read, _get_permitted_person(read, person_id), form), form.status
 
 
-@converts("staffing.change_person")
-def _stored_change(uow: UnitOfWork, stored_form: StoredForm) -> StaffingCommand[Any]:
-    if stored_form.first("act") in CORRECTION_ACTIONS:
-        return stored_correction(uow, stored_form)
-    form = _form(uow, get_person(uow.session, stored_form.arguments["person_id"]), StaffingAction(stored_form))
-    if isinstance(form, RegisterEditForm):
-        form.shown = StaffingAction(stored_form).shown
-    return fill_from_stored(uow, form, stored_form.form).command()
-
-
-def _form(read: Reading, member: Person, sent: StaffingAction) -> StaffingForm:
+def sent_person_form(read: Reading, member: Person, sent: StaffingAction) -> StaffingForm:
+    """Return the form of a person's page that was sent."""
     if sent.act == "move":
         return TransferForm(read, member.id)
     if sent.act == "correct":

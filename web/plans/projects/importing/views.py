@@ -229,7 +229,7 @@ class ListImporter(PlanImporter, TableImporter):
             notices = review.row_notices()
         else:
             rejected_rows = list(zip(listed.lines, outcome["reasons"], strict=True))
-            notices = outcome.get("row_notices", outcome["notices"])  # Earlier releases stored only the latter.
+            notices = outcome["row_notices"]
         tables = build_rejected_row_sheets(rejected_rows, heading=_("What to check"))
         if notices or not tables:
             tables.append(WorkbookSheet(_("About the file"), [_("What to check")], [[notice] for notice in notices]))

@@ -1,15 +1,18 @@
-"""Converts the web forms that earlier releases stored as requests into commands."""
+"""The web form that an earlier release stored as a request for approval."""
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final, TypeAlias
+from typing import TYPE_CHECKING, Any, TypeAlias, TypeVar
 
+from web.core.composition import Reading
+from web.core.forms.confirm_questions import read_answers
+from web.core.forms.page_forms import page_form
+from web.core.record_forms import Form
+from web.core.task_forms.values import RawInputs
 from workflows.organization.approvals.commands import ChangeCommand
 from workflows.organization.approvals.lifecycle import RequestOutdated
-from workflows.organization.approvals.models import ChangeRequest
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -39,23 +42,19 @@ class StoredForm:
 
 
 Converter: TypeAlias = Callable[["UnitOfWork", StoredForm], ChangeCommand[Any]]
-CONVERTERS: Final[dict[str, Converter]] = {}
+AnyForm = TypeVar("AnyForm", bound=Form)
 
 
-def converts(*endpoints: str) -> Callable[[Converter], Converter]:
-    """Register a function that reads the stored forms of these endpoints."""
+def fill_from_stored(read: Reading, form: AnyForm, submission: RawInputs) -> AnyForm:
+    """Give a form the values of a stored submission. Its plausibility questions are not asked again.
 
-    def register(converter: Converter) -> Converter:
-        CONVERTERS.update(dict.fromkeys(endpoints, converter))
-        return converter
-
-    return register
-
-
-def convert_stored_form(uow: UnitOfWork, request: ChangeRequest) -> ChangeCommand[Any]:
-    """Return the command that a stored form asks for. Raises a `DomainError` if the form is no longer valid."""
-    endpoint, arguments, form = json.loads(request.payload)
-    stored_form = StoredForm(endpoint, arguments, form, request.says)
-    if stored_form.endpoint not in CONVERTERS:
-        raise RequestOutdated(request_id=request.id)
-    return CONVERTERS[stored_form.endpoint](uow, stored_form)
+    Raises:
+        RequestOutdated: The submission is no longer valid.
+    """
+    task_form = page_form(read, form.schema, people=form.people(read), positions=form.positions(read))
+    variables = {key: value for key, value in form.initial.items() if key not in form.fields}
+    bound, _questions = read_answers(task_form, variables, submission)
+    if bound.errors:
+        raise RequestOutdated
+    form.values = {key: field.to_value(bound.values.get(key)) for key, field in form.fields.items()}
+    return form
