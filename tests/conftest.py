@@ -17,6 +17,7 @@ from hypothesis import settings
 from hypothesis.internal.conjecture import providers
 
 from engine import open_database, upgrade
+from tests.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 from tests.support.environment.programs import skip_without
 from tests.support.environment.settings_isolation import hide_machine_settings
 from tests.support.speedups.compilation_cache import install_compilation_caches, keep_templates_in
@@ -25,7 +26,6 @@ from tests.support.speedups.large_pages import LARGE_PAGES, gather_in_large_page
 from tests.support.speedups.quick_storage import UNSYNCED, SingleConnectionPostgres, keep_temporary_files_in_memory
 from tests.support.speedups.sampling import IN_FULL
 from tests.support.speedups.warm_starts import ForkServerClient, starter
-from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 from web.organization.accounts.credentials import password_hashing
 from workflows.plans.documents import print_data
 

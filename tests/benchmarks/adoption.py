@@ -13,10 +13,10 @@ from functools import partial
 from tests.benchmarks.measuring import (
     database_and_folder,
 )
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
+from tests.benchmarks.timing import Timings
 from tests.support.plans.paper_records import LoneOffice, ago, decided
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.timing import Timings
 from workflows.core.fiscal_years import to_common_year
 from workflows.organization.approvals.requests import run_as_operator
 from workflows.plans.content.imports.lines import ListKind

@@ -17,19 +17,19 @@ from http import HTTPStatus
 from http.client import HTTPConnection
 from types import SimpleNamespace
 
+from tests.benchmarks.application.clients import complete
+from tests.benchmarks.application.http import prepare, signed_in
 from tests.benchmarks.measuring import (
     database_and_folder,
     latency_rows,
 )
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
+from tests.benchmarks.served import HOST, SECRET, RunningServer, serve_module
+from tests.benchmarks.timing import Timings
+from tests.benchmarks.workloads import installation
 from tests.support.api.client import Api
 from tests.support.engine.bpmn import bundle, process
-from web.benchmarks.application.clients import complete
-from web.benchmarks.application.http import prepare, signed_in
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.served import HOST, SECRET, RunningServer, serve_module
-from web.benchmarks.timing import Timings
-from web.benchmarks.workloads import installation
 
 JOBS = 300
 BATCH = 20

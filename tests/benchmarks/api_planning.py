@@ -16,11 +16,11 @@ from tests.benchmarks.measuring import (
     latency_rows,
     time_page,
 )
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
 from tests.support.api.client import Api
 from tests.support.plans.paper_records import LoneOffice
 from web import create_app
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
 from web.core.display.people_directory import OrganizationDirectory
 
 PAGE_SIZE = 100

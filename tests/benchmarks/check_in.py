@@ -12,10 +12,10 @@ from tests.benchmarks.measuring import (
     latency_rows,
     seconds_since,
 )
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
 from tests.support.participation.invitations import MEETING, links_of, planner, to_the_invitations
 from tests.support.product import Product
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
 
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:

@@ -13,9 +13,9 @@ from tests.benchmarks.measuring import (
     seconds_since,
     time_page,
 )
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
 from tests.support.participation.committees import SIX_SEATS, MeetingInSession, make_packs, office_with_matters
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
 from workflows.participation.committees.agenda import add_free_item
 from workflows.participation.committees.quorum_and_votes import Rules
 from workflows.participation.committees.resolutions import Attendance, record_attendance

@@ -23,9 +23,9 @@ from tests.benchmarks.measuring import (
     seconds_since,
     time_request,
 )
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
 from tests.support.product import Product
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
 from web.organization.accounts.demo import create_demo_accounts
 from workflows.core.province_table import province_rows
 from workflows.data.imports.applying import compare

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from contextlib import closing
 
 from tests.benchmarks.measuring import database_and_folder
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
 from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.deadlines.impact.impact import draft_impact
 from workflows.install import open_engine

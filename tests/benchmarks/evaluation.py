@@ -15,11 +15,11 @@ from tests.benchmarks.measuring import (
     seconds_since,
     time_page,
 )
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
 from tests.support.budget.evaluation import PLAN, YEAR, register_old_plan
 from tests.support.budget.ledger import funded_year
 from tests.support.plans.paper_records import LoneOffice
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
 from workflows.budget.evaluation.commands import conclude_evaluation
 from workflows.budget.ledger.years import ActivityRow, ProjectRow
 from workflows.budget.monitoring.reports.recording import NewReport, record_reports

@@ -19,13 +19,13 @@ import psutil
 import requests
 from lxml import html
 
+from tests.benchmarks.application.memory import measure_worker_memory
 from tests.benchmarks.measuring import latency_rows
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
+from tests.benchmarks.served import NotServed
+from tests.benchmarks.timing import Timings
 from tests.support.simulation.demo import running_demo
-from web.benchmarks.application.memory import measure_worker_memory
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.served import NotServed
-from web.benchmarks.timing import Timings
 from web.simulation.demo.people import ADMINISTRATOR, GOVERNOR, MINISTRY, PLANNER
 
 STARTS = 3

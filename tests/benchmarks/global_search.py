@@ -6,13 +6,13 @@ from collections.abc import Iterator
 from contextlib import closing
 from urllib.parse import urlencode
 
+from tests.benchmarks.engine.storage import table_sizes
 from tests.benchmarks.measuring import as_in_production, database_and_folder, latency_rows, time_page
 from tests.benchmarks.monitoring_data import ALL_UNITS
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
 from tests.benchmarks.search_data import build
 from tests.support.product import Product
-from web.benchmarks.engine.storage import table_sizes
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
 from workflows.simulation.replay.people import agency_position
 
 POSITIONS = {

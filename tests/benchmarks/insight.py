@@ -26,10 +26,10 @@ from tests.benchmarks.measuring import (
     seconds_since,
     time_request,
 )
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
+from tests.benchmarks.workloads.bulk import run_maintenance
 from tests.support.product import Product
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.workloads.bulk import run_maintenance
 from web.organization.accounts.demo import create_demo_accounts
 from web.simulation.demo.people import ADMINISTRATOR
 from web.simulation.demo.sample_proposal import add_sample_proposal

@@ -15,9 +15,9 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.workloads.bulk import run_maintenance
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
+from tests.benchmarks.workloads.bulk import run_maintenance
 from web.cli.serve.processes import tune_collector
 
 

@@ -17,9 +17,9 @@ from tests.benchmarks.measuring import (
     time_request,
 )
 from tests.benchmarks.monitoring_data import ALL_UNITS, build
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
 from tests.support.product import Product
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
 from workflows.budget.ledger.models import YearProject
 from workflows.budget.monitoring.releases.commands import publish_year_progress
 from workflows.budget.monitoring.signals.recompute import recompute_signals

@@ -26,11 +26,11 @@ from lxml import etree, html
 
 from tests.benchmarks.measuring import as_in_production, database_and_folder
 from tests.benchmarks.monitoring_data import ALL_UNITS
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
+from tests.benchmarks.workloads.content_plans import random_project_name
 from tests.support.plans.submitted_content import submit_content
 from tests.support.product import NESDC, Product
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.workloads.content_plans import random_project_name
 from web.cli.serve.processes import tune_collector
 from workflows.organization.geography import cluster_of
 from workflows.plans.content.objects.kinds import Activity, Body, Issue, Project

@@ -10,11 +10,11 @@ from tests.benchmarks.measuring import (
     latency_rows,
     time_page,
 )
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
+from tests.benchmarks.workloads.bulk import run_maintenance
 from tests.support.budget.project_changes import ChangeOffice
 from tests.support.participation.partnerships import pledge, recorded
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.workloads.bulk import run_maintenance
 
 PAGES = {"list": "/participation/TH-55/partnerships", "summary": "/budget/1/summary", "public": "/p/TH-55/support"}
 

@@ -22,12 +22,12 @@ from tests.benchmarks.measuring import (
     database_and_folder,
     seconds_since,
 )
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
 from tests.support.plans.drafting import LAMPANG, bring_to_draft
 from tests.support.plans.rich_chapter import numbered, paragraph
 from tests.support.plans.seals import bring_to_signature, seal_of, sign_plan
 from tests.support.product import Product
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
 from web.core.composition import EXTENSION
 from workflows.core.files.reencoding import reencode
 from workflows.core.richtext.blocks import Block, BlockKind

@@ -24,12 +24,12 @@ from tests.benchmarks.measuring import (
     database_and_folder,
     latency_rows,
 )
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
+from tests.benchmarks.workloads import content_plans
+from tests.benchmarks.workloads.bulk import run_maintenance
 from tests.support.pages.form_users import FormUsers
 from tests.support.product import Product
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.workloads import content_plans
-from web.benchmarks.workloads.bulk import run_maintenance
 from web.core.composition import EXTENSION
 from workflows.plans.commands import attach_file
 from workflows.plans.content.objects.kinds import Project

@@ -14,11 +14,11 @@ from tests.benchmarks.measuring import (
     latency_rows,
     time_request,
 )
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ranking import MILLION, add_projects, submit_cycle
 from tests.support.web import token_of
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
 from workflows.organization.geography import clusters, provinces
 
 PROJECTS = 500

@@ -9,11 +9,11 @@ from functools import partial
 from typing import Any
 
 from engine import Actor, ProcessEngine, UnitOfWork
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
+from tests.benchmarks.timing import Timings
 from tests.support.clock import ManualClock
 from tests.support.organization.approval_cases import CASES
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.timing import Timings
 from workflows import install
 from workflows.core.personal_data.masking import PUBLIC
 from workflows.organization.approvals import changes

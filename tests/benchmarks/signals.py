@@ -15,9 +15,9 @@ from tests.benchmarks.measuring import (
     as_in_production,
 )
 from tests.benchmarks.monitoring_data import ALL_UNITS, build
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
 from tests.support.clock import ManualClock
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
 from workflows import install
 from workflows.budget.monitoring.signals.models import SignalCheck, SignalItem
 from workflows.budget.monitoring.signals.recompute import RecomputeSignals

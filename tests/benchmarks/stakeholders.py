@@ -14,12 +14,12 @@ from tests.benchmarks.measuring import (
     seconds_since,
     time_page,
 )
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
 from tests.support.imports.list_files import workbook
 from tests.support.participation.stakeholders import HEAD
 from tests.support.participation.surveys import submit
 from tests.support.plans.paper_records import LoneOffice
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
 from workflows.participation.stakeholders.imports import MAX_ROWS
 from workflows.participation.stakeholders.queries import list_stakeholders
 

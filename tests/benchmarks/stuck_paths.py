@@ -6,9 +6,9 @@ from collections import Counter
 from collections.abc import Iterator
 from itertools import islice
 
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
 from tests.support.engine.stuck_paths import injected, search_time, strict_engine
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
 from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.processes.definitions import bundle
 

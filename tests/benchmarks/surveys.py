@@ -14,10 +14,10 @@ from tests.benchmarks.measuring import (
     seconds_since,
     time_page,
 )
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
 from tests.support.participation.surveys import csv_file, form_rows, results_of, submit
 from tests.support.plans.paper_records import LoneOffice
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
 from workflows.simulation.replay.participation.surveys import add_survey
 
 

@@ -21,14 +21,14 @@ from http import HTTPStatus
 from pathlib import Path
 from typing import Any
 
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
 from tests.support.pages.browser import one_address, running_chromium, served
 from tests.support.pages.task_targets.clicks import Clicks
 from tests.support.pages.task_targets.demo_run import demo_run, load_demo
 from tests.support.pages.task_targets.pages import TaskPages
 from tests.support.pages.task_targets.scripts import reach_draft, statutory_path
 from tests.support.speedups.browser_page_pool import new_page
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
 
 REQUESTS = 9
 UNITS = {

@@ -13,9 +13,9 @@ from pathlib import Path
 
 import pytest
 
+from tests.benchmarks.throwaway_postgres import find_binaries
 from tests.support.environment.repository import ROOT
 from tests.support.servers.fake_dns import refusing_port
-from web.benchmarks.throwaway_postgres import find_binaries
 
 _MACHINE_PATHS = re.compile(r"/(?:var/backups|var/lib/postgresql|mnt/anchors|usr/local/bin|etc/saanphaen)\b")
 

@@ -8,9 +8,9 @@ from types import ModuleType
 
 import pytest
 
+from tests.benchmarks.throwaway_postgres import Postgres
 from tests.soak.harness.outcome import Outcome
 from tests.soak.harness.workspace import SoakWorkspace
-from web.benchmarks.throwaway_postgres import Postgres
 
 SEED = 20261125
 

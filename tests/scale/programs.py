@@ -1,4 +1,4 @@
-"""nginx and pgbouncer with throw-away configurations on loopback; PostgreSQL comes from web.benchmarks."""
+"""nginx and pgbouncer with throw-away configurations on loopback; PostgreSQL comes from tests.benchmarks."""
 
 from __future__ import annotations
 

@@ -25,9 +25,9 @@ from rich.progress import BarColumn, MofNCompleteColumn, Progress, SpinnerColumn
 from rich.table import Table
 
 from tests import soak
+from tests.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 from tests.soak.harness.outcome import Outcome
 from tests.soak.harness.workspace import SoakWorkspace
-from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 
 
 @dataclass(frozen=True, slots=True)

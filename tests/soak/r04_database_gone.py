@@ -9,13 +9,13 @@ from random import Random
 import psycopg
 from sqlalchemy import make_url
 
+from tests.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 from tests.soak.harness.load import SimulatedUsers
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
 from tests.soak.harness.site import Site
 from tests.soak.harness.staff import PLANNERS
 from tests.soak.harness.workspace import SoakWorkspace, restart_at_once
 from tests.soak.r01_killed import look, start_runs
-from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 
 WHAT = "database restart"
 _BACK_WITHIN = 5.0  # seconds from the server's return to the first acknowledged work

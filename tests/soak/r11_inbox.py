@@ -19,13 +19,13 @@ from flask.testing import FlaskClient
 from sqlalchemy import event, text
 
 from engine import ProcessEngine, sqlite3
+from tests.benchmarks.workloads.big_country import fill
+from tests.benchmarks.workloads.country_people import PASSWORD
+from tests.benchmarks.workloads.country_scale import RecordCounts
 from tests.soak.harness.numbers import quantile
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
 from tests.soak.harness.workspace import STORES, SoakWorkspace
 from web import create_app
-from web.benchmarks.workloads.big_country import fill
-from web.benchmarks.workloads.country_people import PASSWORD
-from web.benchmarks.workloads.country_scale import RecordCounts
 from web.core.config.settings import Settings
 from web.core.display.people_directory import OrganizationDirectory
 from workflows.install import open_engine

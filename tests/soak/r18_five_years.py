@@ -17,6 +17,7 @@ from sqlalchemy import select, text
 from sqlalchemy.orm import Session
 
 from engine import DatabaseUnavailable, ProcessEngine
+from tests.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 from tests.soak.harness.deadline_workload import DeadlineWorkload
 from tests.soak.harness.expected_reminders import ReachedLevel, ReminderModel
 from tests.soak.harness.manual_clock_workers import WorkerPool, running_workers
@@ -25,7 +26,6 @@ from tests.soak.harness.workspace import SoakWorkspace, restart_at_once
 from tests.support.clock import ManualClock
 from tests.support.core.reference_calendar import DAY, SATURDAY
 from tests.support.deadlines.reference_escalation import OFFICES_OPEN, THAILAND
-from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 from workflows.deadlines.due_dates.models import DeadlineEvent
 from workflows.install import open_engine
 

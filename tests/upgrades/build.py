@@ -35,6 +35,7 @@ from typing import Any, Final
 from sqlalchemy import make_url, text
 
 from engine import head_revision, open_database, sqlite3
+from tests.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 from tests.upgrades import (
     cases,
     customisations,
@@ -49,7 +50,6 @@ from tests.upgrades import (
 )
 from tests.upgrades.promises import INTERFACE, PROMISES, offered
 from tests.upgrades.records import UNITS
-from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 
 _DEPLOYED: Final = (
     "SELECT d.key, d.version, f.name, r.content FROM bpm_process_definition d"

@@ -25,7 +25,7 @@ COMMAND_MODULES: Final = {
     "analytics": "web.cli.processes.analytics",
     "audit": "web.cli.administration.audit",
     "backup": "web.cli.administration.backup",
-    "bench": "web.benchmarks.command",
+    "bench": "tests.benchmarks.command",
     "calendar": "web.cli.importing.calendar",
     "clocks": "web.cli.processes.clocks",
     "content": "web.cli.importing.content",

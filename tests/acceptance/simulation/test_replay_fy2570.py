@@ -12,9 +12,9 @@ from typing import Any
 
 import pytest
 
+from tests.benchmarks.throwaway_postgres import Postgres
 from tests.support.command import Command
 from tests.support.speedups.sampling import IN_FULL
-from web.benchmarks.throwaway_postgres import Postgres
 from web.cli.replay import _run_with_progress
 from workflows.simulation.replay import ReplayResult
 

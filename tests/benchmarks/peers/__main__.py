@@ -19,9 +19,9 @@ from tests.benchmarks.peers.diagram import diagram_for
 from tests.benchmarks.peers.report import markdown
 from tests.benchmarks.peers.workers import BenchmarkFailed, build_peer, java_version, saanphaen_command, start_worker
 from tests.benchmarks.peers.workload import CLIENTS, OFFICES, PAGE_SIZE, Contender
+from tests.benchmarks.stores import PostgresStore, Store
+from tests.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 from tests.support.environment.repository import ROOT
-from web.benchmarks.stores import PostgresStore, Store
-from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 
 # `random_page_cost` has its usual value for an SSD. With the default, the peers' inbox queries read all open tasks.
 _SERVER_SETTINGS = {

@@ -9,6 +9,7 @@ from playwright.sync_api import Page, expect
 
 from engine import SYSTEM
 from tests.acceptance.story import LETTER
+from tests.benchmarks.workloads import content_plans as plans
 from tests.support.pages.browser import sign_in
 from tests.support.pages.drafting_site import PLANNER, product
 from tests.support.plans.drafting import LAMPANG
@@ -16,7 +17,6 @@ from tests.support.plans.plan_pages import send, taken
 from tests.support.plans.working_copy import WRITER
 from tests.support.product import Product
 from tests.support.web import Office
-from web.benchmarks.workloads import content_plans as plans
 from workflows.plans.content.objects.kinds import Activity, Target
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Kind

@@ -14,8 +14,8 @@ import pytest
 from sqlalchemy import select, text, update
 
 from engine import Actor, HistoryFilter, InboxFilter, TaskList
+from tests.benchmarks.throwaway_postgres import Postgres
 from tests.support.core.query_plans import ADMIN, MINISTRY, NOW, PLANNER, QueryPlanInspector
-from web.benchmarks.throwaway_postgres import Postgres
 from workflows import install
 from workflows.deadlines.due_dates.models import TaskDeadline
 from workflows.notifications import messages as notifications

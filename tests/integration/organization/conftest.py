@@ -13,9 +13,9 @@ from sqlalchemy import Engine
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, ProcessEngine, open_database
+from tests.benchmarks.throwaway_postgres import Postgres
 from tests.support.clock import ManualClock
 from tests.support.speedups.database_cache import fill_once
-from web.benchmarks.throwaway_postgres import Postgres
 from workflows import install
 from workflows.organization.safeguards.two_person_rule import actions_needing_approval, save_rule
 from workflows.simulation.replay import people

@@ -15,10 +15,10 @@ from pathlib import Path
 from unittest.mock import patch
 
 from engine import SYSTEM, ProcessEngine
+from tests.benchmarks.workloads import content_plans
+from tests.benchmarks.workloads.bulk import run_maintenance
 from tests.soak.harness.staff import PASSWORD
 from tests.support.participation.comment_period import assume_meeting_day_over
-from web.benchmarks.workloads import content_plans
-from web.benchmarks.workloads.bulk import run_maintenance
 from web.core.config.settings import Settings
 from web.organization.accounts.credentials.password_hashing import hash_password
 from web.organization.accounts.service import create_account

@@ -11,8 +11,8 @@ from typing import Final
 import psycopg
 from sqlalchemy import make_url
 
+from tests.benchmarks.throwaway_postgres import Postgres, find_binaries
 from tests.soak.harness.staff import hire
-from web.benchmarks.throwaway_postgres import Postgres, find_binaries
 from workflows.install import open_engine
 
 STORES: Final = ("sqlite", "postgresql")

@@ -13,11 +13,11 @@ from flask.testing import FlaskClient
 from sqlalchemy import Connection, Engine, event, text
 
 from engine import ProcessEngine
+from tests.benchmarks.workloads.big_country import fill
+from tests.benchmarks.workloads.country_people import PASSWORD
+from tests.benchmarks.workloads.country_scale import RecordCounts
 from tests.support.clock import ManualClock
 from web import create_app
-from web.benchmarks.workloads.big_country import fill
-from web.benchmarks.workloads.country_people import PASSWORD
-from web.benchmarks.workloads.country_scale import RecordCounts
 from web.core.config.settings import Settings
 from web.core.display.people_directory import OrganizationDirectory
 from workflows import install

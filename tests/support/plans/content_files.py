@@ -10,8 +10,8 @@ from types import SimpleNamespace
 import orjson
 from openpyxl import load_workbook
 
+from tests.benchmarks.workloads import content_plans as plans
 from tests.unit.plans.content.plans import FRAME, OFFICE
-from web.benchmarks.workloads import content_plans as plans
 from web.plans.projects.importing.exports import as_sheets
 from workflows.core.spreadsheets import as_workbook
 from workflows.organization.structure.office_names import unique_office_key

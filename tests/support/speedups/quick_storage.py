@@ -16,7 +16,7 @@ import psycopg
 from sqlalchemy import make_url
 from typing_extensions import override
 
-from web.benchmarks.throwaway_postgres import Postgres
+from tests.benchmarks.throwaway_postgres import Postgres
 
 _IN_MEMORY: Final = Path("/dev/shm")
 _ROOM: Final = 4 * 2**30  # bytes free; several runs at once have filled 1.7 GB

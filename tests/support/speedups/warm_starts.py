@@ -31,8 +31,8 @@ _ROOT: Final = Path(__file__).resolve().parents[3]
 _SCRIPT: Final = str(Path(sys.executable).with_name("saanphaen"))
 _MODULES: Final = (
     "web.cli",
-    "web.benchmarks.baselines.server",
-    "web.benchmarks.engine.completing",
+    "tests.benchmarks.baselines.server",
+    "tests.benchmarks.engine.completing",
     "tests.soak.harness.mutants",
 )
 _COLD_ELSEWHERE: Final = {"demo", "init", "serve", "worker"}  # as installed, in tests/web/cli/server/test_demo.py

@@ -8,8 +8,8 @@ from functools import partial
 
 import pytest
 
-from web.benchmarks.rows import Measurement, Target, find_target
-from web.benchmarks.timing import Timings, Work, alternate, percentile
+from tests.benchmarks.rows import Measurement, Target, find_target
+from tests.benchmarks.timing import Timings, Work, alternate, percentile
 
 
 def work(name: str, count: int, done: list[str]) -> Work:

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from web.benchmarks import throwaway_postgres
+from tests.benchmarks import throwaway_postgres
 
 
 def test_versions_are_compared_as_numbers(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

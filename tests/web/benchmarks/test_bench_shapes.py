@@ -6,7 +6,7 @@ import pytest
 from SpiffWorkflow.bpmn.parser import BpmnParser
 
 from engine import ProcessEngine, validate
-from web.benchmarks.workloads.automatic import (
+from tests.benchmarks.workloads.automatic import (
     ENGINE_DIALECT,
     SHAPES,
     SPIFFWORKFLOW_DIALECT,

@@ -9,11 +9,11 @@ from contextlib import closing
 import pytest
 from flask.testing import FlaskClient
 
-from web.benchmarks.baselines import flask_app
-from web.benchmarks.baselines.approvals import ApprovalBaseline
-from web.benchmarks.baselines.connections import BaselineConnection
-from web.benchmarks.baselines.due_timers import TimerBaseline
-from web.benchmarks.baselines.plain_spiffworkflow import PersistentSpiffWorkflow
+from tests.benchmarks.baselines import flask_app
+from tests.benchmarks.baselines.approvals import ApprovalBaseline
+from tests.benchmarks.baselines.connections import BaselineConnection
+from tests.benchmarks.baselines.due_timers import TimerBaseline
+from tests.benchmarks.baselines.plain_spiffworkflow import PersistentSpiffWorkflow
 
 NOW = dt.datetime(2026, 11, 25, 3, 0, tzinfo=dt.UTC)
 

@@ -9,14 +9,14 @@ from sqlalchemy import Connection
 
 from engine import Prepared
 from engine.store.pipeline import Pipeline
+from tests.benchmarks.application import http
+from tests.benchmarks.application.clients import complete
 from tests.benchmarks.plan_tasks import drafted_plan
+from tests.benchmarks.served import InProcessBrowser, in_this_process
+from tests.benchmarks.stores import sqlite_store
+from tests.benchmarks.workloads import installation
 from tests.support.pages.form_users import FormUsers
 from tests.support.product import Product
-from web.benchmarks.application import http
-from web.benchmarks.application.clients import complete
-from web.benchmarks.served import InProcessBrowser, in_this_process
-from web.benchmarks.stores import sqlite_store
-from web.benchmarks.workloads import installation
 
 PLACE = "TH-52"
 MOST_STATEMENTS = (

@@ -12,6 +12,8 @@ from types import SimpleNamespace
 import pytest
 from lxml import html
 
+from tests.benchmarks.application.public import first_view, publish_sample_plans
+from tests.benchmarks.workloads.content_office import ContentOffice
 from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.participation.opinions import (
     CHAPTER,
@@ -27,8 +29,6 @@ from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import WRITERS, add_content_object
 from tests.support.security.permissions import PDF
 from web import create_app
-from web.benchmarks.application.public import first_view, publish_sample_plans
-from web.benchmarks.workloads.content_office import ContentOffice
 from web.core.config.settings import Settings
 from web.core.display.people_directory import OrganizationDirectory
 from web.public import posters

@@ -5,11 +5,11 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
+from tests.benchmarks.workloads.content_plans import objects
 from tests.support.pages.browser import ConsoleErrors, assert_accessible, flaws, sign_in
 from tests.support.pages.drafting_site import PLANNER, product, site
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing_pages import plan
-from web.benchmarks.workloads.content_plans import objects
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Item
 

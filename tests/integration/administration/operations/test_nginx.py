@@ -12,12 +12,12 @@ from urllib.parse import parse_qs, quote, urlencode, urlsplit
 import pytest
 from lxml import html
 
+from tests.benchmarks.application.public import publish_sample_plans
 from tests.scale import programs
 from tests.soak.harness.site import Site, free_port
 from tests.soak.harness.staff import PASSWORD, PLANNER
 from tests.support.environment.programs import program
 from tests.support.servers.fake_dns import refusing_port
-from web.benchmarks.application.public import publish_sample_plans
 from web.cli.init.proxies import nginx_file
 from web.core.config.settings import Settings
 from web.organization.accounts.credentials.password_hashing import hash_password

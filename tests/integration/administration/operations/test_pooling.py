@@ -11,13 +11,13 @@ from pathlib import Path
 import pytest
 
 from engine import InvalidArgument, ProcessEngine, SigningKey, open_database
+from tests.benchmarks.throwaway_postgres import Postgres
 from tests.integration.administration.operations.conftest import Installation
 from tests.scale import programs
 from tests.soak.harness.site import free_port
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
 from tests.support.environment.programs import program
-from web.benchmarks.throwaway_postgres import Postgres
 
 
 @pytest.fixture

@@ -10,7 +10,7 @@ from sqlalchemy import Engine, event
 from sqlalchemy.orm import Session
 
 from engine import open_database, upgrade
-from web.benchmarks.throwaway_postgres import Postgres
+from tests.benchmarks.throwaway_postgres import Postgres
 
 NOW = dt.datetime(2026, 11, 25, 3, 0, tzinfo=dt.UTC)
 

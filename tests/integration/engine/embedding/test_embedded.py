@@ -15,9 +15,9 @@ from sqlalchemy.exc import DBAPIError, IntegrityError
 
 from engine import Actor, DatabaseUnavailable, NotAuthorized, ProcessEngine, head_revision, open_database
 from engine.store import open_connections
+from tests.benchmarks.throwaway_postgres import Postgres
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
-from web.benchmarks.throwaway_postgres import Postgres
 
 ONE_TASK = process("p").start().user_task("look", groups="clerks").end()
 

@@ -35,11 +35,11 @@ from engine import (
     TaskAlreadyClaimed,
     TaskNotActive,
 )
+from tests.benchmarks.throwaway_postgres import Postgres
 from tests.integration.engine.office import processes
 from tests.support.clock import ManualClock
 from tests.support.engine.soundness import check_invariants
 from tests.support.speedups.sampling import rounds
-from web.benchmarks.throwaway_postgres import Postgres
 
 Door = Callable[[], Any]  # a context manager that yields the url of a database with all tables
 

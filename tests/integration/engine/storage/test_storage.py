@@ -10,9 +10,9 @@ import pytest
 from sqlalchemy import text
 
 from engine import DatabaseUnavailable, EngineConfig, ProcessEngine, open_database, sqlite3
+from tests.benchmarks.throwaway_postgres import Postgres
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
-from web.benchmarks.throwaway_postgres import Postgres
 
 EXACT: dict[str, object] = {
     "budget": Decimal("1234567890.10"),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from web.benchmarks.workloads.content_plans import FRAME, objects
+from tests.benchmarks.workloads.content_plans import FRAME, objects
 from workflows.plans.content.checks.findings import list_open_findings
 from workflows.plans.content.objects.kinds import Activity
 from workflows.plans.content.objects.rows import content_from_file, file_of_items, read_file

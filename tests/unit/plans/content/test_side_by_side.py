@@ -7,8 +7,8 @@ from dataclasses import fields, is_dataclass, replace
 
 import pytest
 
+from tests.benchmarks.workloads import content_plans as plans
 from tests.support.plans.content_files import as_file
-from web.benchmarks.workloads import content_plans as plans
 from workflows.plans.content.diff.comparison import changes_between, requested_satang
 from workflows.plans.content.diff.file_comparison import compare_content_files
 from workflows.plans.content.objects import kinds, values

@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 
 from engine import open_database
+from tests.benchmarks.throwaway_postgres import Postgres
 from tests.support.command import Command
 from tests.support.engine.bpmn import process
-from web.benchmarks.throwaway_postgres import Postgres
 from workflows.install import open_engine
 
 

@@ -15,10 +15,10 @@ import pytest
 from click.testing import CliRunner, Result
 
 from engine import SystemClock, open_database
+from tests.benchmarks.throwaway_postgres import Postgres
 from tests.soak.harness.site import free_port
 from tests.support.administration.installation import Machine
 from tests.support.engine.bpmn import process
-from web.benchmarks.throwaway_postgres import Postgres
 from web.cli import cli
 from web.cli.init import folders as places
 from web.cli.init import questions, steps

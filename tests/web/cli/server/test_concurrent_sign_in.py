@@ -6,8 +6,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from web.benchmarks.application.sign_ins import serve_office, sign_in_at_once
-from web.benchmarks.served import Browser
+from tests.benchmarks.application.sign_ins import serve_office, sign_in_at_once
+from tests.benchmarks.served import Browser
 
 pytestmark = pytest.mark.usefixtures("warm_starts")
 GUESSES = 20

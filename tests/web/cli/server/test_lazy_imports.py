@@ -6,10 +6,10 @@ import re
 
 import pytest
 
-from web.benchmarks.application.clients import complete
-from web.benchmarks.application.http import product_side
-from web.benchmarks.application.memory import measure_worker_memory
-from web.benchmarks.workloads import installation
+from tests.benchmarks.application.clients import complete
+from tests.benchmarks.application.http import product_side
+from tests.benchmarks.application.memory import measure_worker_memory
+from tests.benchmarks.workloads import installation
 
 HEAVY = {
     "alembic",

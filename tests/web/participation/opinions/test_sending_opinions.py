@@ -12,12 +12,17 @@ from lxml import html
 from sqlalchemy import event
 
 from engine import DatabaseUnavailable
+from tests.benchmarks import served
+from tests.benchmarks.application.public import publish_sample_plans
+from tests.benchmarks.application.public_sending import (
+    Site,
+    measure_flood,
+    measure_steady_traffic,
+    solve_page_challenge,
+)
+from tests.benchmarks.run import BenchmarkRun
 from tests.support.participation.opinions import CHAPTER, group_opinions, open_hearing, round_transaction, uid_of
 from tests.support.participation.public_client import SAY, post, public_page_text, rows, send_public_opinion, ticket
-from web.benchmarks import served
-from web.benchmarks.application.public import publish_sample_plans
-from web.benchmarks.application.public_sending import Site, measure_flood, measure_steady_traffic, solve_page_challenge
-from web.benchmarks.run import BenchmarkRun
 from workflows.install import open_engine
 from workflows.participation.opinions.comment_period import open_comment_period
 from workflows.participation.opinions.intake import public_submission

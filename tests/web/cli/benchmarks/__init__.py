@@ -1,1 +1,0 @@
-"""These tests cover the `saanphaen bench` command."""

@@ -1,1 +1,0 @@
-"""All benchmarks, and the runner behind `saanphaen bench`."""
