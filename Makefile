@@ -186,7 +186,7 @@ scale: setup ## simulate several servers, then the country's deadline day (DAY="
 
 .PHONY: bench
 bench: setup system ## measure speed, storage and memory on SQLite and PostgreSQL (BENCH="--quick http" selects)
-	$(BIN)/saanphaen bench --scenarios $(BENCH)
+	$(BIN)/python -m tests.benchmarks --scenarios $(BENCH)
 
 .PHONY: bench-peers
 bench-peers: $(VENV)/.ready ## measure the engine beside Camunda 7 and Flowable; needs Java and Maven (PEERS="--rounds 2 --tasks 1000" is shorter)

@@ -109,9 +109,8 @@ def _content(app: Sphinx, page: str) -> str:
     if page in LONG_TABLES:
         app.env.note_reread()  # almost any source file can change them
         return long_table(page)
-    for folder in ("web/cli", "web/benchmarks") if page == "commands" else ("engine",):
-        for path in Path(app.srcdir, folder).rglob("*.py"):
-            app.env.note_dependency(path)
+    for path in Path(app.srcdir, "web/cli" if page == "commands" else "engine").rglob("*.py"):
+        app.env.note_dependency(path)
     app.env.note_dependency(__file__)
     if page == "commands":
         return "\n".join(_commands(cli, "saanphaen"))

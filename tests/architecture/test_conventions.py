@@ -124,8 +124,7 @@ def test_serving_uses_no_private_member_of_waitress(sources: dict[str, str]) -> 
         return {name for text in texts for name in re.findall(r"(?:\.|def |import )(_[a-z]\w*)", text)}
 
     theirs = private(path.read_text("utf-8") for path in Path(waitress.__file__).parent.glob("*.py"))
-    servers = ("web/cli/serve/", "web/benchmarks/baselines/server.py")
-    ours = private(text for path, text in sources.items() if path.startswith(servers))
+    ours = private(text for path, text in sources.items() if path.startswith("web/cli/serve/"))
 
     assert ("_flush_some" in theirs, "_accept_balanced" in ours) == (True, True)
     assert ours & theirs == set()

@@ -5,13 +5,13 @@ import re
 from tests.support.environment.repository import ROOT, SOURCES
 
 
-def modules_with(pattern, *, outside=("web/benchmarks/",)):
+def modules_with(pattern, *, outside=()):
     found = {path.relative_to(ROOT).as_posix() for path in SOURCES if re.search(pattern, path.read_text("utf-8"))}
     return {name for name in found if not name.startswith(outside)}
 
 
 def test_features_start_no_threads_of_their_own():
-    exempt = ("engine/", "web/benchmarks/", "web/cli/", "workflows/core/jobs/")
+    exempt = ("engine/", "web/cli/", "workflows/core/jobs/")
     found = modules_with(r"\b(Thread|ThreadPoolExecutor)\(", outside=exempt)
 
     watcher = "web/api/v2/waiting.py"  # it wakes its own process's long polls, which the worker cannot do

@@ -22,7 +22,7 @@ AREAS = {
 }
 OTHER_PACKAGES = {
     "workflows": set(),
-    "web": {"api", "benchmarks", "cli", "conversions", "frontend", "public", "release"},
+    "web": {"api", "cli", "conversions", "frontend", "public", "release"},
     "tests/unit": {"benchmarks", "engine"},
     "tests/integration": {"engine"},
     "tests/web": {"api", "benchmarks", "cli", "public"},

@@ -11,7 +11,6 @@ REASONS = {
     "web/api/common/oauth.py": "OAuth 2.0 prescribes the token request and its errors.",
     "web/api/v2/bodies.py": "It refuses query arguments that an API operation does not know.",
     "web/api/v2/deployments.py": "It receives the files of a deployment.",
-    "web/benchmarks/baselines/flask_app.py": "It is the plain Flask application with which the product is compared.",
     "web/budget/action_plans/screening/views.py": "The screening grid has inputs for each activity.",
     "web/budget/ledger/entry_form.py": "The statement grid has an amount for each budget line.",
     "web/budget/monitoring/reports/views.py": "The progress grid is a task form's widget.",

@@ -198,7 +198,7 @@ def test_web_code_reaches_guarded_writes_only_from_commands():
     found = {
         module: names
         for module, source in sources().items()
-        if module.startswith("web.") and not module.startswith(("web.benchmarks.", "web.cli.", "web.simulation.demo."))
+        if module.startswith("web.") and not module.startswith(("web.cli.", "web.simulation.demo."))
         if "def apply(self, uow" not in source and (names := uses(source, guarded_writes()))
     }
 

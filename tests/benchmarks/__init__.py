@@ -1,1 +1,1 @@
-"""Benchmarks of whole features. They build their data with the tests' helpers, so the wheel leaves them out."""
+"""The benchmarks of speed, storage and memory, which `make bench` runs."""

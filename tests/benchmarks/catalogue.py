@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 import importlib
-import sys
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
-
-import web
 
 if TYPE_CHECKING:
     from tests.benchmarks.rows import Measurement
@@ -43,7 +40,7 @@ BENCHMARKS: Final = {
     "data-grid": "opening, saving and sending a task with a grid of 60 series and 25 months",
     "content": "saving, copying, sealing, comparing, checking and printing the content of a plan",
 }
-"""The benchmarks that every installation has, in the order of a run. A row with the bare name is the main figure."""
+"""The basic benchmarks, in the order of a run. A row with the bare name is the main figure."""
 
 SCENARIOS: Final = {
     "adoption": "registering plans of 100 and 1,000 projects, and recording work done on paper",
@@ -70,24 +67,15 @@ SCENARIOS: Final = {
     "draft-checks": "checking the largest shipped diagram, and a draft's deadline impact for 94 units",
     "stuck-paths": "the search for stuck paths, with faults injected into the shipped diagrams",
 }
-"""The benchmarks of whole features. They are in `tests/benchmarks`, so only a source checkout has them."""
+"""The benchmarks of whole features. They run only by name or with `--scenarios`."""
 
 _PACKAGE: Final = Path(__file__).parent
-_ROOT: Final = Path(web.__file__).parents[1]
-_SCENARIO_PACKAGE: Final = _ROOT / "tests" / "benchmarks"
-
-
-def has_scenarios() -> bool:
-    """Return whether this is a source checkout, which can run the scenarios."""
-    return (_SCENARIO_PACKAGE / "measuring.py").is_file()
+_ROOT: Final = _PACKAGE.parents[1]
 
 
 def load(name: str) -> Callable[[BenchmarkRun], Iterator[Measurement]]:
     """Return the `measure` function of the module that is named after a benchmark, in any subpackage."""
-    if name in SCENARIOS and str(_ROOT) not in sys.path:
-        sys.path.append(str(_ROOT))  # The package `tests` is never installed.
-    package = _SCENARIO_PACKAGE if name in SCENARIOS else _PACKAGE
-    (path,) = package.rglob(f"{name.replace('-', '_')}.py")
+    (path,) = _PACKAGE.rglob(f"{name.replace('-', '_')}.py")
     module = ".".join(path.relative_to(_ROOT).with_suffix("").parts)
     measure: Callable[[BenchmarkRun], Iterator[Measurement]] = importlib.import_module(module).measure
     return measure

@@ -1,4 +1,4 @@
-"""The `saanphaen bench` command, which measures the product against baselines on this machine."""
+"""The command behind `make bench`, which measures the product against baselines on this machine."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ _GAUGE_WIDTH: Final = 10
 _VERDICT_LABELS: Final = {"goal": "✓ goal", "must": "✓ must", "short": "✗ short"}
 
 
-@click.command("bench", short_help="Run benchmarks of speed, storage and memory.")
+@click.command("bench")
 @click.argument("names", metavar="[NAME]...", nargs=-1)
 @click.option("--json", "as_json", is_flag=True, help="Print the results as a JSON list.")
 @click.option("--quick", is_flag=True, help="Use small data sets, for example in continuous integration.")
@@ -39,7 +39,7 @@ _VERDICT_LABELS: Final = {"goal": "✓ goal", "must": "✓ must", "short": "✗ 
 )
 @click.option("--profile", is_flag=True, help="Show which functions take the most time. This slows the run down.")
 @click.option("--strict", is_flag=True, help="Exit with status 1 if a required target is missed.")
-@click.option("--scenarios", is_flag=True, help="Include the benchmarks of whole features, in a source checkout.")
+@click.option("--scenarios", is_flag=True, help="Include the benchmarks of whole features.")
 @click.pass_context
 def command(
     ctx: click.Context,
@@ -60,15 +60,13 @@ def command(
     plain SQL. Use their ratio to compare machines. Benchmarks use temporary databases and do not touch the
     installation's data.
     """
-    from tests.benchmarks.catalogue import BENCHMARKS, SCENARIOS, has_scenarios
+    from tests.benchmarks.catalogue import BENCHMARKS, SCENARIOS
     from tests.benchmarks.runner import STORES, BenchmarkOptions
     from tests.benchmarks.served import NotServed
     from tests.benchmarks.stores import NoServer
 
-    needs_checkout = scenarios or not SCENARIOS.keys().isdisjoint(names)
-    if needs_checkout and not has_scenarios():
-        raise click.ClickException(_NO_SCENARIOS)
-    available = BENCHMARKS | SCENARIOS if needs_checkout else BENCHMARKS
+    with_scenarios = scenarios or not SCENARIOS.keys().isdisjoint(names)
+    available = BENCHMARKS | SCENARIOS if with_scenarios else BENCHMARKS
     if listed:
         _print_benchmarks(available, as_json=as_json)
         return
@@ -108,7 +106,6 @@ def _measure(options: BenchmarkOptions) -> tuple[list[Measurement], BenchmarkRun
             return list(bench.rows(report_progress)), bench
 
 
-_NO_SCENARIOS: Final = "An installed package has no scenarios. Run `make bench` in a checkout of the source."
 _NO_POSTGRES: Final = (
     "*** NO POSTGRESQL on this machine: its rows are left out. Install the server, or name one by --postgres URL. ***"
 )
@@ -195,4 +192,4 @@ def _format_number(value: float | None) -> str:
     if value and abs(value) < 1:
         return f"{value:.3f}"
     # at least three significant digits
-    return f"{value:,.2f}" if abs(value) < 100 else f"{value:,.0f}"  # noqa: PLR2004
+    return f"{value:,.2f}" if abs(value) < 100 else f"{value:,.0f}"

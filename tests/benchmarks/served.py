@@ -92,7 +92,7 @@ def serve_module(
         listener.listen(_BACKLOG)
         socket_fd = listener.fileno()
         port = int(listener.getsockname()[1])
-        process = subprocess.Popen(  # noqa: S603 - our own command
+        process = subprocess.Popen(
             [sys.executable, "-m", *module, "--socket", str(socket_fd)],
             stdin=subprocess.PIPE,  # closes whenever this process exits, which stops the server
             stdout=subprocess.DEVNULL,  # standard output is for results; the product logs to standard error
@@ -219,7 +219,7 @@ class Browser:
             except (http.client.RemoteDisconnected, ConnectionResetError, BrokenPipeError):
                 # The server closes idle connections. It has not processed this request, so a retry is safe.
                 self.close()
-                if attempt == 2:  # noqa: PLR2004
+                if attempt == 2:
                     raise
         raise AssertionError("unreachable")
 

@@ -122,7 +122,7 @@ def throw_away_server(binaries: Path, settings: Mapping[str, str] | None = None)
     port = _free_port()
 
     def run(*command: str) -> None:
-        subprocess.run(  # noqa: S603 - our own command
+        subprocess.run(
             [*as_owner, *command], check=True, capture_output=True, cwd=home, env={**os.environ, "LC_ALL": "C.UTF-8"}
         )
 

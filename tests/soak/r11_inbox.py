@@ -1,6 +1,6 @@
 """R11: at national scale, inbox pages match an independent count and no query scans a whole table.
 
-How fast it is, is measured by `saanphaen bench inbox`.
+How fast it is, is measured by `make bench BENCH=inbox`.
 """
 
 from __future__ import annotations

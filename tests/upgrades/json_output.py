@@ -39,7 +39,6 @@ _COMMAND_LINES = {
         "feel 1+1",
         "opinions rounds",
         "scope",
-        "bench --list",
         f"decide {_ENVELOPE} saanphaen-envelope --input inputs/decision.json",
         "validate inputs/unfinished.bpmn files/action-plan-1/action-plan.bpmn",
         "read budget inputs/budget.csv --province TH-52",

@@ -25,7 +25,6 @@ COMMAND_MODULES: Final = {
     "analytics": "web.cli.processes.analytics",
     "audit": "web.cli.administration.audit",
     "backup": "web.cli.administration.backup",
-    "bench": "tests.benchmarks.command",
     "calendar": "web.cli.importing.calendar",
     "clocks": "web.cli.processes.clocks",
     "content": "web.cli.importing.content",
@@ -79,11 +78,11 @@ HELP_GROUPS: Final = {
         "imports",
     ),
     "Design and run processes": ("validate", "layout", "deploy", "migration", "start", "signal", "decide", "feel"),
-    "Calculate and measure": ("clocks", "analytics", "replay", "bench"),
+    "Calculate and measure": ("clocks", "analytics", "replay"),
 }
 """The headings of `--help` and their commands, in the order shown."""
 INTERRUPTED: Final = 130
-_GC_THRESHOLD: Final = 10_000
+GC_THRESHOLD: Final = 10_000
 """Allocations between garbage collections. Imports leave little garbage, so this saves a tenth of start-up time."""
 
 
@@ -176,6 +175,6 @@ def main() -> None:
     for stream in (sys.stdout, sys.stderr):
         if isinstance(stream, TextIOWrapper):
             stream.reconfigure(encoding="utf-8", errors="backslashreplace")
-    gc.set_threshold(_GC_THRESHOLD, 10, 10)
+    gc.set_threshold(GC_THRESHOLD, 10, 10)
     atexit.register(gc.freeze)  # Python's last collections would otherwise scan and free the whole program.
     cli.main(prog_name="saanphaen")

@@ -229,7 +229,7 @@ def _measure_similar_names(
         path = "/projects/similar"
     for iteration in range(run.full_or_quick(61, 2)):
         project_name = content_plans.random_project_name(person.rng)[: None if iteration % 2 else 30]
-        if plan and iteration % 10 == 9:  # noqa: PLR2004
+        if plan and iteration % 10 == 9:
             person.rename(_page_path(plan, "project"))()
         search = partial(person.open, path, run.full_or_quick("data-similar", ""), name=project_name)
         timings.take(

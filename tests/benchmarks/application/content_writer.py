@@ -30,7 +30,7 @@ class ContentEditor:
 
     def __init__(self, browser: Browser) -> None:
         self._browser = browser
-        self.rng = random.Random(2576)  # noqa: S311 - no secret
+        self.rng = random.Random(2576)
 
     def open(self, path: str, expected_text: str, **query: str) -> None:
         """Request a page, and check that it contains the expected text."""

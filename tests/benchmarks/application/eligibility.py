@@ -44,7 +44,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
 
 
 def _projects(count: int) -> Iterator[Item[Body]]:
-    rng = random.Random(0)  # noqa: S311 - repeatable sample data
+    rng = random.Random(0)
     for number in range(count):
         facts = Facts(works=rng.choice(list(Works)), **{name: rng.randrange(6) == 0 for name in FLAGS})
         money = Money(year=_YEAR, satang=100_000_00 + number * 10_000_01)

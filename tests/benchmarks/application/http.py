@@ -41,7 +41,7 @@ if TYPE_CHECKING:
 PROCESSES: Final = 2
 THREADS: Final = 8
 CLIENTS: Final = 4
-_PASSWORD: Final = "วัดความเร็ว หนึ่งจังหวัด"  # noqa: S105 - of a database that is thrown away
+_PASSWORD: Final = "วัดความเร็ว หนึ่งจังหวัด"
 
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:

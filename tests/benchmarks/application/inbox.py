@@ -56,7 +56,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
         times: dict[str, dict[str, Timings]] = {}
         pages = list(_pages(browsers))
         order = pages * run.full_or_quick(25, 1)  # Four users give a hundred responses for each row.
-        random.Random(2572).shuffle(order)  # noqa: S311 - no secret
+        random.Random(2572).shuffle(order)
         # Warm up: the first request compiles statements and templates.
         for request in run.full_or_quick(pages, pages[:1]):
             fetch_inbox_page(browsers[request.role], request.task_list, request.query)

@@ -124,5 +124,5 @@ def _sample_engine_memory(run: BenchmarkRun) -> list[float]:
     with run.database() as url:
         command = (sys.executable, "-m", "tests.benchmarks.engine.completing", "--database", url)
         sizes = ("--warm-up", str(warm_up), "--count", str(count))
-        process = subprocess.run([*command, *sizes], check=True, capture_output=True)  # noqa: S603 - our own command
+        process = subprocess.run([*command, *sizes], check=True, capture_output=True)
     return [byte_count / _MB for byte_count in json.loads(process.stdout)]

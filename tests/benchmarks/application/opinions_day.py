@@ -32,7 +32,7 @@ _MIX: Final = (*[""] * 18, *CAMPAIGNS * 3, *_THEMES, _INDIVIDUAL_TOPIC)
 
 def generate_opinions(count: int, projects: int, at: dt.datetime) -> list[NewOpinion]:
     """Generate opinions with distinct texts in the proportions of `_MIX`. Each campaign is a tenth of them."""
-    rng = random.Random(2577)  # noqa: S311 - no secret
+    rng = random.Random(2577)
     submission_methods = list(OpinionChannel)
     sectors = list(SECTORS)
     opinions: list[NewOpinion] = []

@@ -47,7 +47,7 @@ def generate_campaign_opinions(count: int, at: dt.datetime) -> list[NewOpinion]:
 
     Of every fifty, ten are near copies of a campaign's text. The others contain only a few words of it.
     """
-    rng = random.Random(2578)  # noqa: S311 - no secret
+    rng = random.Random(2578)
     opinions: list[NewOpinion] = []
     for number in range(count):
         demand = _CAMPAIGN_TEXTS[number % len(_CAMPAIGN_TEXTS)]

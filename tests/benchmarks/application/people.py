@@ -67,7 +67,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
             for kind in _QUERIES:  # the first request compiles the SQL statements
                 _search(browser, scope_match[1], kind)
             order = [*_QUERIES] * run.full_or_quick(60, 1)
-            random.Random(2574).shuffle(order)  # noqa: S311 - no secret
+            random.Random(2574).shuffle(order)
             for kind in order:
                 times[kind]["product"].time_call(partial(_search, browser, scope_match[1], kind))
                 times[kind]["floor"].time_call(partial(_scan, baseline, _QUERIES[kind]))

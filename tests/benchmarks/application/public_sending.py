@@ -187,7 +187,7 @@ def _sign_in_planner(site: Site) -> Browser:
 
 def _time_inbox(official: Browser, seconds: float) -> list[float]:
     """Load the inbox repeatedly and return each time in ms. Random pauses keep it out of step with the senders."""
-    rng = random.Random(2571)  # noqa: S311 - no secret
+    rng = random.Random(2571)
     times: list[float] = []
     until = time.perf_counter() + seconds
     while (began := time.perf_counter()) < until:

@@ -66,7 +66,7 @@ def _time_searches(
     for kind, role, task_list in run.full_or_quick(searches, searches[:1]):
         fetch_inbox_page(browsers[role], task_list, {"q": _QUERIES[kind]})
     order = searches * run.full_or_quick(5, 1)
-    random.Random(2573).shuffle(order)  # noqa: S311 - no secret
+    random.Random(2573).shuffle(order)
     for number, (kind, role, task_list) in enumerate(order):
         with run.profiled():
             times[kind]["product"].time_call(

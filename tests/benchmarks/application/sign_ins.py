@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
 PROCESSES: Final = 2
 THREADS: Final = 8
-_PASSWORD: Final = "วัดความเร็ว เช้าวันจันทร์"  # noqa: S105 - for a temporary database
+_PASSWORD: Final = "วัดความเร็ว เช้าวันจันทร์"
 
 
 @dataclass(frozen=True, slots=True)

@@ -91,7 +91,7 @@ def _measure_diagram_loading(run: BenchmarkRun, url: str, task_id: str) -> Measu
     with database.begin() as connection:
         latest = "(SELECT max(id) FROM bpm_process_definition WHERE key = :process)"
         connection.execute(
-            text(f"UPDATE bpm_task SET definition_id = {latest} WHERE id = :task"),  # noqa: S608 - constant SQL
+            text(f"UPDATE bpm_task SET definition_id = {latest} WHERE id = :task"),
             {"process": _LARGEST_PROCESS, "task": int(task_id)},
         )
     database.dispose()

@@ -89,7 +89,7 @@ def create_app(url: str) -> Flask:
             abort(401)
         # The inputs have the prefix `v:`, like those of the product's task forms.
         comment = request.form.get("v:comment", "").strip()
-        if len(comment) > 200:  # noqa: PLR2004 - the form's limit
+        if len(comment) > 200:
             abort(422)
         values: dict[str, object] = {"comment": comment, "approved": request.form.get("v:approved") == "1"}
         _complete_task(store, task_id, str(person[0]), values)

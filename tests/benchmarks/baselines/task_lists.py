@@ -16,7 +16,7 @@ _LISTS: Final = {
     TaskList.TAKEABLE: f"{_OPEN} AND t.assignee IS NULL AND {_TAKEABLE}",
     TaskList.TO_DO: f"{_OPEN} AND (t.assignee = ? OR t.assignee IS NULL AND {_TAKEABLE})",
     TaskList.WAITING: (
-        f"{_OPEN} AND t.assignee <> ? AND t.business_key IN"  # noqa: S608 - constant SQL
+        f"{_OPEN} AND t.assignee <> ? AND t.business_key IN"
         " (SELECT business_key FROM bpm_task WHERE state = 'completed' AND completed_by = ?)"
     ),
     TaskList.DONE: "t.state = 'completed' AND t.completed_by = ?",
@@ -56,7 +56,7 @@ class InboxBaseline:
             values.append(self._to_driver_time(SystemClock().now()))
         ordering = "t.ended_at DESC, t.id DESC" if task_list is TaskList.DONE else "t.due_at, t.id"
         statement = (
-            f"SELECT t.* FROM bpm_task t WHERE {' AND '.join(conditions)} ORDER BY {ordering} LIMIT {_ROW_LIMIT}"  # noqa: S608
+            f"SELECT t.* FROM bpm_task t WHERE {' AND '.join(conditions)} ORDER BY {ordering} LIMIT {_ROW_LIMIT}"
         )
         return len(self._connection.execute(statement, values).fetchall())
 

@@ -76,7 +76,7 @@ _FIGURES: Final[tuple[tuple[str, str, Callable[[Timings], float]], ...]] = (
 def completion_order(instance_count: int, round_number: int) -> list[int]:
     """Return the instance indexes in random order. Each occurs twice, once for each of its tasks."""
     order = [index for index in range(instance_count) for _ in range(2)]
-    random.Random(_SEED + round_number).shuffle(order)  # noqa: S311 - no secret
+    random.Random(_SEED + round_number).shuffle(order)
     return order
 
 

@@ -59,7 +59,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
 
     def baseline() -> Any:
         # the baseline is Python's eval
-        matched = [index for code, index in rules if eval(code, {}, _INPUTS)]  # noqa: S307
+        matched = [index for code, index in rules if eval(code, {}, _INPUTS)]
         return matched[0] if len(matched) == 1 else None
 
     if product() != baseline():

@@ -84,7 +84,7 @@ def _python_evaluator(text: str) -> Callable[[], Any]:
 
     code = compile(text, "<test>", "eval")
     names = {"date": dt.date, "RATE": Decimal("1.07")}
-    return lambda: eval(code, names, _VARIABLES)  # noqa: S307 - the baseline is Python's eval
+    return lambda: eval(code, names, _VARIABLES)
 
 
 def _repeat(action: Callable[[], Any], count: int) -> None:

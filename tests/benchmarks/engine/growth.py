@@ -41,7 +41,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     for name, age in [("growth", ages[-1]), *((f"growth/{age}", age) for age in ages)]:
         for suffix, figure in _FIGURES.items():
             yield run.row(name + suffix, figure(times["product", age]), figure(times["floor", age]))
-    compared_age = 1_000 if 1_000 in ages else ages[-1]  # noqa: PLR2004 - the age in the target
+    compared_age = 1_000 if 1_000 in ages else ages[-1]
     for suffix, figure in _FIGURES.items():
         growth, baseline_growth = (
             figure(times[side, compared_age]) / figure(times[side, 1]) for side in ("product", "floor")

@@ -94,13 +94,13 @@ def _product_work(engine: ProcessEngine, task_count: int, number: int, max_compl
     work: list[tuple[str, Actor]] = [
         (task.id, installation.planner(task.candidate_groups[0].partition("@")[2])) for task in tasks
     ]
-    random.Random(_SEED + number).shuffle(work)  # noqa: S311 - no secret
+    random.Random(_SEED + number).shuffle(work)
     for task, actor in work[:max_completions]:
         yield partial(engine.complete, task, SUBMITTED, actor)
 
 
 def _baseline_work(baseline: ApprovalBaseline, task_count: int, number: int, max_completions: int) -> Work:
     tasks = baseline.start_many([f"planners@{code}" for code in _repeat_provinces(task_count)])
-    random.Random(_SEED + number).shuffle(tasks)  # noqa: S311 - no secret
+    random.Random(_SEED + number).shuffle(tasks)
     for task in tasks[:max_completions]:
         yield partial(baseline.complete_one_of_many, task, "somebody", SUBMITTED)

@@ -29,7 +29,7 @@ def clone(connection: Connection, table: str, where: str, count: int, changes: M
     columns = [column.name for column in Base.metadata.tables[table].columns]
     values = ", ".join(changes.get(name, name) for name in columns)
     statement = text(
-        "WITH RECURSIVE numbers (n) AS"  # noqa: S608 - our own names
+        "WITH RECURSIVE numbers (n) AS"
         " (SELECT CAST(:first AS BIGINT) UNION ALL SELECT n + 1 FROM numbers WHERE n < :last)"
         f" INSERT INTO {table} ({', '.join(columns)}) SELECT {values} FROM {table}, numbers WHERE {where}"
     )
@@ -37,7 +37,7 @@ def clone(connection: Connection, table: str, where: str, count: int, changes: M
         connection.execute(statement, {"first": first, "last": min(first + _CHUNK - 1, count)})
     if "id" in columns and connection.dialect.name == "postgresql":
         connection.execute(
-            text(f"SELECT setval(pg_get_serial_sequence('{table}', 'id'), (SELECT max(id) FROM {table}))")  # noqa: S608
+            text(f"SELECT setval(pg_get_serial_sequence('{table}', 'id'), (SELECT max(id) FROM {table}))")
         )
 
 

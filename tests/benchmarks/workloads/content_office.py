@@ -101,7 +101,7 @@ class ContentOffice:
 
     def add_national_projects(self, units: Sequence[str], projects: int) -> None:
         """Spread submitted projects over the given provinces, writing only the rows that searches read."""
-        rng = random.Random(2575)  # noqa: S311 - no secret
+        rng = random.Random(2575)
         with self._engine.unit_of_work() as uow:
             for document in self._open_cycle(uow, units, 0):
                 edition = lifecycle.add_edition(uow.session, document, actor=SYSTEM, now=uow.now)

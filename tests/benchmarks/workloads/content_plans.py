@@ -68,7 +68,7 @@ _WORDS: Final = (
 
 def objects(projects: int, chapters: int = 60, *, seed: int = 2571) -> Iterator[Item[Body]]:
     """Yield the objects of a reproducible plan, parents first. A tenth of its projects are incomplete."""
-    rng = random.Random(seed)  # noqa: S311 - no secret
+    rng = random.Random(seed)
     for index in range(chapters):
         blocks = (
             Block(id=f"p{offset}", runs=(Run(text=random_text(rng, 250)),)) for offset in range(15 if index else 25)

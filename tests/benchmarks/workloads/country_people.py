@@ -16,7 +16,7 @@ from workflows.organization.models import Person, Position, PositionAppointment,
 from workflows.organization.roles import UnitKind, group
 from workflows.organization.search_index import write_words
 
-PASSWORD: Final = "วัดความเร็ว ทั้งประเทศ"  # noqa: S105 - see below
+PASSWORD: Final = "วัดความเร็ว ทั้งประเทศ"
 """The password of every account. It is not secret, because the benchmark databases are temporary."""
 
 PARTNERS: Final = (  # each province's partners: code suffix, role, kind, sector, whether it supplies data, name

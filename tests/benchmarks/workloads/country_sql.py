@@ -34,7 +34,7 @@ class BulkSql:
     def numbers(count: int) -> str:
         """Return a CTE `numbers(i)` with the integers from 0 to `count - 1`."""
         last = count - 1
-        return f"WITH RECURSIVE numbers(i) AS (SELECT CAST(0 AS BIGINT) UNION ALL SELECT i + 1 FROM numbers WHERE i < {last})"  # noqa: E501, S608
+        return f"WITH RECURSIVE numbers(i) AS (SELECT CAST(0 AS BIGINT) UNION ALL SELECT i + 1 FROM numbers WHERE i < {last})"
 
     @staticmethod
     def random(stream: int, number: str, limit: str | int) -> str:
@@ -111,7 +111,7 @@ class BulkSql:
         )
         for (table,) in serial_tables:
             self.run(
-                f"SELECT setval(pg_get_serial_sequence('{table}', 'id'), coalesce(max(id), 0) + 1, false) FROM {table}"  # noqa: S608
+                f"SELECT setval(pg_get_serial_sequence('{table}', 'id'), coalesce(max(id), 0) + 1, false) FROM {table}"
             )
 
     def analyze(self, *tables: str) -> None:

@@ -36,12 +36,12 @@ def insert_instances(sql: BulkSql, scale: RecordCounts) -> str:
           i - i % {_INSTANCES_PER_PLAN} + 1,
           0, 1, {40 if scale.history else 0}, {sql.no_hash}, '{{}}'
         FROM numbers JOIN bench_plan p ON p.n = i / {_INSTANCES_PER_PLAN}
-        JOIN bpm_process_definition d ON d.key = {kind}"""  # noqa: S608
+        JOIN bpm_process_definition d ON d.key = {kind}"""
 
 
 def link_plans_to_instances() -> str:
     """Return SQL that links each plan to its own instance."""
-    return f"UPDATE plan_document SET process_instance_id = (id - 1) * {_INSTANCES_PER_PLAN} + 1"  # noqa: S608
+    return f"UPDATE plan_document SET process_instance_id = (id - 1) * {_INSTANCES_PER_PLAN} + 1"
 
 
 def generate_completed_tasks(sql: BulkSql, scale: RecordCounts, now: int) -> str:
@@ -57,7 +57,7 @@ def generate_completed_tasks(sql: BulkSql, scale: RecordCounts, now: int) -> str
             1 AS done
           FROM placed JOIN bench_plan p ON p.n = run / {_INSTANCES_PER_PLAN}
           JOIN bpm_process_instance r ON r.id = run + 1)
-        {_assign_steps(sql, "created + " + str(20 * _DAY))}"""  # noqa: S608
+        {_assign_steps(sql, "created + " + str(20 * _DAY))}"""
 
 
 def generate_open_tasks(sql: BulkSql, scale: RecordCounts, now: int) -> str:
@@ -81,7 +81,7 @@ def generate_open_tasks(sql: BulkSql, scale: RecordCounts, now: int) -> str:
             0 AS done
           FROM placed JOIN bench_plan p ON p.n = run / {_INSTANCES_PER_PLAN}
           JOIN bpm_process_instance r ON r.id = run + 1)
-        {_assign_steps(sql, due)}"""  # noqa: S608
+        {_assign_steps(sql, due)}"""
 
 
 def _assign_steps(sql: BulkSql, due: str) -> str:
@@ -99,7 +99,7 @@ def _assign_steps(sql: BulkSql, due: str) -> str:
           created, due, done,
           CASE WHEN done = 1 OR {sql.random(5, "positioned.id", 2)} = 0 THEN c.person END AS person
         FROM positioned JOIN bench_position o ON o.position = positioned.position
-        JOIN bench_chair c ON c.position = o.position AND c.n = {sql.random(6, "positioned.id", "o.chairs")}"""  # noqa: S608
+        JOIN bench_chair c ON c.position = o.position AND c.n = {sql.random(6, "positioned.id", "o.chairs")}"""
 
 
 def insert_tasks(sql: BulkSql) -> str:
@@ -112,7 +112,7 @@ def insert_tasks(sql: BulkSql) -> str:
           person, '["' || position || '"]', {sql.moment("due")}, 50, {sql.moment("created")},
           CASE WHEN person IS NOT NULL THEN {sql.moment("created + 3600")} END,
           CASE WHEN done = 1 THEN {sql.moment("created + 7200")} END, CASE WHEN done = 1 THEN person END
-        FROM bench_task t JOIN bench_plan p ON p.n = t.plan ORDER BY t.id"""  # noqa: S608
+        FROM bench_task t JOIN bench_plan p ON p.n = t.plan ORDER BY t.id"""
 
 
 def insert_candidates(sql: BulkSql) -> str:
@@ -121,7 +121,7 @@ def insert_candidates(sql: BulkSql) -> str:
         INSERT INTO bpm_task_candidate (candidate, assignee, due_at, task_id, definition_id, element_id, business_key)
         SELECT 'g:' || position, coalesce(person, ''), coalesce({sql.moment("due")}, {sql.far_future}), t.id,
           t.definition_id, t.element_id, p.plan_key
-        FROM bench_task t JOIN bench_plan p ON p.n = t.plan WHERE done = 0 ORDER BY 1, 2, 3, 4"""  # noqa: S608
+        FROM bench_task t JOIN bench_plan p ON p.n = t.plan WHERE done = 0 ORDER BY 1, 2, 3, 4"""
 
 
 def insert_plan_steps(sql: BulkSql) -> str:
@@ -133,7 +133,7 @@ def insert_plan_steps(sql: BulkSql) -> str:
           '', CASE WHEN done = 1 THEN 'done' ELSE 'open' END, {sql.moment("created")}, {sql.moment("due")},
           {sql.moment("due")}, CASE WHEN done = 1 THEN {sql.moment("created + 7200")} END,
           CASE WHEN done = 1 THEN person END, CASE WHEN done = 1 THEN position END, CASE WHEN done = 1 THEN 0 END
-        FROM bench_task t JOIN bench_plan p ON p.n = t.plan ORDER BY t.id"""  # noqa: S608
+        FROM bench_task t JOIN bench_plan p ON p.n = t.plan ORDER BY t.id"""
 
 
 def insert_deadlines(sql: BulkSql) -> str:
@@ -147,7 +147,7 @@ def insert_deadlines(sql: BulkSql) -> str:
           {sql.moment("due")}, CASE WHEN done = 1 THEN 'met' ELSE 'running' END,
           CASE WHEN done = 1 THEN {sql.moment("created + 7200")} END, CASE WHEN done = 1 THEN 0 END,
           CASE WHEN done = 0 THEN 1 END, CASE WHEN done = 0 THEN {sql.moment(f"due + {_DAY}")} END
-        FROM bench_task t JOIN bench_plan p ON p.n = t.plan WHERE due IS NOT NULL ORDER BY t.id"""  # noqa: S608
+        FROM bench_task t JOIN bench_plan p ON p.n = t.plan WHERE due IS NOT NULL ORDER BY t.id"""
 
 
 def insert_history(sql: BulkSql) -> str:
@@ -164,7 +164,7 @@ def insert_history(sql: BulkSql) -> str:
         CROSS JOIN numbers
         JOIN bench_element e ON e.definition_id = r.definition_id AND e.level = p.level
           AND e.n = (r.id + (i + 3) / 4) % k.steps
-        ORDER BY r.id, i"""  # noqa: S608
+        ORDER BY r.id, i"""
 
 
 def insert_notifications(sql: BulkSql, scale: RecordCounts, now: int) -> str:
@@ -190,4 +190,4 @@ def insert_notifications(sql: BulkSql, scale: RecordCounts, now: int) -> str:
             {sql.moment(f"{now} - ({scale.messages} - i) * 60 + 30")} END
         FROM numbers
         JOIN bench_task t ON t.id = 1 + i % {scale.done_tasks + scale.open_tasks}
-        JOIN bench_plan p ON p.n = t.plan"""  # noqa: S608
+        JOIN bench_plan p ON p.n = t.plan"""

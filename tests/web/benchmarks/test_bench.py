@@ -1,4 +1,4 @@
-"""`saanphaen bench`: what it writes for people and machines, its exit status, and that it leaves nothing behind."""
+"""`make bench`: what it writes for people and machines, its exit status, and that it leaves nothing behind."""
 
 from __future__ import annotations
 
@@ -13,17 +13,17 @@ from sqlalchemy import make_url
 
 from tests.benchmarks import stores
 from tests.benchmarks.catalogue import BENCHMARKS, SCENARIOS
+from tests.benchmarks.command import command
 from tests.benchmarks.engine import completion
 from tests.benchmarks.rows import _TARGETS, Measurement, Target
 from tests.benchmarks.run import BenchmarkRun
 from tests.benchmarks.throwaway_postgres import Postgres
-from web.cli import cli
 
 FIELDS = ["name", "store", "value", "unit", "floor", "ratio"]
 
 
 def bench(*arguments: str) -> Result:
-    found = CliRunner().invoke(cli, ["bench", *arguments])
+    found = CliRunner().invoke(command, arguments)
     assert "Traceback" not in found.output, found.output
     return found
 
@@ -91,15 +91,6 @@ def test_the_scenarios_are_listed_on_request() -> None:
     listed = json.loads(bench("--list", "--json", "--scenarios").stdout)
 
     assert [line["name"] for line in listed] == [*BENCHMARKS, *SCENARIOS]
-
-
-def test_an_installed_package_says_that_it_has_no_scenarios(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("tests.benchmarks.catalogue.has_scenarios", lambda: False)
-
-    refused = bench("surveys")
-
-    assert refused.exit_code == 1
-    assert "Run `make bench` in a checkout" in refused.output
 
 
 def test_an_unknown_name_is_wrong_usage_and_measures_nothing() -> None:

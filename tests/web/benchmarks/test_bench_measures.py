@@ -1,4 +1,4 @@
-"""Every benchmark of `saanphaen bench` completes and reports a result, whatever its value."""
+"""Every benchmark of `make bench` completes and reports a result, whatever its value."""
 
 from __future__ import annotations
 

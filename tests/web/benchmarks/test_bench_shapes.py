@@ -1,4 +1,4 @@
-"""The processes of `saanphaen bench instances` have the stated numbers of steps, branches, items and calls."""
+"""The processes of `make bench BENCH=instances` have the stated numbers of steps, branches, items and calls."""
 
 from __future__ import annotations
 

@@ -21,7 +21,6 @@ from web.core.config.settings_file import SETTINGS_FILE_VARIABLE
 MAY_MAKE_ONE = {"db upgrade", "demo", "init", "restore"}
 NEED_NONE = {
     "audit keygen",
-    "bench",
     "decide",
     "feel",
     "layout",

@@ -212,16 +212,6 @@ def test_the_documented_imports_work_from_the_wheel(installed: Path, tmp_path: P
     subprocess.run([installed.with_name("python"), "-I", "-c", program, *names], cwd=tmp_path, check=True)
 
 
-def test_an_installed_product_runs_benchmarks_but_no_scenarios(installed: Path, tmp_path: Path) -> None:
-    def bench(*arguments):
-        command = [installed, "bench", "--quick", "--json", "--store", "sqlite", *arguments]
-        environment = without_installation(os.environ) | {"PYTHONPATH": ""}
-        return subprocess.run(command, env=environment, cwd=tmp_path, check=False, capture_output=True, text=True)
-
-    assert "completion" in [row["name"] for row in json.loads(bench("completion").stdout)]
-    assert "An installed package has no scenarios" in bench("surveys").stderr
-
-
 def test_an_installed_product_begins_an_installation(installed: Path, tmp_path: Path) -> None:
     said = subprocess.run(
         [installed, "--settings", tmp_path / "environment", "init", "--yes", "--admin-name", "นายสมมติ ใจดี"],
