@@ -21,7 +21,7 @@ ALLOWED = {
     ("engine/store/database.py", "SQL from strings"): "pragmas with a number from the settings",
     ("workflows/data/versions.py", "SQL from strings"): OUR_CONSTANTS,
     ("migrations/versions/", "SQL from strings"): OUR_CONSTANTS,
-    ("web/release/", "starts programs"): "auditors and listers with arguments of ours",
+    ("web/release/", "starts programs"): "checkers and listers with arguments of ours",
     (
         "web/public/output_masking.py",
         "raw markup",

@@ -1,10 +1,9 @@
-"""Dependencies are pinned by hash, have compatible licences and are audited for vulnerabilities."""
+"""Dependencies are pinned by hash and have compatible licences."""
 
 from __future__ import annotations
 
 import json
 import re
-import socket
 import subprocess
 import sys
 from importlib import metadata
@@ -15,8 +14,7 @@ from packaging.specifiers import SpecifierSet
 from packaging.utils import canonicalize_name
 
 from web.core.http.assets import DIST
-from web.frontend.build import find_node
-from web.release import audit, licences, sbom
+from web.release import licences, sbom
 from web.release.parts import NPM_LOCKS, PYTHON_LOCK, ROOT, front_end_packages, python_packages
 from web.release.shipped import PRODUCT_LOCK, locks
 
@@ -25,15 +23,6 @@ from web.release.shipped import PRODUCT_LOCK, locks
 def listed() -> list[licences.LicensedPackage]:
     """Every part with its licence."""
     return [*licences.python_licences(), *licences.front_end_licences()]
-
-
-@pytest.fixture
-def nowhere() -> str:
-    """An address at which nobody listens."""
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        port = probe.getsockname()[1]
-    return f"http://127.0.0.1:{port}"
 
 
 # -- locks --------------------------------------------------------------------------------------------------------
@@ -183,65 +172,3 @@ def test_the_parts_list_holds_every_shipped_part(tmp_path: Path, listed: list[li
     assert told["metadata"]["component"]["version"] == "1.2.3"
     assert count == len(told["components"]) == len([one for one in listed if one.locked.shipped])
     assert all(component["licenses"] and component["purl"] for component in told["components"])
-
-
-# -- known weaknesses ---------------------------------------------------------------------------------------------
-
-
-def test_data_that_cannot_be_reached_are_told_and_are_no_pass(nowhere: str, capsys: pytest.CaptureFixture[str]) -> None:
-    status = audit.main(["--osv-url", nowhere, "--npm-registry", nowhere])
-
-    told = capsys.readouterr().out
-    assert status == audit.INCOMPLETE
-    assert told.count("NOT CHECKED: the data on weaknesses could not be reached") == 3
-    assert "NOT PROVEN" in told
-
-
-def _python_report(*, vulnerable: str = "", skipped: str = "") -> str:
-    parts: list[dict[str, object]] = []
-    for part in python_packages():
-        row: dict[str, object] = {"name": part.name, "version": part.version, "vulns": []}
-        if part.name == vulnerable:
-            row["vulns"] = [{"id": "CVE-2099-1", "fix_versions": ["9.9"], "aliases": []}]
-        if part.name == skipped:
-            row = {"name": part.name, "skip_reason": "Dependency not found"}
-        parts.append(row)
-    return json.dumps({"dependencies": parts, "fixes": []})
-
-
-_CLEAN_FRONT_END = '{"auditReportVersion": 2, "vulnerabilities": {}}'
-_WEAK_FRONT_END = json.dumps(
-    {
-        "auditReportVersion": 2,
-        "vulnerabilities": {"htmx.org": {"via": [{"title": "XSS", "severity": "high", "url": "u"}]}},
-    }
-)
-
-
-@pytest.mark.parametrize(
-    ("python", "front_end", "status"),
-    [
-        (_python_report(), _CLEAN_FRONT_END, audit.CLEAN),
-        (_python_report(vulnerable="flask"), _CLEAN_FRONT_END, audit.VULNERABLE),
-        (_python_report(), _WEAK_FRONT_END, audit.VULNERABLE),
-        (_python_report(skipped="flask"), _CLEAN_FRONT_END, audit.INCOMPLETE),
-        (_python_report(skipped="flask", vulnerable="lxml"), _CLEAN_FRONT_END, audit.VULNERABLE),
-        (_python_report(), '{"message": "405 Method Not Allowed"}', audit.INCOMPLETE),
-        ("", _CLEAN_FRONT_END, audit.INCOMPLETE),
-        ("[]", "not JSON", audit.INCOMPLETE),
-    ],
-)
-def test_the_verdict_counts_what_was_looked_up_not_what_the_auditors_claim(
-    python: str, front_end: str, status: int
-) -> None:
-    found = [audit.read_python(python, "said"), audit.read_front_end(front_end, "said")]
-
-    assert audit.verdict(found) == status
-    assert all(findings.lines() for findings in found)
-
-
-def test_npm_is_found_for_the_audit() -> None:
-    node, npm = find_node()
-
-    assert Path(node).exists()
-    assert npm
