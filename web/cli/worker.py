@@ -46,9 +46,6 @@ def command(*, with_parent: bool) -> None:
     Any number of workers can share one database. On SIGTERM, a worker has 9 seconds to finish its current job. When
     root starts it, it runs as the service account.
     """
-    from web.cli.lean_log import load_lean_log
-
-    load_lean_log()
     from engine import Worker
     from web import create_app
     from web.administration.operations.worker import HeartbeatWriter

@@ -12,13 +12,12 @@ from dataclasses import dataclass, field
 from http import HTTPStatus
 from typing import TypeAlias, TypeVar
 
-from flask import Flask, Response, abort, g, has_request_context, request
+from flask import Flask, Response, abort, current_app, g, has_request_context, request
 from flask_babel import gettext as _
 from flask_login import current_user
 
 from engine import SYSTEM, Actor, ConcurrentUpdate, EngineError, ExpressionError, ProcessEngine, UnitOfWork
 from web.core.config.settings import Settings
-from web.core.runtime.context_locals import present_app, present_globals
 from web.core.runtime.logs import add_instances_to_log
 from web.core.task_forms.process_variables import UnreadableValue
 from web.core.task_panels.registry import Panels
@@ -73,13 +72,13 @@ def file_store(settings: Settings) -> DirectoryStore:
 
 def composition() -> Composition:
     """Return the components of the current application."""
-    parts: Composition = present_app().extensions[EXTENSION]
+    parts: Composition = current_app.extensions[EXTENSION]
     return parts
 
 
 def present_user() -> SignedIn:
     """Return the user behind the `current_user` proxy, which repeats the lookup for every attribute."""
-    user: SignedIn = present_globals().get("_login_user") or current_user._get_current_object()  # noqa: SLF001
+    user: SignedIn = g.get("_login_user") or current_user._get_current_object()  # noqa: SLF001
     return user
 
 
@@ -147,9 +146,8 @@ def reading(*, hand_on: bool = False) -> Iterator[Reading]:
     """
     manager: AbstractContextManager[Reading]
     read: Reading
-    request_globals = present_globals()
-    manager, read = request_globals.pop(_REUSABLE_READING_KEY, None) or _open_reading()
-    open_readings: list[Reading] = request_globals.setdefault(_OPEN_READINGS_KEY, [])
+    manager, read = g.pop(_REUSABLE_READING_KEY, None) or _open_reading()
+    open_readings: list[Reading] = g.setdefault(_OPEN_READINGS_KEY, [])
     open_readings.append(read)
     try:
         yield read
@@ -158,7 +156,7 @@ def reading(*, hand_on: bool = False) -> Iterator[Reading]:
             raise
     else:
         if hand_on:
-            setattr(request_globals, _REUSABLE_READING_KEY, (manager, read))
+            setattr(g, _REUSABLE_READING_KEY, (manager, read))
         else:
             manager.__exit__(None, None, None)
     finally:
@@ -177,7 +175,7 @@ def _open_reading() -> tuple[AbstractContextManager[Reading], Reading]:
 
 
 def _close_reusable_reading(_error: BaseException | None = None) -> None:
-    manager, _read = present_globals().pop(_REUSABLE_READING_KEY, None) or (None, None)
+    manager, _read = g.pop(_REUSABLE_READING_KEY, None) or (None, None)
     if manager is not None:
         with suppress(EngineError):  # its reads are done, and the next query will detect a lost connection
             manager.__exit__(None, None, None)

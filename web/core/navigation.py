@@ -20,7 +20,6 @@ from web.core.http.url_cache import cached_url_for, with_query
 from web.core.inputs import Parameter, Query
 from web.core.permissions.installation_scope import own_unit
 from web.core.permissions.route_guards import may_open
-from web.core.runtime.context_locals import present_app
 from web.core.text.template_texts import language
 
 blueprint = Blueprint("navigation", __name__)
@@ -185,10 +184,9 @@ def has_navigation() -> bool:
 def build_menu(user: Any) -> tuple[MenuEntry, ...]:
     """Return the main navigation for the position in which a user acts."""
     own_sections = MENUS.get(user.capacity.role if user.capacity else "", _OTHER_ROLES)
-    app = present_app()
     pages: dict[NavigationSection, list[NavigationPage]] = {}
     for page in navigation_pages():
-        if may_open(app, page.endpoint, user):
+        if may_open(current_app, page.endpoint, user):
             pages.setdefault(page.section, []).append(page)
     current = _current_page()
     return tuple(

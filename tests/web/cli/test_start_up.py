@@ -3,14 +3,9 @@
 import os
 import subprocess
 import sys
-import time
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from werkzeug.routing import Map, Rule
-
 from web.core.config.settings_file import without_installation
-from web.core.runtime.url_rules import LazyRule
 
 RELEASE = Path(__file__).parents[2] / "fixtures" / "releases" / "c1dc1fab1"
 RUN_COMMAND = "from web.cli import cli; cli.main(standalone_mode=False)"
@@ -79,39 +74,3 @@ def test_a_seal_is_checked_without_the_areas(sqlite_url):
 
     assert output.startswith("Not valid (")
     assert "workflows.install" not in modules
-
-
-def test_a_url_builder_is_compiled_once_on_first_use(monkeypatch):
-    compiled = []
-    compile_builder = Rule._compile_builder
-
-    def record(rule, append_unknown):
-        compiled.append(append_unknown)
-        return compile_builder(rule, append_unknown)
-
-    monkeypatch.setattr(Rule, "_compile_builder", record)
-    urls = Map([LazyRule("/rules/<int:rule>", endpoint="show")]).bind("localhost")
-
-    assert urls.match("/rules/1") == ("show", {"rule": 1})
-    assert compiled == []
-    assert urls.build("show", {"rule": 1}) == "/rules/1"
-    assert urls.build("show", {"rule": 2, "page": 3}) == "/rules/2?page=3"
-    assert compiled == [True]
-
-
-def test_threads_compile_url_builders_one_at_a_time(monkeypatch):
-    events = []
-    compile_builder = Rule._compile_builder
-
-    def record(rule, append_unknown):
-        events.append("start")
-        time.sleep(0.02)  # The other threads get their turn.
-        events.append("end")
-        return compile_builder(rule, append_unknown)
-
-    monkeypatch.setattr(Rule, "_compile_builder", record)
-    urls = Map([LazyRule("/a", endpoint="a"), LazyRule("/b", endpoint="b")]).bind("localhost")
-
-    with ThreadPoolExecutor(3) as pool:
-        assert list(pool.map(urls.build, ["a", "b", "a"])) == ["/a", "/b", "/a"]
-    assert events == ["start", "end"] * 2

@@ -27,10 +27,7 @@ def command(*, workers: int | None, threads: int | None, with_parent: bool, sock
     Run `saanphaen worker` as well, or timers and reminders will not fire. On SIGTERM, the server finishes the requests
     in progress and stops. When root starts it, it runs as the service account.
     """
-    from web.cli.lean_log import load_lean_log
-
     gc.set_threshold(1_000_000)  # starting leaves almost no garbage; each web process then sets its own threshold
-    load_lean_log()
     from web.cli.context import prepare_service, read_settings
     from web.cli.serve.application import serve
     from web.cli.worker import end_with_parent

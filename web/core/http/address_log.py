@@ -16,12 +16,11 @@ from pathlib import Path
 from typing import Final
 
 import orjson
-from flask import Flask, Response
+from flask import Flask, Response, g, request
 
 from engine import SystemClock
 from web.core.config.settings import Settings
 from web.core.http.public_site import is_public_site_request
-from web.core.runtime.context_locals import present_globals, present_request
 from web.core.runtime.logs import UNLOGGED_ENDPOINTS, log, signed_in_account
 
 RETENTION_DAYS: Final = 90
@@ -43,7 +42,6 @@ def expired_address_logs(data_dir: Path, now: dt.datetime) -> list[Path]:
 
 
 def _log_address(settings: Settings, response: Response) -> Response:
-    request = present_request()
     # Staff who use the public site do so as citizens, so a comment is never linked to an account.
     account = None if is_public_site_request(request) else signed_in_account()
     if request.endpoint in UNLOGGED_ENDPOINTS or (account is None and settings.address_log == "staff"):
@@ -56,7 +54,7 @@ def _log_address(settings: Settings, response: Response) -> Response:
         "method": request.method if request.method in _METHODS else None,
         "route": None if request.url_rule is None else request.url_rule.rule,
         "status": response.status_code,
-        "request_id": present_globals().get("request_id"),
+        "request_id": g.get("request_id"),
     }
     # Each machine has its own file, because appending is not atomic on a shared folder.
     path = settings.data_dir / _FOLDER / f"{now.date()}-{os.uname().nodename}.log"

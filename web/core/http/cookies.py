@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from flask import Flask, Request, Response, has_request_context
+from flask import Flask, Request, Response, has_request_context, request
 from flask.sessions import SecureCookieSession, SecureCookieSessionInterface, SessionMixin
 from typing_extensions import override
 
@@ -10,7 +10,6 @@ from web.core.config.settings import Settings
 from web.core.http.https_redirect import install_https_redirect
 from web.core.http.public_site import is_public_site_request
 from web.core.permissions.route_guards import is_background
-from web.core.runtime.context_locals import present_request
 
 COOKIE_NAME = "saanphaen"
 # Browsers accept a `__Host-` cookie only if it is Secure, has the path / and has no Domain attribute.
@@ -29,9 +28,9 @@ class Cookie(SecureCookieSessionInterface):
 
     @override
     def save_session(self, app: Flask, session: SessionMixin, response: Response) -> None:
-        if has_request_context() and _is_same_for_everyone(present_request()):
+        if has_request_context() and _is_same_for_everyone(request):
             return
-        if session.modified and has_request_context() and is_background(app, present_request()):
+        if session.modified and has_request_context() and is_background(app, request):
             session.modified = False  # the response may arrive after a sign-in and would replace its cookie
         if session.modified:
             session.accessed = False  # Flask adds `Vary` when it sets the cookie, so avoid computing it twice
@@ -43,7 +42,7 @@ class Cookie(SecureCookieSessionInterface):
 
     @override
     def get_cookie_secure(self, app: Flask) -> bool:
-        return self._always_secure or (has_request_context() and present_request().is_secure)
+        return self._always_secure or (has_request_context() and request.is_secure)
 
 
 def _is_same_for_everyone(request: Request) -> bool:

@@ -23,7 +23,6 @@ from engine import SYSTEM, ConcurrentUpdate, DatabaseUnavailable
 from web.core.composition import reading, unit_of_work
 from web.core.encryption import SealBroken, SecretCipher
 from web.core.http.models import StoredPage
-from web.core.runtime.context_locals import present_request
 
 LIFETIME: Final = dt.timedelta(hours=1)
 _STORED_PAGE_KEY: Final = (
@@ -48,7 +47,7 @@ def keep_page() -> str:
 
 
 def _after_post(response: Response) -> Response:
-    if present_request().method != "POST" or response.status_code >= HTTPStatus.INTERNAL_SERVER_ERROR:
+    if request.method != "POST" or response.status_code >= HTTPStatus.INTERNAL_SERVER_ERROR:
         return response
     with suppress(*_DATABASE_ERRORS):  # the direct response still contains all the input
         if g.get("csrf_valid") and _STORED_PAGE_KEY in session:
@@ -92,12 +91,7 @@ def _redirect_to(token: str) -> Response:
 
 def _serve_kept_page() -> Response | None:
     """Respond with a stored page. If there is none, routing continues to the form's live page."""
-    current_request = present_request()
-    token = (
-        current_request.args.get(_STORED_PAGE_KEY, "")
-        if current_request.method == "GET" and current_request.query_string
-        else ""
-    )
+    token = request.args.get(_STORED_PAGE_KEY, "") if request.method == "GET" and request.query_string else ""
     if not _TOKEN.fullmatch(token) or not _has_session():
         return None
     purpose = _encryption_purpose()

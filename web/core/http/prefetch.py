@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, Final, TypeVar
 
+from flask import current_app, request
+
 from web.core.composition import Reading
-from web.core.runtime.context_locals import present_app, present_request
 
 _PREFETCH: Final = "saanphaen_prefetch"
 View = TypeVar("View", bound=Callable[..., Any])
@@ -27,6 +28,5 @@ def prefetches(queue: Callable[..., None]) -> Callable[[View], View]:
 
 def prefetch_for_view(read: Reading) -> None:
     """Queue the queries that the requested view has declared."""
-    request = present_request()
-    if queue := getattr(present_app().view_functions.get(request.endpoint or ""), _PREFETCH, None):
+    if queue := getattr(current_app.view_functions.get(request.endpoint or ""), _PREFETCH, None):
         queue(read, **(request.view_args or {}))

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import Any, Final, TypeVar
 
-from flask import Flask, Request, abort, current_app
+from flask import Flask, Request, abort, current_app, request
 from itsdangerous import BadData
 from werkzeug.datastructures import ImmutableMultiDict, iter_multi_items
 from werkzeug.http import parse_cookie
@@ -15,7 +15,6 @@ from werkzeug.http import parse_cookie
 from web.core.composition import present_user
 from web.core.http.cookies import COOKIE_NAME, SECURE_COOKIE_NAME, Cookie
 from web.core.http.form_encoding import FormReader
-from web.core.runtime.context_locals import present_app, present_request
 
 API_PATHS: Final = re.compile(r"/(v2|api/v1|oauth/token)(/|$)")
 MAX_ORDINARY_BYTES: Final = 4 * 1024 * 1024
@@ -68,10 +67,9 @@ def ordinary_limit() -> int:
 
 
 def _apply_limits() -> None:
-    request = present_request()
     if "\0" in request.path:
         abort(404)  # no record has NUL in its name, and databases reject it in queries
-    view = present_app().view_functions.get(request.endpoint or "")
+    view = current_app.view_functions.get(request.endpoint or "")
     if getattr(view, _TAKES_LONG_FORM, False) and present_user().is_authenticated:
         request.max_form_memory_size = MAX_TASK_FORM_BYTES
         request.max_form_parts = _MAX_FORM_ENTRIES

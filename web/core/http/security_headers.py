@@ -4,9 +4,7 @@ from __future__ import annotations
 
 from functools import cache
 
-from flask import Flask, Response
-
-from web.core.runtime.context_locals import present_request
+from flask import Flask, Response, request
 
 POLICY = {
     "default-src": "'self'",
@@ -49,7 +47,6 @@ def security_headers_for(endpoint: str) -> tuple[tuple[str, str], ...]:
 
 
 def _add_headers(response: Response) -> Response:
-    request = present_request()
     existing_names = {name.lower() for name, _value in response.headers}
     for name, value in security_headers_for(request.endpoint or ""):
         if name.lower() not in existing_names:

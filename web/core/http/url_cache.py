@@ -5,10 +5,9 @@ from __future__ import annotations
 from typing import Any, Final
 from urllib.parse import urlencode
 
-from flask import Flask, has_request_context, url_for
+from flask import Flask, current_app, has_request_context, request, url_for
 
 from web.core.pagination import pagination_url
-from web.core.runtime.context_locals import present_app, present_request
 
 _EXTENSION: Final = "saanphaen_addresses"
 _SAFE: Final = "!$'()*,/:;?@"  # as Werkzeug writes a query
@@ -35,8 +34,8 @@ def static_url(filename: str) -> str:
 
 
 def _cached_url(endpoint: str, filename: str | None = None) -> str:
-    urls: dict[tuple[str, str, str | None], str] = present_app().extensions[_EXTENSION]
-    key = (present_request().script_root, endpoint, filename)
+    urls: dict[tuple[str, str, str | None], str] = current_app.extensions[_EXTENSION]
+    key = (request.script_root, endpoint, filename)
     url = urls.get(key)
     if url is None:
         url = urls[key] = url_for(endpoint, filename=filename)

@@ -15,7 +15,6 @@ from flask import Flask, Request, abort, current_app, redirect, request, session
 from werkzeug.wrappers import Response
 
 from web.core.composition import present_user
-from web.core.runtime.context_locals import present_app, present_request
 from web.core.users.current_user import Capacity
 from workflows.organization.authority import AUDITOR
 from workflows.organization.roles import ADMINISTRATOR
@@ -166,18 +165,17 @@ def _declare(view: View, access: Access) -> View:
 
 
 def _guard() -> Response | None:
-    app = present_app()
-    endpoint = present_request().endpoint
+    endpoint = request.endpoint
     if endpoint is None:
         return None  # the router responds with 404 to an unknown URL
-    access = declared_access(app, endpoint)
+    access = declared_access(current_app, endpoint)
     if access.kind is AccessLevel.PUBLIC:
         return None
     user = present_user()
     required_step = next((step for step in _REQUIRED_STEPS if getattr(user, step[0], False)), None)
     if required_step is not None:
         _flag, view_marker, step_endpoint = required_step
-        if not getattr(app.view_functions[endpoint], view_marker, False):
+        if not getattr(current_app.view_functions[endpoint], view_marker, False):
             return _redirect_to_required_step(step_endpoint)
     if access.allows(user):
         return None

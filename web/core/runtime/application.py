@@ -14,7 +14,6 @@ from web.core.config.settings import Settings
 from web.core.runtime.compiled_templates import CompiledTemplates
 from web.core.runtime.html_attributes import html_attributes, keypad
 from web.core.runtime.template_whitespace import TrimIndentation
-from web.core.runtime.url_rules import LazyRule
 from workflows.core.numbers import without_exponent
 
 
@@ -28,7 +27,6 @@ class _Templates(Environment):
 class Application(Flask):
     """An application whose templates are precompiled and share their globals."""
 
-    url_rule_class = LazyRule
     jinja_environment = _Templates
     jinja_options = {"finalize": without_exponent, "bytecode_cache": CompiledTemplates()}  # noqa: RUF012 - Flask copies it
 

@@ -16,10 +16,9 @@ from collections.abc import Iterable, Iterator
 from typing import TextIO
 
 import structlog
-from flask import Flask, Response, has_request_context
+from flask import Flask, Response, g, has_request_context, request
 
 from web.core.config.settings import Settings
-from web.core.runtime.context_locals import present_globals, present_request
 
 _REQUEST_ID = re.compile(r"[A-Za-z0-9._-]{8,64}")
 _MAX_INSTANCES = 20
@@ -89,7 +88,7 @@ def _traceback_lines(error: BaseException) -> Iterator[str]:
 
 def signed_in_account() -> int | None:
     """Return the ID of the account that this request has already identified, without a query."""
-    return getattr(present_globals().get("_login_user"), "account_id", None)
+    return getattr(g.get("_login_user"), "account_id", None)
 
 
 def _add_actor(_logger: object, _name: str, event: structlog.types.EventDict) -> structlog.types.EventDict:
@@ -112,7 +111,6 @@ def _escape_control_characters(
 def add_instances_to_log(ids: Iterable[int]) -> None:
     """Remember which process instances this request has worked on, for its line in the log."""
     if has_request_context():
-        g = present_globals()
         g.instances = list(dict.fromkeys([*g.get("instances", ()), *ids]))
 
 
@@ -123,8 +121,7 @@ def install_request_logging(app: Flask) -> None:
 
 
 def _start_request() -> None:
-    g = present_globals()
-    incoming_id = present_request().headers.get("X-Request-ID", "")
+    incoming_id = request.headers.get("X-Request-ID", "")
     g.request_id = incoming_id if _REQUEST_ID.fullmatch(incoming_id) else secrets.token_hex(8)
     g.started = time.perf_counter()
     structlog.contextvars.clear_contextvars()
@@ -132,8 +129,6 @@ def _start_request() -> None:
 
 
 def _log_request(response: Response) -> Response:
-    g = present_globals()
-    request = present_request()
     response.headers.add("X-Request-ID", g.get("request_id", "-"))
     if request.endpoint not in UNLOGGED_ENDPOINTS:
         milliseconds = round((time.perf_counter() - g.get("started", time.perf_counter())) * 1000, 1)

@@ -14,7 +14,7 @@ from http import HTTPStatus
 from typing import Final
 
 import structlog
-from flask import Flask, current_app, g
+from flask import Flask, current_app, g, request
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
@@ -24,7 +24,6 @@ from web.core.http.extensions import login_manager
 from web.core.http.preferences import select_locale
 from web.core.http.prefetch import prefetch_for_view
 from web.core.permissions.route_guards import is_background
-from web.core.runtime.context_locals import present_request
 from web.core.text.escalation import load_role_names
 from web.core.text.translated_names import load_translations
 from web.core.users.current_user import Capacity, SignedIn
@@ -136,7 +135,7 @@ def _load_user(token: str) -> SignedIn | None:
     if stamp != web_session.authority:
         with unit_of_work(SYSTEM) as uow:
             sessions.update_permissions_stamp(uow.session, web_session.id, stamp, now=uow.now)
-    if is_last_use_stale and not is_background(current_app, present_request()) and not g.get("session_use_recorded"):
+    if is_last_use_stale and not is_background(current_app, request) and not g.get("session_use_recorded"):
         g.session_use_recorded = True
         _record_use(web_session)
     return user
@@ -173,7 +172,6 @@ def _keep_session_after_own_change(response: Response) -> Response:
 
     If the new positions require two-factor authentication and the old ones did not, the session ends as usual.
     """
-    request = present_request()
     if request.method != "POST" or request.blueprint != _STAFFING or response.status_code >= HTTPStatus.BAD_REQUEST:
         return response
     if not current_user.is_authenticated:

@@ -14,7 +14,7 @@ from email import message_from_bytes, policy
 from pathlib import Path
 from typing import Final
 
-from flask import Blueprint, Flask, abort, flash, redirect, render_template, request, session, url_for
+from flask import Blueprint, Flask, abort, current_app, flash, redirect, render_template, request, session, url_for
 from flask_babel import gettext as _
 from sqlalchemy import select
 from werkzeug.wrappers import Response
@@ -26,7 +26,6 @@ from web.core.inputs import Action, OneOf, Query
 from web.core.outbound.smtp.demo_mailbox import DemoMailbox
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import public
-from web.core.runtime.context_locals import present_app
 from web.core.search.results import install_search_translation
 from web.core.text.formatting import bangkok_date
 from web.core.users.current_user import Capacity
@@ -181,7 +180,7 @@ def advance() -> Response:
     if target is None:
         abort(400)
     with _ADVANCING:
-        forward = FastForward(present_app())
+        forward = FastForward(current_app._get_current_object())  # type: ignore[attr-defined]  # noqa: SLF001
         if target == "day":
             forward.to_next_working_day()
         elif not forward.to_next_escalation():
