@@ -14,7 +14,6 @@ from werkzeug.http import parse_cookie
 
 from web.core.composition import present_user
 from web.core.http.cookies import COOKIE_NAME, SECURE_COOKIE_NAME, Cookie
-from web.core.http.form_encoding import FormReader
 
 API_PATHS: Final = re.compile(r"/(v2|api/v1|oauth/token)(/|$)")
 MAX_ORDINARY_BYTES: Final = 4 * 1024 * 1024
@@ -94,7 +93,6 @@ class SanitizedRequest(Request):
     """A request whose parameters contain no NUL characters, and so can be stored."""
 
     parameter_storage_class = SanitizedEntries
-    form_data_parser_class = FormReader
 
 
 def _remove_nul(entry: Any) -> Any:
