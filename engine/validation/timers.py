@@ -10,15 +10,11 @@ from typing import Final
 from engine.bpmn.model import Element, EventKind, Expression, Process, TimerKind
 from engine.interpreter.cron import UnreadableCron, looks_like_cron, read_cron
 from engine.interpreter.intervals import UnknownZone, has_zone, read_moment, split_interval, zone_of
+from engine.interpreter.timers import UnreadableTimer, parse_duration
 from engine.validation.catalogue import settings
 from engine.validation.report import ProblemCollector
 from engine.validation.whitelist import EventPosition
 
-_DURATION: Final = re.compile(
-    r"P(?=.)(?:(\d{1,9})Y)?(?:(\d{1,9})M)?(?:(\d{1,9})W)?(?:(\d{1,9})D)?"
-    r"(?:T(?=.)(?:(\d{1,9})H)?(?:(\d{1,9})M)?(?:(\d{1,9})(?:[.,]\d{1,9})?S)?)?",
-    re.ASCII,
-)
 _CRON: Final = re.compile(r"@[a-z]+|[A-Za-z\d*/,?#-]+(?:\s+[A-Za-z\d*/,?#-]+){4,6}", re.ASCII)
 _SOME_DAY: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
 _REPEATS: Final = re.compile(r"R(\d{0,9})", re.ASCII)
@@ -26,8 +22,7 @@ _REPEATS: Final = re.compile(r"R(\d{0,9})", re.ASCII)
 _DATE_LITERAL: Final = re.compile(r'(?:@"|date\(\s*")?(\d{4}-\d\d-\d\d)(?:"\s*\)?)?', re.ASCII)
 _WITH_TIME: Final = re.compile(r"now\(|date and time\(|\dT\d")
 _MAX_LENGTH: Final = 200  # characters
-# For the groups of `_DURATION`: years, months, weeks, days, hours, minutes and seconds.
-_DAYS_PER_UNIT: Final = (366.0, 31.0, 7.0, 1.0, 1 / 24, 1 / 1440, 1 / 86400)
+_DAYS_PER_MONTH: Final = 366 / 12
 _MAX_DAYS: Final = 366 * 1000  # longer durations risk overflowing date arithmetic
 
 _EXPECTED: Final[Mapping[TimerKind, tuple[str, str]]] = {
@@ -49,10 +44,13 @@ TIMER_POSITIONS: Final = (
 
 def is_duration(text: str) -> bool:
     """Return whether a text is a non-negative ISO 8601 duration of at most a thousand years."""
-    match = _DURATION.fullmatch(text) if len(text) <= _MAX_LENGTH else None
-    if match is None:
+    if len(text) > _MAX_LENGTH or not text.startswith("P") or text != text.strip():
         return False
-    return sum(int(part or 0) * days for part, days in zip(match.groups(), _DAYS_PER_UNIT, strict=True)) <= _MAX_DAYS
+    try:
+        duration = parse_duration(text)
+    except (UnreadableTimer, OverflowError):
+        return False
+    return duration.months * _DAYS_PER_MONTH + duration.days + duration.exact / dt.timedelta(days=1) <= _MAX_DAYS
 
 
 def is_moment(text: str) -> bool:
