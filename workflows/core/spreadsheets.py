@@ -21,6 +21,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple, TypeAlias
 from zipfile import ZIP_DEFLATED, ZipFile
 
 from workflows.core.numbers import format_plain
+from workflows.core.xml_characters import INVALID_IN_XML
 
 if TYPE_CHECKING:
     from openpyxl import Workbook
@@ -31,7 +32,6 @@ _ColumnWriter: TypeAlias = Callable[[Sequence[Value]], Iterable[str]]
 THAI_DATE: Final = "[$-107041E]d mmm yyyy"
 """Displays a date in the Thai solar calendar. The cell's value remains a date that formulas can use."""
 _FORMULA_PREFIXES: Final = ("=", "+", "-", "@", "\t", "\r", "\uff1d", "\uff0b", "\uff0d", "\uff20")
-_INVALID_IN_XML: Final = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
 _MIN_COLUMN_WIDTH: Final = 12
 _MAX_COLUMN_WIDTH: Final = 60
 _LOCKED_WIDTH: Final = 24
@@ -117,7 +117,7 @@ def as_workbook(sheets: Iterable[ExportSheet]) -> bytes:
 def set_value(cell: Cell, value: Value) -> None:
     """Fill a cell. Text that looks like a formula or an error stays text, even after somebody edits the cell."""
     if isinstance(value, str):
-        cell.value = text = _INVALID_IN_XML.sub("", value)
+        cell.value = text = INVALID_IN_XML.sub("", value)
         cell.data_type = "s"
         if text.startswith((*_FORMULA_PREFIXES, "#")):
             cell.quotePrefix = True
@@ -163,7 +163,7 @@ class _CellWriter:
         if value is None or value == "":
             return f'{start} s="{self.style(style)}"/>' if any(style) else ""
         if isinstance(value, str):
-            text = _INVALID_IN_XML.sub("", value)[:_MAX_CELL_LENGTH]
+            text = INVALID_IN_XML.sub("", value)[:_MAX_CELL_LENGTH]
             wraps, is_quoted = "\n" in text, text.startswith((*_FORMULA_PREFIXES, "#"))
             style = style._replace(wraps=wraps, is_quoted=is_quoted) if wraps or is_quoted else style
             return f'{start} s="{self.style(style)}" t="s"><v>{self.texts.setdefault(text, len(self.texts))}</v></c>'
@@ -233,7 +233,7 @@ def _column_width(sheet: ExportSheet, index: int, rows: Sequence[Sequence[Value]
 
 def _sheet_name(name: str, taken: Collection[str]) -> str:
     """Return a name that Excel accepts: unique, without certain characters, and at most 31 characters long."""
-    stem = re.sub(r"[\\/*?:\[\]]", " ", _INVALID_IN_XML.sub("", name))[:31].strip("'") or "Sheet"
+    stem = re.sub(r"[\\/*?:\[\]]", " ", INVALID_IN_XML.sub("", name))[:31].strip("'") or "Sheet"
     candidates = chain([stem], (stem[: 31 - len(str(number))] + str(number) for number in count(1)))
     return next(candidate for candidate in candidates if candidate.lower() not in map(str.lower, taken))
 

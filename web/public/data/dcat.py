@@ -21,6 +21,7 @@ from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
 from web.public.blueprint import blueprint, cacheable_response
 from web.public.data.views import requested_unit
+from workflows.core.xml_characters import INVALID_IN_XML
 from workflows.data.releases.queries import count_releases, list_releases
 from workflows.organization.geography import NATION
 from workflows.organization.models import Unit
@@ -29,7 +30,6 @@ from workflows.organization.structure.installation_scope import served_unit_code
 PAGE_SIZE: Final = 100
 _CKAN_TAG: Final = re.compile(r"[\w .-]{2,100}")
 """CKAN refuses a whole dataset for any other tag. Thai vowel and tone marks are not word characters."""
-_INVALID_IN_XML: Final = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]")
 
 
 @blueprint.get("/data/catalog.rdf")
@@ -53,7 +53,7 @@ def data_catalogue() -> Response:
             english_names={area.code: area.name_en for area in read.session.execute(areas)},
             ckan_tags=_ckan_tags,
         )
-    return cacheable_response(Response(_INVALID_IN_XML.sub("", text), mimetype="application/rdf+xml"))
+    return cacheable_response(Response(INVALID_IN_XML.sub("", text), mimetype="application/rdf+xml"))
 
 
 def _ckan_tags(keywords: Iterable[str]) -> list[str]:

@@ -8,6 +8,8 @@ from functools import lru_cache
 from html import escape
 from typing import Final, Literal
 
+from workflows.core.xml_characters import INVALID_IN_XML
+
 # The names of the theme's CSS colours: background, text, secondary text, rules, borders, accent, and five statuses.
 Colour = Literal["surface", "ink", "muted", "line", "edge", "brand", "due", "late", "done", "partly", "declined"]
 
@@ -27,7 +29,7 @@ PRINT_COLOURS: Final[Mapping[str, str]] = {
 }
 """The light theme of tokens.css, for drawings outside a page."""
 
-_NOT_XML: Final = re.compile(r"[\x00-\x1f\ud800-\udfff\ufffe\uffff]")
+_AS_ONE_LINE: Final = str.maketrans("\t\r\n", "   ")
 
 
 def theme_colour(colour: Colour) -> str:
@@ -75,4 +77,4 @@ def _attribute(key: str, value: str | float | None) -> str:
 def _escaped(value: object) -> str:
     if isinstance(value, float):
         return f"{round(value, 2):g}"
-    return escape(_NOT_XML.sub(" ", str(value)))
+    return escape(INVALID_IN_XML.sub(" ", str(value)).translate(_AS_ONE_LINE))

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import re
 from dataclasses import dataclass
 from typing import Final
 
+from workflows.core.xml_characters import INVALID_IN_XML
 from workflows.processes.step_conditions import Condition
 from workflows.processes.step_edits.edit import StepEditRefused
 
@@ -18,7 +18,6 @@ MAX_UNIT_DUES: Final = 20
 DEFAULT_DUE: Final = "working-days:5"
 KEEP_DUE: Final = "keep"
 """As `due`, this stands for the due date that the step already calculates."""
-_INVALID_XML_CHARACTERS: Final = re.compile("[\x00-\x08\x0b-\x1f\ud800-\udfff\ufffe\uffff]")
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,7 +52,7 @@ class NewStep:
 
 def is_printable(text: str, longest: int) -> bool:
     """Return whether a text has 1 to `longest` characters, all of which a diagram can hold."""
-    return 0 < len(text) <= longest and not _INVALID_XML_CHARACTERS.search(text)
+    return 0 < len(text) <= longest and "\r" not in text and not INVALID_IN_XML.search(text)
 
 
 def checked_name(name: str) -> str:

@@ -7,7 +7,6 @@ sizes are half points, as in Word's XML. All text is escaped, never used as mark
 from __future__ import annotations
 
 import io
-import re
 import zipfile
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -16,6 +15,7 @@ from itertools import groupby
 from typing import Final
 
 from workflows.core.files.image_size import PNG_START
+from workflows.core.xml_characters import INVALID_IN_XML
 from workflows.plans.documents.rendering.filled_forms import DRAFT, Cell, Forms, Sheet, Table
 from workflows.plans.documents.rendering.pdf import qr_code
 from workflows.plans.documents.rendering.style import BUNDLED_FONT, Digits, DocumentStyle, font_size_in_points
@@ -38,7 +38,6 @@ _SETTINGS: Final = (
 _SEPARATORS: Final = '<w:footnotePr><w:footnote w:id="-1"/><w:footnote w:id="0"/></w:footnotePr>'
 _DRAWING: Final = f"{_OPEN_XML}/drawingml/2006"
 _DRAWING_UNITS: Final = 635  # drawing units (EMU) per twentieth of a point
-_NOT_XML: Final = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]")
 # The sides of an A4 page, in twentieths of a point.
 _A4_SHORT_SIDE = 11906
 _A4_LONG_SIDE = 16838
@@ -73,7 +72,7 @@ class BookParts:
 
 def escaped(text: str) -> str:
     """Escape text for use in an XML element or attribute."""
-    return escape(_NOT_XML.sub(" ", text))
+    return escape(INVALID_IN_XML.sub(" ", text))
 
 
 def named_font(style: DocumentStyle) -> str:
