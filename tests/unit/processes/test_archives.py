@@ -7,7 +7,8 @@ import zipfile
 
 import pytest
 
-from web.processes.drafts.archives import UnreadableArchive, pack_archive, unpack_archive
+from web.processes.drafts.archives import pack_archive, unpack_archive
+from workflows.core.files.errors import FileRefused
 
 FILES = {"plan.bpmn": b"<a/>", "แบบ.form": b"{}", "overdue.th.txt": "ช้า".encode()}
 
@@ -26,6 +27,15 @@ def test_folders_are_left_out_of_the_names() -> None:
     assert unpack_archive(content.getvalue(), max_files=1, max_bytes=1) == [("plan.bpmn", b"x")]
 
 
+def test_an_archive_with_a_comment_and_windows_paths_is_read() -> None:
+    content = io.BytesIO()
+    with zipfile.ZipFile(content, "w") as archive:
+        archive.comment = b"Made by an archiver"
+        archive.writestr("process\\plan.bpmn", b"x")
+
+    assert unpack_archive(content.getvalue(), max_files=1, max_bytes=1) == [("plan.bpmn", b"x")]
+
+
 def packed_as(method: int) -> bytes:
     content = io.BytesIO()
     with zipfile.ZipFile(content, "w", method) as archive:
@@ -36,14 +46,14 @@ def packed_as(method: int) -> bytes:
 @pytest.mark.parametrize("method", [zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA])
 def test_what_could_only_be_unpacked_whole_is_refused_before(method: int) -> None:
     """A few bytes of them can stand for gigabytes, and the module unpacks all before it gives one."""
-    with pytest.raises(UnreadableArchive):
+    with pytest.raises(FileRefused):
         unpack_archive(packed_as(method), max_files=3, max_bytes=1000)
 
 
 def test_an_archive_whose_names_cannot_be_read_is_refused() -> None:
     broken = pack_archive({"แผน.form": b"{}"}).replace("แ".encode(), b"\xff\xff\xff")
 
-    with pytest.raises(UnreadableArchive):
+    with pytest.raises(FileRefused):
         unpack_archive(broken, max_files=3, max_bytes=1000)
 
 
@@ -58,5 +68,5 @@ def test_an_archive_whose_names_cannot_be_read_is_refused() -> None:
     ],
 )
 def test_what_is_none_or_holds_too_much_is_refused(content: bytes) -> None:
-    with pytest.raises(UnreadableArchive):
+    with pytest.raises(FileRefused):
         unpack_archive(content, max_files=3, max_bytes=1000)

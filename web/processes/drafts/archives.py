@@ -4,20 +4,16 @@ from __future__ import annotations
 
 import io
 import zipfile
-import zlib
 from collections.abc import Mapping
 from pathlib import PureWindowsPath
 from typing import Final
 
+from workflows.core.files.archives import Archive
+from workflows.core.files.limits import Limits, UnpackBudget, oversized_file_error
+
 SUFFIX: Final = ".zip"
 _FIXED_TIMESTAMP: Final = (1980, 1, 1, 0, 0, 0)
 """The timestamp of every entry, so that the same files always produce the same archive."""
-_SAFE_COMPRESSION: Final = frozenset({zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED})
-"""The accepted compression methods. With others, `zipfile` ignores the read limit when it decompresses."""
-
-
-class UnreadableArchive(Exception):
-    """Expected a ZIP archive within the limits, but it is invalid, encrypted or too large."""
 
 
 def pack_archive(files: Mapping[str, bytes]) -> bytes:
@@ -33,24 +29,11 @@ def unpack_archive(content: bytes, *, max_files: int, max_bytes: int) -> list[tu
     """Return the name, without folders, and the content of each file in an archive.
 
     Raises:
-        UnreadableArchive: The content is not a readable archive, or exceeds `max_files` or `max_bytes` in total.
+        FileRefused: The content is not a readable archive, or exceeds `max_files` or `max_bytes` in total.
     """
-    files: list[tuple[str, bytes]] = []
-    remaining_bytes = max_bytes
-    try:
-        with zipfile.ZipFile(io.BytesIO(content)) as archive:
-            entries = [entry for entry in archive.infolist() if not entry.is_dir()]
-            if len(entries) > max_files:
-                raise UnreadableArchive(f"Expected at most {max_files} files, but there are {len(entries)}.")
-            for entry in entries:
-                if entry.compress_type not in _SAFE_COMPRESSION:
-                    raise UnreadableArchive(f"Expected deflated files, but one is packed by {entry.compress_type}.")
-                with archive.open(entry) as file:
-                    data = file.read(remaining_bytes + 1)
-                remaining_bytes -= len(data)
-                if remaining_bytes < 0:
-                    raise UnreadableArchive(f"Expected at most {max_bytes} bytes, but there are more.")
-                files.append((PureWindowsPath(entry.filename).name, data))
-    except (zipfile.BadZipFile, zlib.error, EOFError, RuntimeError, OSError, ValueError) as error:
-        raise UnreadableArchive(f"Expected a ZIP archive, but {error}.") from error
-    return files
+    budget = UnpackBudget(Limits(unpacked_bytes=max_bytes), len(content))
+    archive = Archive(io.BytesIO(content), budget, is_document=False)
+    entries = [entry for entry in archive.entries if not entry.filename.endswith("/")]
+    if len(entries) > max_files:
+        raise oversized_file_error(f"it has {len(entries)} files")
+    return [(PureWindowsPath(entry.filename).name, b"".join(archive.content(entry))) for entry in entries]

@@ -14,8 +14,9 @@ from werkzeug.datastructures import FileStorage
 from engine import EngineConfig, in_utf_8, with_layout
 from web.core.http.uploads import scan_problem
 from web.core.task_forms import FormError
-from web.processes.drafts.archives import SUFFIX, UnreadableArchive, unpack_archive
+from web.processes.drafts.archives import SUFFIX, unpack_archive
 from web.processes.text.diagrams import diagrams_in
+from workflows.core.files.errors import FileRefused
 
 MAX_FILE_NAME_LENGTH = 200
 MAX_FILES = 100
@@ -87,7 +88,7 @@ def _iter_uploaded_files(
             continue
         try:
             yield from unpack_archive(content, max_files=MAX_FILES, max_bytes=max_bytes)
-        except UnreadableArchive:
+        except FileRefused:
             upload.errors.append(
                 _upload_error(_("“%(name)s” cannot be opened as a ZIP archive, or is too large.", name=name))
             )

@@ -28,8 +28,11 @@ _METHODS: Final = frozenset({zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED})
 class Archive:
     """The entries of a ZIP archive. The constructor rejects features that no document needs."""
 
-    def __init__(self, file: IO[bytes], budget: UnpackBudget) -> None:
+    def __init__(self, file: IO[bytes], budget: UnpackBudget, *, is_document: bool = True) -> None:
         """Read and check the table of contents.
+
+        Without `is_document`, the archive is a folder that somebody packed. Archivers add comments and spell paths in
+        their own ways, so these are accepted. The caller must then neither keep the archive nor follow its paths.
 
         Raises:
             FileRefused: The archive is damaged, too large or encrypted, contains links or unsafe paths, or is also
@@ -38,7 +41,8 @@ class Archive:
         self._file = file
         self._budget = budget
         size = file.seek(0, 2)
-        budget.count_entries(_declared_entry_count(file, size))
+        if is_document:
+            budget.count_entries(_declared_entry_count(file, size))
         try:
             with zipfile.ZipFile(_ReadLimitedFile(file, budget.limits.directory_bytes)) as package:
                 self.entries = package.infolist()
@@ -47,8 +51,10 @@ class Archive:
             raise broken_file_error("its table of contents cannot be read") from error
         if len(self.entries) > budget.limits.entries:
             raise oversized_file_error(f"it has {len(self.entries)} parts")
-        self._check_entries()
-        self._check_layout(start_of_directory)
+        self._check_packing()
+        if is_document:
+            self._check_names()
+            self._check_layout(start_of_directory)
 
     def content(self, entry: zipfile.ZipInfo) -> Iterator[bytes]:
         """Unpack an entry in chunks. The limits apply to the actual output, not to the declared size.
@@ -97,7 +103,7 @@ class Archive:
 
     def _data_offset(self, entry: zipfile.ZipInfo) -> int:
         """Check an entry's local header, and return the offset at which its data begins."""
-        self._file.seek(entry.header_offset)
+        self._file.seek(max(entry.header_offset, 0))
         raw = self._file.read(_LOCAL_HEADER.size)
         header = _LOCAL_HEADER.unpack(raw) if len(raw) == _LOCAL_HEADER.size else (b"",)
         if header[0] != ZIP_SIGNATURE:
@@ -108,7 +114,7 @@ class Archive:
             raise broken_file_error(f"its part {entry.filename!r} contradicts the table of contents")
         return entry.header_offset + _LOCAL_HEADER.size + int(header[9]) + int(header[10])
 
-    def _check_entries(self) -> None:
+    def _check_names(self) -> None:
         seen: set[str] = set()
         for entry in self.entries:
             name = entry.orig_filename
@@ -124,6 +130,9 @@ class Archive:
             seen.add(name.lower())
             if stat.S_ISLNK(entry.external_attr >> 16):
                 raise FileRefused("Expected no links in the archive, but there is one.", reason="names")
+
+    def _check_packing(self) -> None:
+        for entry in self.entries:
             if entry.flag_bits & _ENCRYPTED:
                 raise FileRefused("Expected a document without a password, but it has one.", reason="encrypted")
             if entry.compress_type not in _METHODS:
