@@ -166,13 +166,15 @@ def with_entity_expansion(encoding: str = "utf-8") -> bytes:
 
 def png(width: int, height: int) -> bytes:
     """Return the beginning of a picture of this size."""
-    return b"\x89PNG\r\n\x1a\n" + struct.pack(">I4sII5B", 13, b"IHDR", width, height, 8, 6, 0, 0, 0) + b"\0" * 40
+    header = struct.pack(">4sII5B", b"IHDR", width, height, 8, 6, 0, 0, 0)
+    return b"\x89PNG\r\n\x1a\n\0\0\0\x0d" + header + zlib.crc32(header).to_bytes(4) + b"\0" * 36
 
 
 def jpeg(width: int, height: int) -> bytes:
     """Return the beginning of a picture of this size."""
     app = b"\xff\xe0" + struct.pack(">H", 16) + b"JFIF\0" + b"\0" * 9
-    return b"\xff\xd8" + app + b"\xff\xc0" + struct.pack(">HBHH", 17, 8, height, width) + b"\x03" + b"\0" * 20
+    frame = b"\xff\xc0" + struct.pack(">HBHH", 17, 8, height, width) + b"\x03" + b"\0" * 9
+    return b"\xff\xd8" + app + frame + b"\xff\xda\0\x0c" + b"\0" * 10
 
 
 def ole(stream: str) -> bytes:
