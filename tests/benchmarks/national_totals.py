@@ -181,13 +181,10 @@ def _sum_workbook(workbook: bytes) -> tuple[Counter[str], int]:
 def _read_rows(workbook: bytes) -> Iterator[dict[str, str]]:
     """Yield each row's texts by column letter. A spreadsheet library would take minutes."""
     with ZipFile(io.BytesIO(workbook)) as package:
-        entries = etree.iterparse(package.open("xl/sharedStrings.xml"), tag="{*}si", resolve_entities=False)
-        texts = [entry[0].text or "" for _event, entry in entries]
         for _event, row in etree.iterparse(
             package.open("xl/worksheets/sheet1.xml"), tag="{*}row", resolve_entities=False
         ):
-            values = ((cell.get("r", "")[0], cell.get("t"), cell[0].text or "") for cell in row)
-            yield {letter: texts[int(value)] if kind == "s" else value for letter, kind, value in values}
+            yield {cell.get("r", "")[0]: "".join(cell.itertext()) for cell in row}
             row.clear()
 
 

@@ -167,3 +167,9 @@ def struck_out(content: bytes, *, row: int) -> bytes:
         cell.font = Font(strike=True)
     book.save(file)
     return file.getvalue()
+
+
+def workbook_bytes(book) -> bytes:
+    """Return the file of a workbook that a test has edited with openpyxl."""
+    book.save(file := io.BytesIO())
+    return file.getvalue()

@@ -230,7 +230,6 @@ def test_what_is_written_is_read_back_as_it_was() -> None:
 
 
 def test_a_workbook_that_declares_entities_is_refused() -> None:
-    """So it is read with defusedxml, which openpyxl takes only where it is installed."""
     written, hostile = io.BytesIO(), io.BytesIO()
     Workbook().save(written)
     with ZipFile(written) as good, ZipFile(hostile, "w") as bad:

@@ -12,6 +12,7 @@ from sqlalchemy.exc import DBAPIError
 from engine import NotAuthorized
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.screening import MILLION, screened, submit_projects
+from tests.support.imports.list_files import workbook_bytes
 from tests.support.plans.paper_records import A_PDF, ADOPTED, ago, decided
 from workflows.budget.action_plans.ministries.answers import answers_for_project
 from workflows.budget.action_plans.ministries.errors import EntryMissing
@@ -29,7 +30,6 @@ from workflows.budget.evaluation.queries import evaluation_figures
 from workflows.budget.evaluation.scopes import EvaluationScope
 from workflows.budget.ledger.models import BudgetYear
 from workflows.core.calendar import day_of
-from workflows.core.spreadsheets import workbook_bytes
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.models import Notification
 from workflows.organization.approvals.models import ApprovalRequest

@@ -10,11 +10,10 @@ from openpyxl import load_workbook
 from engine import SYSTEM
 from tests.support.core.task_forms import date_fields
 from tests.support.files.letters import docx_text
-from tests.support.imports.list_files import workbook
+from tests.support.imports.list_files import workbook, workbook_bytes
 from tests.support.plans.data_requests import PLANNER, WORK, Province, fields_of, texts_at_xpath
 from tests.support.plans.plan_pages import A_PDF
 from tests.support.product import Product
-from workflows.core.spreadsheets import workbook_bytes
 from workflows.data.decisions import withdraw_series
 from workflows.data.errors import UnconfirmedJump
 from workflows.data.models import Batch, SeriesValue

@@ -17,7 +17,7 @@ HEAVY = {
     "docx",
     "geothai",
     "icalendar",
-    "openpyxl",
+    "xlsxwriter",
     "prometheus_client",
     "pygments",
     "segno",
