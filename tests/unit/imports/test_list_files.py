@@ -19,8 +19,9 @@ from tests.support.imports.list_files import (
     web_page,
     workbook,
 )
+from web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
 from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
-from workflows.imports.readers.formats.format_detection import open_file
+from workflows.imports.readers.formats.format_detection import decode, open_file
 from workflows.imports.readers.sheets import MAX_ROWS, CellRange, Value
 from workflows.organization.staff_import.reader import read_staff
 
@@ -41,12 +42,9 @@ LOST = "".join("?" if "\x80" <= char < "\xa0" else char for char in GARBLED)
         pytest.param(TEXT.encode("utf-8-sig"), id="utf-8 with a mark"),
         pytest.param(TEXT.encode("cp874"), id="windows-874"),
         pytest.param(TEXT.encode("utf-16"), id="utf-16"),
-        pytest.param(TEXT.encode("utf-16-le"), id="utf-16 without a mark"),
         pytest.param(delimited_text(HEADS, *PEOPLE, by="\t").encode(), id="pasted from excel"),
         pytest.param(delimited_text(HEADS, *PEOPLE, by=";", ends="\n").encode("cp874"), id="semicolons"),
         pytest.param(("sep=;\r" + delimited_text(HEADS, *PEOPLE, by=";", ends="\r")).encode(), id="sep= and old ends"),
-        pytest.param(TEXT.replace("ใจดี", "ใจดี\0").encode(), id="signs that no text has"),
-        pytest.param(GARBLED.encode(), id="utf-8 that was taken for windows-874"),
     ],
 )
 def test_the_same_list_comes_out_of_every_file(content: bytes) -> None:
@@ -73,7 +71,7 @@ def test_the_same_list_comes_out_of_every_file(content: bytes) -> None:
         ),
         (b"%PDF-1.7\n", UnreadableReason.NOT_A_LIST),
         (b"\x89PNG\r\n\x1a\n", UnreadableReason.NOT_A_LIST),
-        (b"\x00\x01\x02", UnreadableReason.NOT_A_LIST),
+        (b"\x00\x81\xfe", UnreadableReason.NOT_A_LIST),
         (rewritten(workbook(HEADS), (b"xl/", b"ppt/")), UnreadableReason.NOT_A_LIST),
         (open_document(HEADS, *PEOPLE, kind="text"), UnreadableReason.NOT_A_LIST),
         (workbook(HEADS, *PEOPLE)[:3000], UnreadableReason.BROKEN),
@@ -81,7 +79,9 @@ def test_the_same_list_comes_out_of_every_file(content: bytes) -> None:
             rewritten(workbook(HEADS), (b"<worksheet", b"<!DOCTYPE a [<!ENTITY a 'a'>]><worksheet")),
             UnreadableReason.BROKEN,
         ),
-        (LOST.encode("cp874"), UnreadableReason.GARBLED),
+        (TEXT.encode("utf-16-le"), UnreadableReason.GARBLED),
+        (TEXT.replace("ใจดี", "ใจดี\0").encode(), UnreadableReason.GARBLED),
+        (GARBLED.encode(), UnreadableReason.GARBLED),
         (workbook(), UnreadableReason.NO_TABLE),
         (workbook(HEADS), UnreadableReason.NO_TABLE),
         (workbook(("โครงการ", "งบประมาณ"), ("ก่อสร้างถนน", 1)), UnreadableReason.NO_TABLE),
@@ -94,6 +94,31 @@ def test_what_cannot_be_read_is_refused_with_its_reason(content: bytes, reason: 
         read_staff(content, province="TH-52")
 
     assert refused.value.reason is reason
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "cp874"])
+@pytest.mark.parametrize("text", ["หญิง", "ก,ข\t๑\x0b๒\r\n", "-,-,-,–,…,“”,(ก)", "<meta charset=cp874>ลำดับ"])
+def test_short_and_untidy_texts_are_decoded(text, encoding):
+    assert decode(text.encode(encoding)) == text
+
+
+@pytest.mark.parametrize("text", ["Project,Budget (฿)\nRoad,฿100\n", "code,unit\n" + "x1,°\n" * 50, "name\nA๑\n"])
+def test_symbols_in_an_english_list_do_not_become_thai_letters(text):
+    assert decode(text.encode()) == text
+
+
+def test_a_refusal_quotes_the_first_row_if_no_heading_is_recognised():
+    with pytest.raises(FileUnreadable) as refused:
+        read_staff(LOST.encode("cp874"), province="TH-52")
+
+    assert f"“{LOST[:12]}" in " ".join(describe_unreadable_spreadsheet(refused.value, "a.csv"))
+
+
+def test_the_quoted_row_shows_no_phone_number():
+    with pytest.raises(FileUnreadable) as refused:
+        read_staff("กขค,081-234-5678".encode(), province="TH-52")
+
+    assert "“กขค”, “[ไม่แสดงเบอร์โทร]”" in " ".join(describe_unreadable_spreadsheet(refused.value, "a.csv"))
 
 
 def _sheet(cells: str, *, after: str = "") -> bytes:

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Collection
-from contextlib import suppress
 from dataclasses import dataclass
+from string import punctuation
 from typing import Final
-from urllib.parse import urlsplit
+from urllib.parse import quote, urlsplit
 
 from web.core.outbound import http_client
 from workflows.data.subscriptions.ckan import CkanResponse
@@ -43,10 +43,9 @@ class CheckedTransport:
             raise CatalogueFailed(SubscriptionFailureCode.CERTIFICATE, f"{host}: {error}") from error
         except (http_client.AddressForbidden, http_client.NoAnswer) as error:
             raise CatalogueFailed(_failure_of(error), host) from error
-        location = response.headers.get("location", "")
+        # A header arrives with one character for each byte. Some servers leave a Thai file name unescaped.
+        location = quote(response.headers.get("location", ""), safe=punctuation, encoding="latin-1")
         retry_after = response.headers.get("retry-after", "")
-        with suppress(UnicodeError):  # Some servers send a Thai file name as raw UTF-8.
-            location = location.encode("latin-1").decode()
         return CkanResponse(
             response.status, response.body, location, int(retry_after[:9]) if retry_after.isdecimal() else 0
         )

@@ -21,7 +21,7 @@ class UnreadableReason(StrEnum):
     NOT_A_LIST = "not_a_list"  # another type of file, such as a PDF or a picture; the fact `kind` says which
     NOT_A_DOCUMENT = "not_a_document"  # like `NOT_A_LIST`, when a text document was expected
     BROKEN = "broken"
-    GARBLED = "garbled"  # its Thai letters were lost when it was saved
+    GARBLED = "garbled"  # its text contains control characters
     TOO_LARGE = "too_large"
     NO_DATA = "no_data"  # a file has no rows for `unit`, only for the units in `text`
     AMBIGUOUS_UNIT = "ambiguous_unit"  # the name `text` fits the `unit` and another one
@@ -66,6 +66,8 @@ class FileUnreadable(DomainError):
     """The guessed tables, or the owners whose rows were left out, which a user can correct."""
     found_table: FoundTable | None = None
     """The table that came closest to the expected list."""
+    first_row: str = ""
+    """The quoted cells of the first row of a file without the expected list, which reveal garbled text."""
 
     def __init__(self, message: str | None = None, *, reason: UnreadableReason, **facts: object) -> None:
         super().__init__(message, reason=reason, **facts)

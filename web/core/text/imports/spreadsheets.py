@@ -46,7 +46,7 @@ _REASONS: Final[Mapping[UnreadableReason, tuple[LazyString, LazyString]]] = {
     ),
     UnreadableReason.BROKEN: (_l("“%(file)s” is damaged and cannot be read completely."), _SAVE_AS_XLSX),
     UnreadableReason.GARBLED: (
-        _l("The Thai letters in “%(file)s” were garbled when it was saved."),
+        _l("The text in “%(file)s” is garbled: it contains control characters."),
         _l("Export the list again from its source, as Excel (.xlsx) if there is a choice, and send that file."),
     ),
     UnreadableReason.TOO_LARGE: (
@@ -293,11 +293,18 @@ def describe_unreadable_spreadsheet(error: FileUnreadable, file: str) -> list[st
     placeholders: dict[str, object] = {}
     if error.reason in (UnreadableReason.NO_DATA, UnreadableReason.AMBIGUOUS_UNIT):
         placeholders |= {"unit": area_name(str(error.facts["unit"])), "text": error.facts["text"]}
-    remedies = [*_describe_found_table(error), *map(_with_place, error.causes), str(remedy)]
+    remedies = [*_describe_found_table(error), *describe_first_row(error), *map(_with_place, error.causes), str(remedy)]
     if problem := error.facts.get("problem"):
         remedies.insert(0, spending_message(problem, error.facts["text"]))
     cause = describe_exceeded_limit(error, file) or str(message) % {"file": file, **placeholders}
     return [cause, *remedies, _("Nothing has been changed.")]
+
+
+def describe_first_row(error: FileUnreadable) -> list[str]:
+    """Quote the first row of a file in which no headings were found, so that garbled text is plain to see."""
+    if not error.first_row or (error.found_table and error.found_table.headings):
+        return []
+    return [_("The first row reads: %(text)s.", text=error.first_row)]
 
 
 def _describe_found_table(error: FileUnreadable) -> list[str]:

@@ -1,14 +1,14 @@
 """Opens an uploaded file of any format as sheets of cells. The content decides the format, whatever the name says.
 
-Text may be in UTF-8, UTF-16 or Thai Windows encoding (874, TIS-620), whichever program wrote it.
+Text may be in UTF-8, UTF-16 with a byte order mark, or Thai Windows encoding (874, TIS-620).
 """
 
 from __future__ import annotations
 
-import codecs
 import os
 import re
 from dataclasses import replace
+from math import inf
 from pathlib import Path
 from typing import IO, Final
 
@@ -26,26 +26,9 @@ from workflows.imports.readers.formats.xls import read_xls
 from workflows.imports.readers.formats.zip_archives import ZipPackage
 from workflows.imports.readers.sheets import MAX_FILE_BYTES, OpenedFile
 
-_BYTE_ORDER_MARKS: Final = (
-    (codecs.BOM_UTF8, "utf-8-sig"),
-    (codecs.BOM_UTF16_LE, "utf-16"),
-    (codecs.BOM_UTF16_BE, "utf-16"),
-)
-_BINARY: Final = re.compile(r"[\x00-\x08\x0e-\x1f]")
-_MAX_CONTROL_SHARE: Final = 0.01
-"""The share of control characters that a text may have. Some databases pad their columns with them."""
-_SAMPLE_BYTES: Final = 4_096  # used to recognise UTF-16 without a byte order mark by its high bytes
-_MIN_UTF16_SHARE: Final = 0.6
-_WINDOWS: Final = bytes(range(256)).decode("cp874", "surrogateescape")
-_TO_BYTES: Final = {
-    **{ord(char): number for number, char in enumerate(_WINDOWS)},
-    # Windows decodes unassigned bytes as these code points.
-    **{number: number for number in range(0x80, 0xA0)},
-}
-_UTF8_AS_THAI: Final = re.compile("เ[ธน][\u20ac\x80-\x9f\u2018-\u2026\xa0ก-ฟ]")
-"""Matches a Thai letter whose UTF-8 bytes were decoded as Windows-874."""
-_MIN_GARBLED_LETTERS: Final = 10
-_MIN_GARBLED_SHARE: Final = 0.3  # In correct Thai, only about 1% of the text matches, such as เธอ.
+_OFFICE_ENCODINGS: Final = ["utf_8", "utf_16", "cp874"]
+_CONTROL_CHARACTER: Final = re.compile(r"[\x00-\x08\x0e-\x1f\x7f-\x84\x86-\x9f]")
+"""Matches control characters other than tabs and line breaks, such as the NULs of UTF-16 without a byte order mark."""
 
 _ZIP_SIGNATURE: Final = b"PK\x03\x04"
 _OLE_SIGNATURE: Final = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
@@ -158,47 +141,22 @@ def decode(content: bytes) -> str:
     """Return the text of a file.
 
     Raises:
-        FileUnreadable: The file is not text, or its letters are garbled.
+        FileUnreadable: The file is not text in an encoding that offices use, or it contains control characters.
     """
-    for encoding in _candidate_encodings(content):
-        try:
-            text = content.decode(encoding)
-        except UnicodeDecodeError:
-            continue
-        allowed = int(_MAX_CONTROL_SHARE * len(text))
-        text, removed = _BINARY.subn("", text, count=allowed + 1)
-        if removed <= allowed:
-            return _fix_garbled_thai(text)
-    raise FileUnreadable(
-        "Expected a text file in UTF-8, UTF-16 or Windows-874, but it is not one of them.",
-        reason=UnreadableReason.NOT_A_LIST,
-    )
+    from charset_normalizer import from_bytes
 
-
-def _candidate_encodings(content: bytes) -> tuple[str, ...]:
-    for mark, encoding in _BYTE_ORDER_MARKS:
-        if content.startswith(mark):
-            return (encoding,)
-    start = content[:_SAMPLE_BYTES]
-    # In UTF-16, the high byte is 0 for Latin characters and 0x0E for Thai ones.
-    for high_bytes, encoding in ((start[1::2], "utf-16-le"), (start[::2], "utf-16-be")):
-        if high_bytes and (high_bytes.count(0) + high_bytes.count(0x0E)) > _MIN_UTF16_SHARE * len(high_bytes):
-            return (encoding,)
-    return ("utf-8", "cp874")
-
-
-def _fix_garbled_thai(text: str) -> str:
-    """Repair UTF-8 text that was read as Windows-874 and then saved, as Excel does without asking.
-
-    Raises:
-        FileUnreadable: Letters were lost in that conversion.
-    """
-    garbled_count = len(_UTF8_AS_THAI.findall(text))
-    if garbled_count < _MIN_GARBLED_LETTERS or garbled_count * 3 < _MIN_GARBLED_SHARE * len(text):
-        return text
-    try:
-        return text.translate(_TO_BYTES).encode("latin-1").decode("utf-8")
-    except UnicodeError as error:
+    # The library rules out each encoding in which the whole file is invalid, and ranks the others by how tidy a sample
+    # looks. Tables are untidy, so no score disqualifies. With a longer sample, the ฿ or é of an English list in UTF-8
+    # would score better as Thai letters. An edited web page may declare an outdated encoding, so that is ignored.
+    match = from_bytes(
+        content, cp_isolation=_OFFICE_ENCODINGS, steps=1, chunk_size=4, threshold=inf, preemptive_behaviour=False
+    ).best()
+    if match is None:
         raise FileUnreadable(
-            "Expected Thai text, but its letters were garbled when the file was saved.", reason=UnreadableReason.GARBLED
-        ) from error
+            "Expected a text file in UTF-8, UTF-16 or Windows-874, but it is not one of them.",
+            reason=UnreadableReason.NOT_A_LIST,
+        )
+    text = str(match)
+    if _CONTROL_CHARACTER.search(text):
+        raise FileUnreadable("Expected text, but the file has control characters.", reason=UnreadableReason.GARBLED)
+    return text

@@ -20,9 +20,6 @@ _ERROR = 5
 _WHITE: Final = (255, 255, 255)
 _SUPERSCRIPT: Final = 1
 _BOLD_WEIGHT: Final = 700
-_UNICODE_SINCE: Final = 80  # Excel 97
-_WESTERN_CODE_PAGES: Final = (None, 1252)
-"""Code pages that older files declare although their text is Thai."""
 
 
 def parse(content: bytes, max_rows: int, max_cells: int, *, with_hidden: bool = False) -> dict[str, Any]:
@@ -33,9 +30,8 @@ def parse(content: bytes, max_rows: int, max_cells: int, *, with_hidden: bool = 
     # Many web applications export workbooks whose streams overlap. Excel opens them.
     options |= {"file_contents": content, "ignore_workbook_corruption": True, "logfile": io.StringIO()}
     try:
-        book: Any = xlrd.open_workbook(**options)
-        if book.biff_version < _UNICODE_SINCE and book.codepage in _WESTERN_CODE_PAGES:
-            book = xlrd.open_workbook(**options, encoding_override="cp874")
+        # The encoding applies only to files from before Excel 97, which have no Unicode.
+        book: Any = xlrd.open_workbook(**options, encoding_override="cp874")
         sheets = []
         for index in range(book.nsheets):
             sheet = book.sheet_by_index(index)

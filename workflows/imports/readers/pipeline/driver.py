@@ -44,7 +44,7 @@ from workflows.imports.readers.non_data_rows import is_note, is_signature
 from workflows.imports.readers.owners.report import OwnerReport
 from workflows.imports.readers.pipeline.equal_headings import combined_columns
 from workflows.imports.readers.pipeline.flat_tables import confirm_flat_tables
-from workflows.imports.readers.pipeline.found_tables import closest_table
+from workflows.imports.readers.pipeline.found_tables import closest_table, quote_first_row
 from workflows.imports.readers.pipeline.odd_numbers import odd_numbers
 from workflows.imports.readers.pipeline.possible_totals import possible_totals
 from workflows.imports.readers.pipeline.search import InterpretationSearch
@@ -287,6 +287,7 @@ def _read_once(
             for question in interpreter.unknown_table_questions[:1]:
                 interpreter.add_question(question)
             error.found_table = closest_table(interpreter)
+            error.first_row = quote_first_row(prepared)
             error.causes = list(dict.fromkeys([*unread, *error.causes]))
             error.interpretation = interpreter.result(InterpretationOutcome(0))
         raise

@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Final
 
 from workflows.core.thai import shortened
 from workflows.imports.readers.findings import RowLocation
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import FoundTable, TableGap
-from workflows.imports.readers.personal_numbers import find_personal_number
-from workflows.imports.readers.sheets import join_truncated
+from workflows.imports.readers.personal_numbers import find_personal_number, mask_numbers
+from workflows.imports.readers.sheets import OpenedFile, format_cell_value, join_truncated
 from workflows.imports.readers.tables import SheetTable
 
 _MAX_HEADING_LENGTH: Final = 40
@@ -25,7 +26,7 @@ def describe_table(table: SheetTable, required_field: str, *, is_readable: bool)
     gap = TableGap.OTHER_COLUMNS if table.columns_with_field(required_field) else TableGap.REQUIRED_COLUMN
     return FoundTable(
         at=RowLocation(table.sheet.name, table.heading_cell(0).row or 1),
-        headings=join_truncated([f"“{shortened(heading, _MAX_HEADING_LENGTH)}”" for heading in quoted]),
+        headings=_quote(quoted),
         required_field=required_field,
         gap=TableGap.ROWS if is_readable else gap,
     )
@@ -39,3 +40,17 @@ def closest_table(interpreter: Interpreter) -> FoundTable | None:
         key=lambda table: (table.at.sheet not in asked, table.gap is not TableGap.ROWS),
         default=None,
     )
+
+
+def quote_first_row(opened: OpenedFile) -> str:
+    """Return the visible cells of a file's first row. It may be a record, so phone and ID numbers are masked."""
+    for sheet in opened.sheets:
+        for row in sheet.rows:
+            visible = (value for column, value in enumerate(row.values) if column not in sheet.hidden_columns)
+            if texts := [text for value in visible if (text := format_cell_value(value).strip())]:
+                return _quote(map(mask_numbers, texts))
+    return ""
+
+
+def _quote(texts: Iterable[str]) -> str:
+    return join_truncated([f"“{shortened(text, _MAX_HEADING_LENGTH)}”" for text in texts])

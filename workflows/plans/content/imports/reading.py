@@ -100,6 +100,7 @@ def unreadable_list_error(
     combined_error = no_table(str(kind or "projects or indicators"), causes, looks_like=likely_kind)
     combined_error.interpretation = errors[0].interpretation
     combined_error.found_table = errors[0].found_table
+    combined_error.first_row = errors[0].first_row
     return combined_error
 
 
