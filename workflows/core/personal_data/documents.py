@@ -4,15 +4,13 @@ from __future__ import annotations
 
 import json
 import re
-import subprocess
-import sys
 from collections.abc import Iterator
 from dataclasses import dataclass
-from importlib.util import find_spec
 from pathlib import Path
 from typing import Final, NamedTuple
 
 from workflows.core.files.kinds import DOCX, ODT, PDF, PPTX
+from workflows.core.limited_process import LimitedScript
 from workflows.core.personal_data.masking import DOCUMENT
 
 _TYPES_WITH_TEXT: Final = frozenset({PDF, DOCX, ODT, PPTX})
@@ -69,18 +67,9 @@ def _extract(path: Path) -> tuple[list[str], bool]:
 
     A child process with CPU and memory limits parses the file, because a damaged file can make a parser hang.
     """
-    spec = find_spec("pypdf")
-    packages = Path(spec.origin).parents[1] if spec and spec.origin else ""
-    script = Path(__file__).with_name("text_process.py")
+    script = LimitedScript(Path(__file__).with_name("text_process.py"), "pypdf", _CPU_SECONDS, _MAX_MEMORY_BYTES)
     with path.open("rb") as file:
-        process = subprocess.run(  # noqa: S603 (our own script; the file goes to its standard input)
-            [sys.executable, "-IS", script, str(_CPU_SECONDS), str(_MAX_MEMORY_BYTES), str(_MAX_CHARACTERS), packages],
-            stdin=file,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.DEVNULL,
-            env={},
-            check=False,
-        )
+        process = script.run(file, _MAX_CHARACTERS)
     lines = process.stdout.split(b"\n")[:-1]
     return [json.loads(line).translate(_SHIFTED_GLYPHS) for line in lines], process.returncode == 0
 

@@ -1,4 +1,4 @@
-"""The child process that extracts the text of a document: `text_process.py SECONDS BYTES CHARACTERS PACKAGES`.
+"""The child process that extracts the text of a document: `text_process.py CHARACTERS`.
 
 A damaged file can make a parser loop or allocate without end, so it runs here under operating system limits. The file
 comes on standard input. Each page of a PDF, or all text of an office document, leaves as one line of JSON.
@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import json
 import re
-import resource
 import sys
 from collections.abc import Iterator
 from contextlib import suppress
@@ -52,11 +51,8 @@ def _element_texts(element: Any) -> Iterator[str]:
     yield _SEPARATORS.get(name, "") + (element.tail or "")
 
 
-def main(seconds: int, memory: int, characters: int) -> None:
-    """Read standard input within the limits, and exit with an error if it has more than `characters`."""
-    for kind, limit in ((resource.RLIMIT_CPU, seconds), (resource.RLIMIT_CORE, 0), (resource.RLIMIT_AS, memory)):
-        with suppress(ValueError, OSError):  # A lower limit is in force, or the system has no such limit.
-            resource.setrlimit(kind, (limit, limit))
+def main(characters: int) -> None:
+    """Read standard input, and exit with an error if it has more than `characters`."""
     file = sys.stdin.buffer
     for text in [_office_text(file)] if is_zipfile(file) else _pdf_pages(file):
         sys.stdout.write(json.dumps(text[:characters]) + "\n")
@@ -67,5 +63,4 @@ def main(seconds: int, memory: int, characters: int) -> None:
 
 
 if __name__ == "__main__":
-    sys.path.append(sys.argv[4])
-    main(*map(int, sys.argv[1:4]))
+    main(int(sys.argv[1]))

@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import json
-import subprocess
-import sys
 from enum import StrEnum
-from importlib.util import find_spec
 from pathlib import Path
+from subprocess import TimeoutExpired
 from typing import Final
 
+from workflows.core.limited_process import LimitedScript
+
 _TIMEOUT_SECONDS: Final = 40
+_COMPARISON: Final = LimitedScript(
+    Path(__file__).with_name("revision_process.py"), library="pypdf", cpu_seconds=10, memory_bytes=768 * 1024**2
+)
 
 
 class LaterChanges(StrEnum):
@@ -33,19 +36,8 @@ def later_changes(pdf: bytes, sealed_length: int) -> LaterChanges:
     from workflows.plans.seals.pades import signatures_in
 
     intact_ranges = json.dumps([signature.byte_range for signature in signatures_in(pdf) if signature.is_intact])
-    script = Path(__file__).with_name("revision_process.py")
-    spec = find_spec("pypdf")
-    packages = Path(spec.origin).parents[1] if spec and spec.origin else ""
     try:
-        process = subprocess.run(  # noqa: S603 (our own script; the file goes to its standard input)
-            [sys.executable, "-IS", script, str(sealed_length), packages, intact_ranges],
-            input=pdf,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.DEVNULL,
-            env={},
-            timeout=_TIMEOUT_SECONDS,
-            check=True,
-        )
-    except subprocess.SubprocessError:
+        process = _COMPARISON.run(pdf, sealed_length, intact_ranges, timeout=_TIMEOUT_SECONDS)
+    except TimeoutExpired:
         return LaterChanges.OTHER
-    return LaterChanges(process.stdout.decode())
+    return LaterChanges.OTHER if process.returncode else LaterChanges(process.stdout.decode())

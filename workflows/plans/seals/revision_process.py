@@ -1,4 +1,4 @@
-"""Compares a PDF with its sealed revision, within limits: `revision_process.py LENGTH PACKAGES RANGES`.
+"""Compares a PDF with its sealed revision, within limits: `revision_process.py LENGTH RANGES`.
 
 The sealed revision is the first LENGTH bytes, which the office's digital signature covers. The script reads the PDF
 from standard input and prints a value of `LaterChanges`. Anybody can append to a sealed file, so this runs in its own
@@ -10,12 +10,9 @@ from __future__ import annotations
 import io
 import json
 import re
-import resource
 import sys
-from contextlib import suppress
 from typing import Any, Final, TypeAlias
 
-_LIMITS: Final = ((resource.RLIMIT_CPU, 10), (resource.RLIMIT_CORE, 0), (resource.RLIMIT_AS, 768 * 1024**2))
 _CHANGED_BY_SIGNING: Final = frozenset({"/AcroForm", "/DSS", "/Extensions", "/Metadata", "/Perms", "/Version"})
 _VALIDATION_ENTRIES: Final = ("/DSS", "/Extensions")
 _MAX_PAGE_SIZE: Final = 14_400
@@ -370,8 +367,4 @@ def _are_equal(sealed: Any, current: Any) -> bool:
 
 
 if __name__ == "__main__":
-    for kind, limit in _LIMITS:
-        with suppress(ValueError, OSError):  # A lower limit is in force, or the system has no such limit.
-            resource.setrlimit(kind, (limit, limit))
-    sys.path.append(sys.argv[2])
-    sys.stdout.write(classify(sys.stdin.buffer.read(), int(sys.argv[1]), json.loads(sys.argv[3])))
+    sys.stdout.write(classify(sys.stdin.buffer.read(), int(sys.argv[1]), json.loads(sys.argv[2])))

@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-import subprocess
-import sys
 from collections.abc import Iterator, Mapping, Sequence
-from importlib.util import find_spec
 from itertools import pairwise
 from pathlib import Path
 from typing import Any, Final
 
 import orjson
 
+from workflows.core.limited_process import LimitedScript
 from workflows.imports.readers.errors import FileUnreadable, SizeLimit, UnreadableReason, encrypted, too_large
 from workflows.imports.readers.formats.collector import RowCollector
 from workflows.imports.readers.formats.format_codes import GENERAL, NumberFormat, number_format
@@ -52,18 +50,13 @@ def read_xls(content: bytes, *, with_hidden: bool = False) -> OpenedFile:
 
 def _parse(content: bytes, *, with_hidden: bool) -> Mapping[str, Any]:
     """Parse a workbook in a child process, whose CPU and memory limits grow with the file's size."""
-    spec = find_spec("xlrd")
-    packages = Path(spec.origin).parents[1] if spec and spec.origin else ""
-    seconds = _CPU_SECONDS + len(content) // _BYTES_PER_EXTRA_CPU_SECOND
-    limits = map(str, (seconds, _BASE_MEMORY_BYTES + _MEMORY_PER_BYTE * len(content), MAX_ROWS, MAX_CELLS))
-    flags = ["--hidden"] if with_hidden else []
-    process = subprocess.run(  # noqa: S603 (our own script; the file goes to its standard input)
-        [sys.executable, "-IS", Path(__file__).with_name("xls_process.py"), *limits, packages, *flags],
-        input=content,
-        env={},
-        capture_output=True,
-        check=False,
+    script = LimitedScript(
+        Path(__file__).with_name("xls_process.py"),
+        library="xlrd",
+        cpu_seconds=_CPU_SECONDS + len(content) // _BYTES_PER_EXTRA_CPU_SECOND,
+        memory_bytes=_BASE_MEMORY_BYTES + _MEMORY_PER_BYTE * len(content),
     )
+    process = script.run(content, MAX_ROWS, MAX_CELLS, *(["--hidden"] if with_hidden else []))
     book: dict[str, Any] = {"refused": UnreadableReason.BROKEN} if process.returncode else orjson.loads(process.stdout)
     refusals: dict[str, FileUnreadable] = {
         SizeLimit.ROWS: too_large(SizeLimit.ROWS),

@@ -1,4 +1,4 @@
-"""The child process that parses an .xls file: `xls_process.py SECONDS BYTES MAX_ROWS MAX_CELLS PACKAGES [--hidden]`.
+"""The child process that parses an .xls file: `xls_process.py MAX_ROWS MAX_CELLS [--hidden]`.
 
 xlrd can loop or allocate without end on a damaged file, so it runs here under operating system limits. The file comes
 on standard input and the cells leave as JSON. This module imports only xlrd, so that it starts quickly.
@@ -8,10 +8,8 @@ from __future__ import annotations
 
 import io
 import json
-import resource
 import sys
 from collections.abc import Iterator
-from contextlib import suppress
 from typing import Any, Final
 
 # xlrd's cell types
@@ -93,15 +91,6 @@ def _read_cells(sheet: Any, row: int) -> Iterator[tuple[int, object, int, object
             yield column, value, sheet.cell_xf_index(row, column), sheet.rich_text_runlist_map.get((row, column))
 
 
-def main(seconds: int, memory: int, max_rows: int, max_cells: int, *, with_hidden: bool = False) -> None:
-    """Parse standard input within the limits."""
-    for kind, limit in ((resource.RLIMIT_CPU, seconds), (resource.RLIMIT_CORE, 0), (resource.RLIMIT_AS, memory)):
-        with suppress(ValueError, OSError):  # A lower limit is in force, or the system has no such limit.
-            resource.setrlimit(kind, (limit, limit))
-    result = parse(sys.stdin.buffer.read(), max_rows, max_cells, with_hidden=with_hidden)
-    sys.stdout.buffer.write(json.dumps(result, ensure_ascii=False, allow_nan=False).encode())
-
-
 if __name__ == "__main__":
-    sys.path.append(sys.argv[5])
-    main(*map(int, sys.argv[1:5]), with_hidden="--hidden" in sys.argv)
+    result = parse(sys.stdin.buffer.read(), int(sys.argv[1]), int(sys.argv[2]), with_hidden="--hidden" in sys.argv)
+    sys.stdout.buffer.write(json.dumps(result, ensure_ascii=False, allow_nan=False).encode())

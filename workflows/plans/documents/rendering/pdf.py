@@ -17,20 +17,19 @@ import io
 import re
 import signal
 import subprocess
-import sys
 import tempfile
 import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import lru_cache
-from importlib.util import find_spec
 from itertools import islice
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 import orjson
 
+from workflows.core.limited_process import LimitedScript
 from workflows.core.richtext.blocks import Run
 from workflows.plans.documents.errors import FontRefused, NotPrinted, PrintProblem
 from workflows.plans.documents.rendering.filled_forms import DRAFT, Cell, Forms, Row, Sheet, Table
@@ -369,12 +368,6 @@ def _mark_sheet(sheet: Sheet) -> Sheet:
     )
 
 
-def _typst_install_folder() -> str:
-    """Return the folder that Typst is installed in, without loading it."""
-    spec = find_spec("typst")
-    return str(Path(spec.origin).parents[1]) if spec is not None and spec.origin else ""
-
-
 def _typeset(
     order: Mapping[str, object], fonts: Sequence[bytes], seconds: int, images: Mapping[str, bytes] | None = None
 ) -> tuple[dict[str, Any], bytes]:
@@ -406,17 +399,10 @@ def _run_typesetter(folder: Path, seconds: int) -> subprocess.CompletedProcess[b
     """Run the typesetter and watch its time and memory, because macOS does not enforce a memory limit."""
     import psutil
 
+    typesetter = LimitedScript(_HERE / "typesetter.py", library="typst", cpu_seconds=seconds, memory_bytes=MAX_MEMORY)
     deadline = time.monotonic() + seconds * _WALL_CLOCK_FACTOR
     with subprocess.Popen(  # noqa: S603 (our own file; what people wrote is in the folder)
-        [
-            sys.executable,
-            "-IS",
-            _HERE / "typesetter.py",
-            folder,
-            str(seconds),
-            str(MAX_MEMORY),
-            _typst_install_folder(),
-        ],
+        typesetter.command(folder),
         # The typesetter must not inherit the installation's secrets.
         env={"RAYON_NUM_THREADS": "1", "MALLOC_ARENA_MAX": "1"},
         cwd=folder,

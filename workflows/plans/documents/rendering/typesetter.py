@@ -1,4 +1,4 @@
-"""Runs Typst in a separate process with resource limits: `typesetter.py FOLDER SECONDS BYTES PACKAGES`.
+"""Runs Typst in a separate process with resource limits: `typesetter.py FOLDER`.
 
 The folder contains `order.json`, `fonts/` and `images/`. The order is the print request from `pdf.py`: a template
 (`source`), its `inputs` and a timestamp (`at`). The process writes one line of JSON to standard output, followed by the
@@ -12,7 +12,6 @@ import os
 import re
 import resource
 import sys
-from contextlib import suppress
 from pathlib import Path
 from typing import Any, Final
 
@@ -29,12 +28,8 @@ _PRIVATE_USE: Final = re.compile(r"[\ue000-\uf8ff]")  # a fallback font would dr
 _CONTROL: Final = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f\ufeff\ufffe\uffff]")
 
 
-def main(folder: Path, seconds: int, memory: int) -> None:
+def main(folder: Path) -> None:
     """Report the folder's font families and, if the order has a template, output its PDF or its error."""
-    for kind, limit in ((resource.RLIMIT_CPU, seconds), (resource.RLIMIT_CORE, 0)):
-        resource.setrlimit(kind, (limit, limit))
-    with suppress(AttributeError, ValueError, OSError):  # macOS refuses this limit; the parent watches memory too
-        resource.setrlimit(resource.RLIMIT_AS, (memory, memory))
     import typst
 
     order = json.loads((folder / "order.json").read_bytes())
@@ -125,5 +120,4 @@ def forbid_opening_files() -> None:
 
 
 if __name__ == "__main__":
-    sys.path.append(sys.argv[4])
-    main(Path(sys.argv[1]), int(sys.argv[2]), int(sys.argv[3]))
+    main(Path(sys.argv[1]))
