@@ -28,6 +28,7 @@ from web.imports.sheet_window import WINDOW_PARAMETERS, Query, Window
 from workflows.imports.readers.findings import RowLocation
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, Choices, choice_key
 from workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion, RowRole
+from workflows.imports.readers.pipeline.found_tables import quote_first_row
 from workflows.imports.readers.sheets import OpenedFile
 from workflows.imports.reading import REMEMBERED
 from workflows.imports.remembered_choices import RecalledChoices, is_name_or_year
@@ -138,6 +139,11 @@ class SheetPreview:
             choice.aspect is Aspect.SHEET and choice.value == "read" for choice in self.interpretation.choices
         )
         return not self.interpretation.outcome.count and (self.question is not None or not has_table)
+
+    @property
+    def first_row(self) -> str:
+        """The quoted cells of the file's first row, which reveal garbled text."""
+        return quote_first_row(self.opened)
 
     @property
     def assumed(self) -> list[str]:

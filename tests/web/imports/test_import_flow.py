@@ -55,6 +55,17 @@ def test_a_clean_file_is_imported_from_its_preview_once(product, case):
 
 
 @every_kind
+def test_garbled_headings_are_plain_to_see(product, case):
+    heading = "ชื่อ".encode().decode("cp874", "ignore")
+
+    page = upload(product.browser(case.person), case, f"{heading},{heading}\nกขค,งจฉ\n".encode())
+
+    # A list of holidays needs no headings, so its preview shows each row instead.
+    shown = heading if case is CASES["holidays"] else f"“{heading}”, “{heading}”"
+    assert shown in html.fromstring(page.text).text_content()
+
+
+@every_kind
 def test_a_question_blocks_the_import_until_it_is_answered(product, case):
     browser, before = product.browser(case.person), count(product, case.table)
     assert import_form(upload(browser, case, case.doubtful()), case) is None

@@ -32,7 +32,6 @@ from web.core.permissions.route_guards import opens, requires_role
 from web.core.record_forms import Form, Text
 from web.core.text.areas import area_name, find_area
 from web.core.text.imports.causes import file_notices
-from web.core.text.imports.spreadsheets import describe_first_row
 from web.core.text.typed_text import TooMuchText, too_long_message, validate_text_length
 from web.deadlines.holidays.moved_due_dates import preview_moved_due_dates, recalculate_briefly
 from web.deadlines.holidays.views import blueprint
@@ -229,7 +228,6 @@ class HolidayImporter(TableImporter):
             return super().refusal(error, name)
         return [
             _("No holidays were found. Upload a table (Excel or CSV) with dates and names, or a calendar file (.ics)."),
-            *describe_first_row(error),
             *file_notices(error.causes),
         ]
 

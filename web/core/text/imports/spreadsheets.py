@@ -293,14 +293,19 @@ def describe_unreadable_spreadsheet(error: FileUnreadable, file: str) -> list[st
     placeholders: dict[str, object] = {}
     if error.reason in (UnreadableReason.NO_DATA, UnreadableReason.AMBIGUOUS_UNIT):
         placeholders |= {"unit": area_name(str(error.facts["unit"])), "text": error.facts["text"]}
-    remedies = [*_describe_found_table(error), *describe_first_row(error), *map(_with_place, error.causes), str(remedy)]
+    remedies = [
+        *_describe_found_table(error),
+        *_describe_first_row(error),
+        *map(_with_place, error.causes),
+        str(remedy),
+    ]
     if problem := error.facts.get("problem"):
         remedies.insert(0, spending_message(problem, error.facts["text"]))
     cause = describe_exceeded_limit(error, file) or str(message) % {"file": file, **placeholders}
     return [cause, *remedies, _("Nothing has been changed.")]
 
 
-def describe_first_row(error: FileUnreadable) -> list[str]:
+def _describe_first_row(error: FileUnreadable) -> list[str]:
     """Quote the first row of a file in which no headings were found, so that garbled text is plain to see."""
     if not error.first_row or (error.found_table and error.found_table.headings):
         return []
