@@ -20,8 +20,8 @@ from tempfile import TemporaryDirectory
 from typing import IO, TYPE_CHECKING, Final, TypeAlias
 
 from workflows.core.calendar.local_time import BANGKOK
+from workflows.core.files.xml_characters import INVALID_IN_XML
 from workflows.core.numbers import format_plain
-from workflows.core.xml_characters import INVALID_IN_XML
 
 if TYPE_CHECKING:
     from xlsxwriter import Workbook

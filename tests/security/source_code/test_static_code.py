@@ -26,7 +26,7 @@ ALLOWED = {
         "web/public/output_masking.py",
         "raw markup",
     ): "previews: the input is escaped, and so is every text that masking changes",
-    ("workflows/core/limited_process.py", "starts programs"): "our own parser scripts, without a shell",
+    ("workflows/core/files/limited_process.py", "starts programs"): "our own parser scripts, without a shell",
     ("workflows/plans/seals/later_changes.py", "starts programs"): "imports only the error for a timeout",
     (
         "workflows/plans/documents/rendering/pdf.py",

@@ -21,7 +21,7 @@ from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
 from web.public.blueprint import blueprint, cacheable_response
 from web.public.data.views import requested_unit
-from workflows.core.xml_characters import INVALID_IN_XML
+from workflows.core.files.xml_characters import INVALID_IN_XML
 from workflows.data.releases.queries import count_releases, list_releases
 from workflows.organization.geography import NATION
 from workflows.organization.models import Unit

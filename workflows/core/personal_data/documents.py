@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from workflows.core.files.kinds import DOCX, ODT, PDF, PPTX
-from workflows.core.limited_process import LimitedScript
+from workflows.core.files.limited_process import LimitedScript
 from workflows.core.personal_data.masking import DOCUMENT
 
 _TYPES_WITH_TEXT: Final = frozenset({PDF, DOCX, ODT, PPTX})

@@ -8,7 +8,7 @@ from pathlib import Path
 from subprocess import TimeoutExpired
 from typing import Final
 
-from workflows.core.limited_process import LimitedScript
+from workflows.core.files.limited_process import LimitedScript
 
 _TIMEOUT_SECONDS: Final = 40
 _COMPARISON: Final = LimitedScript(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.core.xml_characters import INVALID_IN_XML
+from workflows.core.files.xml_characters import INVALID_IN_XML
 from workflows.processes.step_conditions import Condition
 from workflows.processes.step_edits.edit import StepEditRefused
 

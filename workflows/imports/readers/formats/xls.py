@@ -9,7 +9,7 @@ from typing import Any, Final
 
 import orjson
 
-from workflows.core.limited_process import LimitedScript
+from workflows.core.files.limited_process import LimitedScript
 from workflows.imports.readers.errors import FileUnreadable, SizeLimit, UnreadableReason, encrypted, too_large
 from workflows.imports.readers.formats.collector import RowCollector
 from workflows.imports.readers.formats.format_codes import GENERAL, NumberFormat, number_format

@@ -15,8 +15,8 @@ from math import ceil
 from typing import TYPE_CHECKING, Final
 
 from workflows.core.files.image_size import read_image_size
+from workflows.core.files.xml_characters import INVALID_IN_XML
 from workflows.core.spreadsheets import CellFormats, add_sheet, cell_formats, new_workbook, write_cell
-from workflows.core.xml_characters import INVALID_IN_XML
 from workflows.plans.documents.rendering.filled_forms import DRAFT, Cell, Forms, Sheet, Table
 from workflows.plans.documents.rendering.pdf import qr_code
 from workflows.plans.documents.rendering.style import Digits, DocumentStyle, font_size_in_points

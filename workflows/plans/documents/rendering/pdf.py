@@ -29,7 +29,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 import orjson
 
-from workflows.core.limited_process import LimitedScript
+from workflows.core.files.limited_process import LimitedScript
 from workflows.core.richtext.blocks import Run
 from workflows.plans.documents.errors import FontRefused, NotPrinted, PrintProblem
 from workflows.plans.documents.rendering.filled_forms import DRAFT, Cell, Forms, Row, Sheet, Table

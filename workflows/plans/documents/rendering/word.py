@@ -15,7 +15,7 @@ from itertools import groupby
 from typing import Final
 
 from workflows.core.files.image_size import PNG_START
-from workflows.core.xml_characters import INVALID_IN_XML
+from workflows.core.files.xml_characters import INVALID_IN_XML
 from workflows.plans.documents.rendering.filled_forms import DRAFT, Cell, Forms, Sheet, Table
 from workflows.plans.documents.rendering.pdf import qr_code
 from workflows.plans.documents.rendering.style import BUNDLED_FONT, Digits, DocumentStyle, font_size_in_points
