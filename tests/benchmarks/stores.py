@@ -10,7 +10,7 @@ from itertools import count
 from pathlib import Path
 from typing import Final, Protocol
 
-from sqlalchemy import make_url, text
+from sqlalchemy import text
 
 from engine import open_database, upgrade
 from tests.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
@@ -106,7 +106,7 @@ def postgres_store(url: str | None) -> Iterator[PostgresStore | None]:
     On a given server, the store creates and removes its own databases and does not touch existing ones.
     """
     if url is not None:
-        if make_url(url).get_backend_name() != "postgresql":
+        if not url.startswith(("postgresql://", "postgresql+")):
             raise NoServer("Expected the url of a PostgreSQL, postgresql://…, but it is another one.")
         with _open_postgres_store(url) as store:
             yield store

@@ -57,9 +57,9 @@ def _run_in_child() -> None:
     import runpy
 
     _this_file, seconds, memory, packages, *sys.argv = sys.argv
-    for kind, limit in ((resource.RLIMIT_CPU, seconds), (resource.RLIMIT_CORE, "0"), (resource.RLIMIT_AS, memory)):
-        with suppress(ValueError, OSError):  # A lower limit is in force, or the system has no such limit.
-            resource.setrlimit(kind, (int(limit), int(limit)))
+    for name, limit in {"RLIMIT_CPU": int(seconds), "RLIMIT_CORE": 0, "RLIMIT_AS": int(memory)}.items():
+        with suppress(AttributeError, ValueError, OSError):  # The system has no such limit, or a lower one is in force.
+            resource.setrlimit(getattr(resource, name), (limit, limit))
     sys.path.append(packages)
     runpy.run_path(sys.argv[0], run_name="__main__")
 
