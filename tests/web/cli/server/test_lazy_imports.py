@@ -19,7 +19,6 @@ HEAVY = {
     "icalendar",
     "xlsxwriter",
     "prometheus_client",
-    "pygments",
     "segno",
     "workflows.simulation.replay",
 }
