@@ -6,7 +6,7 @@ import sqlalchemy as sa
 from alembic import op
 
 revision = "20270105_1000"
-down_revision = "20270104_0900"
+down_revision = "20270105_0990"
 branch_labels = None
 depends_on = None
 
