@@ -20,7 +20,6 @@ from web.administration.privacy import person_rows
 from web.administration.privacy.inventory import BY_TABLE, INVENTORY
 from web.administration.privacy.inventory_page import as_markdown
 from web.administration.privacy.labels import RETENTION_LABELS, TABLE_LABELS
-from web.administration.privacy.sections import sections
 from web.administration.privacy.table_descriptions import ColumnKind, Treatment
 
 ROOT = Path(__file__).resolve().parents[4]
@@ -114,8 +113,8 @@ def test_what_holds_personal_data_has_a_reason_and_an_end() -> None:
         else:
             assert personal, kept.table
             assert "–" not in (kept.purpose, kept.basis, kept.seen_by, kept.retention), kept.table
-            assert sections(kept.table).keys() <= TABLE_LABELS.keys(), kept.table
-            assert sections(kept.table).keys() <= RETENTION_LABELS.keys(), kept.table
+            assert kept.table in TABLE_LABELS, kept.table
+            assert kept.table in RETENTION_LABELS, kept.table
 
 
 def test_the_engine_takes_names_out_of_just_what_the_inventory_calls_replaced() -> None:
