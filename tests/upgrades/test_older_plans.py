@@ -11,6 +11,7 @@ from sqlalchemy import select
 from engine import ObstacleCode
 from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
 from tests.acceptance.story import LETTER, Story
+from tests.support.core.conversions import run_conversion
 from tests.support.files.letters import letters_of_all
 from tests.support.plans.approval_steps import stuck
 from tests.upgrades.build import RELEASES
@@ -61,6 +62,7 @@ def test_an_older_plan_comes_to_the_next_meeting_and_ends_with_a_rejection(story
 
 def test_a_plan_that_was_moved_answers_a_rejection_though_the_review_was_not(story: Story) -> None:
     before_the_region(story, PLAN, REVIEW)
+    run_conversion(story.engine, "shipped_versions")
     deploy_definitions(story.engine)
     (run,) = story.engine.instances(process_id=PLAN)
     assert story.engine.migrate(story.engine.plan_migration(PLAN, run.version, run.version + 1), run.id).moves
@@ -86,6 +88,7 @@ def test_a_plan_that_a_rejection_has_ended_is_not_moved_before_the_circular(stor
     story.body("regional_review", "agree")
     story.body("policy_resolution", "agree")
     story.body("cabinet_resolution", "reject", TH_52={"comment": "ขัดกับแผนชาติ"})
+    run_conversion(story.engine, "shipped_versions")
     deploy_definitions(story.engine)
     (run,) = story.engine.instances(process_id=PLAN)
 
