@@ -192,13 +192,13 @@ def _save(selection: TemplateSelection, form: TemplateForm) -> Saved[None] | Non
             language=selection.language,
             subject=text.subject,
             body=text.body,
-            seen=form.version,
+            seen=form.record.version,
             reason=form.reason,
         )
 
     if (draft := selection.draft) is None:
         return form.submit_change(command)
-    return form.submit(lambda uow: _save_in_draft(uow, draft.id, selection, form.text(), form.version))
+    return form.submit(lambda uow: _save_in_draft(uow, draft.id, selection, form.text(), form.record.version))
 
 
 def _save_in_draft(

@@ -12,7 +12,7 @@ from typing_extensions import override
 from engine import UnitOfWork
 from web.core.composition import Reading
 from web.core.inputs import Parameter
-from web.core.record_forms import EditForm, LegacyRevision, LongText, Text
+from web.core.record_forms import EditForm, LongText, Text
 from web.notifications.messages import template_language
 from workflows.core.errors import DomainError
 from workflows.core.form_values import MAX_REASON_LENGTH
@@ -37,7 +37,6 @@ class TemplateForm(EditForm[StoredTemplate]):
     reason = Text(_l("Reason"), limit=MAX_REASON_LENGTH, required=False, one_of=True, stored=False)
     # The button that was pressed: "preview", "shipped" to restore the default, or otherwise save.
     act = Parameter(str)
-    seen = LegacyRevision()
 
     def __init__(
         self,
@@ -65,7 +64,7 @@ class TemplateForm(EditForm[StoredTemplate]):
 
     @override
     def lock(self, uow: UnitOfWork) -> StoredTemplate:
-        """Read the template again. There may be no row to lock, so the command also checks `version`."""
+        """Read the template again. There may be no row to lock, so the command also checks its version."""
         return self._load(uow)
 
     @override
@@ -83,11 +82,6 @@ class TemplateForm(EditForm[StoredTemplate]):
         if isinstance(error, WordingChanged):
             raise error  # The view answers with a new form, which has the present version.
         super().show_refusal(error)
-
-    @property
-    def version(self) -> int:
-        """The version that the entries replace."""
-        return self.record.version if self.seen is None else self.seen
 
     def text(self) -> template_language.MessageTemplate:
         """Return the entered template, or an empty one, which restores the default."""

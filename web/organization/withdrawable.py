@@ -15,13 +15,12 @@ from web.core.withdrawals.kinds import Entry, Withdrawable
 from web.organization.staffing.confirmations import confirm_applied, describe_return, name_of, title_of
 from web.organization.staffing.forms import staffing_field_error
 from web.organization.staffing.permissions import rules_for_current_user
-from web.organization.staffing.staff_members.corrections import undo_appointment_command
 from workflows.core.database.entry_notes.errors import NothingToWithdraw
 from workflows.organization.approvals.lifecycle import as_requester
 from workflows.organization.models import PositionAppointment
 from workflows.organization.positions.reversals import displaced_predecessor, transfer_origins
 from workflows.organization.staffing.preview import StaffingCommand
-from workflows.organization.staffing.term_commands import APPOINTMENT_ENTRY, TERM_END_ENTRY, UndoEnd
+from workflows.organization.staffing.term_commands import APPOINTMENT_ENTRY, TERM_END_ENTRY, UndoAppointment, UndoEnd
 
 
 def _changeable_appointment(read: Reading, appointment_id: int) -> PositionAppointment:
@@ -53,8 +52,8 @@ def _appointment(read: Reading, appointment_id: int) -> Entry:
         name=f"{name_of(read, appointment.person_id)} · {title_of(read, appointment.position)}",
         url=url,
         done="",
-        withdraw=lambda uow, reason: _try_out(uow, undo_appointment_command(appointment_id, reason)),
-        submit=lambda reason: _submit(undo_appointment_command(appointment_id, reason), url),
+        withdraw=lambda uow, reason: _try_out(uow, UndoAppointment(appointment_id, " ".join(reason.split()))),
+        submit=lambda reason: _submit(UndoAppointment(appointment_id, " ".join(reason.split())), url),
         approval_actions=rules.undo_appointment_actions(appointment),
         consequences=[
             _(

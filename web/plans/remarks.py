@@ -11,7 +11,6 @@ from flask import Blueprint, flash, make_response, redirect, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
-from typing_extensions import override
 from werkzeug.wrappers import Response as AnyResponse
 
 from engine import NotAuthorized, UnitOfWork
@@ -20,7 +19,6 @@ from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Choice, Form, LongText
-from web.core.record_forms.field_set import Submission
 from web.core.text import labels
 from web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
 from workflows.core.form_values import MAX_REASON_LENGTH
@@ -54,14 +52,6 @@ class RemarkClosingForm(Form):
                 choices[str(edition.number)] = f"{title} · {labels.label(labels.EDITION_STATES, edition.verdict)}"
         super().__init__({"edition": next(iter(choices), None)}, instance=remark_id)
         self.change("edition", choices=choices)
-
-    @override
-    def submission(self) -> Submission:
-        """Accept `proof`, which is the name of the answer in earlier releases."""
-        submission = super().submission()
-        if not any(submission.get("answer", ())):
-            submission["answer"] = submission.get("proof", [""])
-        return submission
 
 
 @remarks.app_template_global()

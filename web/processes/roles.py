@@ -22,7 +22,7 @@ from web.core.inputs import Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
-from web.core.record_forms import Choice, EditForm, Form, LegacyRevision, LongText, Text
+from web.core.record_forms import Choice, EditForm, Form, LongText, Text
 from web.core.text.escalation import current_role_names, lane_display_name, role_display_name
 from web.core.text.template_texts import language
 from web.core.text.translated_names import translated
@@ -115,7 +115,6 @@ class RenameRoleForm(RoleFields, EditForm[Mapping[str, str]]):
     )
     title_en = Text(_l("Holder's title in English"), limit=MAX_ROLE_NAME, required=False)
     reason = LongText(_l("Reason"), limit=MAX_REASON_LENGTH, stored=False)
-    seen = LegacyRevision()
 
     def __init__(self, read: Reading, code: str) -> None:
         if code not in current_role_names().roles:
@@ -189,7 +188,7 @@ def name_role(role: str) -> Response | tuple[str, int]:
         form = RenameRoleForm(read, role)
 
     def rename(uow: UnitOfWork) -> None:
-        rename_role(uow.session, role, form.names(), seen=form.seen, reason=form.reason, actor=uow.actor, now=uow.now)
+        rename_role(uow.session, role, form.names(), reason=form.reason, actor=uow.actor, now=uow.now)
 
     if form.submit(rename):
         flash(_("Renamed. Everything that uses the role shows the new name."), "done")

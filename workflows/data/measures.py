@@ -17,7 +17,7 @@ from sqlalchemy.orm import Session
 from engine import Actor
 from workflows.core.thai import tidy
 from workflows.data import expiry
-from workflows.data.errors import DataChanged, InvalidField, MeasureExists
+from workflows.data.errors import InvalidField, MeasureExists
 from workflows.data.models import Measure, MeasureChange, MeasureName
 from workflows.data.periods import PeriodKind
 from workflows.data.permissions import access_of, readable_measure
@@ -168,12 +168,8 @@ def edit_measure(
     *,
     actor: Actor,
     now: dt.datetime,
-    revision: int | None = None,
 ) -> Measure:
-    """Change the description of a measure.
-
-    `revision` is the revision that the editor saw. Changing the unit does not convert the values.
-    """
+    """Change the description of a measure. Changing the unit does not convert the values."""
     measure = lock_measure(session, measure_id, actor=actor, now=now)
     description = validate_description(description, measure.catalogue)
     if measure.latest_period is not None:  # Once a measure has values, they decide its kind of period.
@@ -183,8 +179,6 @@ def edit_measure(
     changed = {name: value for name, value in asdict(description).items() if value != getattr(measure, name)}
     if not changed:
         return measure
-    if revision not in {None, measure.revision}:
-        raise DataChanged
     if "owner" in changed:
         access_of(session, actor, now).require_manage(measure.catalogue)
         _require_owner(session, measure.catalogue, description.owner)

@@ -85,7 +85,7 @@ class Measure(Base):
     created_at: Mapped[Moment]
     updated_at: Mapped[Moment]  # the last change to the description or to any value
     archived_at: Mapped[Moment | None]
-    revision: Mapped[int] = mapped_column(default=1)  # counts edits of the description, to detect conflicts
+    revision: Mapped[int] = mapped_column(default=1)  # counts edits of the description
     # `expiry.refresh` derives the rest.
     latest_period: Mapped[Txt | None]
     next_period: Mapped[Txt | None]

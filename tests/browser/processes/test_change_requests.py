@@ -6,6 +6,7 @@ from playwright.sync_api import expect
 from tests.support.organization.approvals import LEVEL
 from tests.support.organization.staff_list_pages import GOOD, HEAD, SECRETARY, officers, request_import
 from tests.support.pages.browser import flaws, sign_in
+from tests.support.pages.edit_forms import send_edit_form
 from tests.web.organization.approvals.conftest import FIRST, SECOND
 
 pytestmark = pytest.mark.browser
@@ -16,7 +17,9 @@ def test_a_long_import_and_an_outdated_request(product, address, desk, phone):
     first, second = product.browser(FIRST), product.browser(SECOND)
     second.post(request_import(first, GOOD[0]) + "/approved")
     staff = request_import(first, *officers(109), HEAD, SECRETARY, (*GOOD[0][:6], "30/9/2570"))
-    outdated, other = (first.post("/ladders/default", {**LEVEL, "v:title": title}).location for title in "กข")
+    outdated, other = (
+        send_edit_form(first, "/ladders/default", {**LEVEL, "v:title": title}).location for title in "กข"
+    )
     second.post(f"{other}/approved")
 
     for page in (desk, phone):

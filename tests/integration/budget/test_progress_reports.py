@@ -77,7 +77,7 @@ def test_monthly_tasks_follow_owners_and_cancellations(office):
     office.browser("planner").post("/budget/1/progress/frequency", {"every": "month"})
     assert office.asked("2027-03-01").keys() == {"agency", PLANNERS}
     with office.engine.unit_of_work() as uow:
-        correct_project(uow, 1, 2, ProjectDetails("TH-55-A1", "", "", {}), revision=1)
+        correct_project(uow, 1, 2, ProjectDetails("TH-55-A1", "", "", {}))
     (task,) = office.asked().values()
     assert len(find(office.browser("agency").get(f"/tasks/{task.id}"), "//*[@class='report-project']")) == 2
     road, water, *_ = project_rows("TH-55-A-without-account")

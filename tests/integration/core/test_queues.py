@@ -21,6 +21,7 @@ from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
 from tests.support.environment.repository import SOURCES
 from tests.support.notifications.sending import NotificationOffice
+from tests.support.pages.edit_forms import OpenForm
 from tests.support.participation.invitations import MEETING, open_invitations, planner
 from tests.support.participation.opinions import group_opinions, open_hearing, round_transaction
 from tests.support.participation.public_client import rows, send_public_opinion
@@ -187,7 +188,7 @@ def notifications_by(channel, site):
 
 def invitation_emails(site):
     product = site.keep(open_invitations(site.url, site.folder, smtp_url=site.smtp.url, **MAIL))
-    planner(product).post(f"{MEETING}/2/email", {"email": "good@example.org"})
+    OpenForm(planner(product), f"{MEETING}/2", "email").send({"email": "good@example.org"})
     mailer = InvitationMailer(product.engine, product.app.extensions[EXTENSION].settings, lambda: product.app)
     site.product = product
     return Queue(
@@ -481,14 +482,14 @@ def test_a_first_attempt_in_progress_is_not_a_failure(site, name):
 def test_one_refused_address_is_named_until_it_is_removed(site):
     queue = invitation_emails(site)
     desk = planner(site.product)
-    desk.post(f"{MEETING}/2/email", {"email": "typo@example.org, office@example.org"})
+    OpenForm(desk, f"{MEETING}/2", "email").send({"email": "typo@example.org, office@example.org"})
     site.smtp.answers["typo@example.org"] = "550 5.1.1 No such user"
 
     queue.run()
 
     page = desk.get(MEETING).text
     assert ("typo@example.org" in page, "office@example.org" in page, queue.is_reported()) == (True, False, True)
-    desk.post(f"{MEETING}/2/email", {"email": ""})
+    OpenForm(desk, f"{MEETING}/2", "email").send({"email": ""})
     assert ("typo@example.org" in desk.get(MEETING).text, queue.is_reported()) == (False, False)
 
 
@@ -510,8 +511,8 @@ def test_a_record_that_could_not_be_indexed_is_indexed_once_the_cause_is_gone(si
 def test_a_stored_invalid_address_is_named_and_the_other_invitations_share_a_connection(site):
     queue = invitation_emails(site)
     desk = planner(site.product)
-    assert desk.post(f"{MEETING}/3/email", {"email": "somchai.@example.org"}).status_code == 422
-    desk.post(f"{MEETING}/3/email", {"email": "other@example.org"})
+    assert OpenForm(desk, f"{MEETING}/3", "email").send({"email": "somchai.@example.org"}).status_code == 422
+    OpenForm(desk, f"{MEETING}/3", "email").send({"email": "other@example.org"})
     site.sql("UPDATE invitation_contact SET email = 'somchai.@example.org' WHERE invitation_id = 1")
     site.sql("UPDATE invitation_contact SET email = 'a..b@example.org, other@example.org' WHERE invitation_id = 3")
     steps = []

@@ -9,10 +9,13 @@ import re
 from collections.abc import Iterator
 from functools import lru_cache
 from typing import TypeVar
+from urllib.parse import urlsplit
 
 import pytest
+from lxml import html
 from werkzeug.test import TestResponse
 
+from tests.support.pages.edit_forms import STATE_VERSION
 from tests.support.security.headers import check_headers
 from tests.support.security.identities import ANONYMOUS, NO_POSITION, Identity, identities
 from tests.support.security.permission_requests import address_of, form_of
@@ -145,7 +148,25 @@ def ask(permission_site: PermissionSite, route: Route, line: AccessLine, who: Id
     if address is None:
         return None
     form = form_of(permission_site, who, route.endpoint, line.target) if route.method == "POST" else None
-    return permission_site.ask(who.name, route.method, address, form)
+    answer = permission_site.ask(who.name, route.method, address, form)
+    if form is None or not (versions := offered_versions(answer, address, form.get("act"))):
+        return answer
+    form = form_of(permission_site, who, route.endpoint, line.target)  # The first request has read its files.
+    second_answer = permission_site.ask(who.name, route.method, address, {**form, **versions})
+    # Whoever is kept out must not have been shown the form first.
+    return answer if second_answer.status_code in {403, 404} else second_answer
+
+
+def offered_versions(answer: TestResponse, address: str, act: str | None) -> dict[str, str]:
+    """Return the versions of the edit form that came back because it was sent without them."""
+    if answer.status_code not in {409, 422} or STATE_VERSION not in answer.text:
+        return {}
+    for form in html.fromstring(answer.text).forms:
+        inputs = dict(form.form_values())
+        is_same_form = urlsplit(form.action or address).path == urlsplit(address).path and inputs.get("act", act) == act
+        if is_same_form and STATE_VERSION in inputs:
+            return {name: value for name, value in inputs.items() if name.startswith("version:")}
+    return {}
 
 
 @pytest.mark.parametrize("route", ROUTES, ids=lambda route: f"{route.method}-{route.endpoint}")

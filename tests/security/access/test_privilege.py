@@ -53,7 +53,7 @@ def _flows() -> Iterator[Flow]:
             lambda permission_site, plan=plan, part=part: (
                 f"/plans/{plan}/observations/{permission_site.remarks[part]}/close"
             ),
-            {"edition": "1", "proof": "x"},
+            {"edition": "1", "answer": "x"},
         )
         yield (
             "take out another's file",

@@ -42,5 +42,6 @@ OUTCOME = {
 }
 
 
-def date_fields(key: str, day: dt.date) -> dict[str, str]:
-    return {f"v:{key}:day": str(day.day), f"v:{key}:month": str(day.month), f"v:{key}:year": str(day.year + 543)}
+def date_fields(key: str, day: dt.date, *, prefix: str = "v:") -> dict[str, str]:
+    parts = {"day": day.day, "month": day.month, "year": day.year + 543}
+    return {f"{prefix}{key}:{part}": str(number) for part, number in parts.items()}

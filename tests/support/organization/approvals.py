@@ -6,6 +6,7 @@ import datetime as dt
 import re
 
 from tests.support.core.task_forms import date_fields
+from tests.support.pages.edit_forms import send_edit_form
 from tests.support.pages.page_text import words
 from tests.support.product import Product
 from tests.support.web import Browser
@@ -38,8 +39,8 @@ def approve(product: Product, second: Browser, act: str = "appoint") -> str:
 
 
 def send_text(browser: Browser, body: str) -> str:
-    form = {"subject": "แจ้งงาน", "body": body, "seen": "0", "reason": "ตามหนังสือเวียน", "act": "save"}
-    return browser.post("/message-texts/edit?name=message&language=th", form).location
+    form = {"subject": "แจ้งงาน", "body": body, "reason": "ตามหนังสือเวียน", "act": "save"}
+    return send_edit_form(browser, "/message-texts/edit?name=message&language=th", form).location
 
 
 def ask_for(browser: Browser, demand: str) -> int:

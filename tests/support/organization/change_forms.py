@@ -1,8 +1,10 @@
-"""Sends each configuration form that needs approval. It uses only HTTP, so earlier releases can run it too."""
+"""Sends each configuration form that needs approval."""
 
 import re
 
 from lxml import html
+
+from tests.support.pages.edit_forms import send_edit_form
 
 REASON = "ตามหนังสือเวียน"
 
@@ -39,14 +41,14 @@ def send_all(browser):
     holiday = {"v:name": "วันหยุดพิเศษ", "v:kind": "special", "v:area": "TH", **_day("date"), **note}
     hours = {"v:area": "TH", "v:opens:time": "08:00", "v:closes:time": "15:30", "v:due_at": "business"}
     level = {"v:rungs:row": "n0", "v:rungs:n0:days": "9", "v:rungs:n0:tells": "second_superior"}
-    text = {"subject": "Your work", "body": "Dear {{person}}", "seen": "0", "act": "save"}
+    text = {"subject": "Your work", "body": "Dear {{person}}", "act": "save"}
     answers = {
         "enclosures": browser.post("/enclosures", {book: "free", f"was:{book}": "required", **why}),
         "findings": changed("/finding-rules", {"ask:open_comment": "free", "everywhere": "1", **why}),
-        "assignment": browser.post(
-            "/ladders/uses", {"v:step": "provincial-plan", "v:ladder": "invited", "v:reason": REASON}
+        "assignment": send_edit_form(
+            browser, "/ladders", {"v:step": "provincial-plan", "v:ladder": "invited", "v:reason": REASON}
         ),
-        "policy": browser.post("/ladders/default", {**level, "v:title": "Late", "v:reason": REASON}),
+        "policy": send_edit_form(browser, "/ladders/default", {**level, "v:title": "Late", "v:reason": REASON}),
         "holiday": confirmed("/holidays/new", holiday),
         "correction": confirmed("/holidays/1", holiday | _day("date", 2570)),
         "withdrawal": confirmed("/holidays/2/withdraw", note),
@@ -54,11 +56,11 @@ def send_all(browser):
         "import": confirmed(
             "/holidays/import", {"text": "2026-12-29,วันหยุดเพิ่ม", "take": "2026-12-29|TH|วันหยุดเพิ่ม", "note": REASON}
         ),
-        "announced": browser.post("/holidays/announced", _day("until", 2571) | note),
-        "text": browser.post("/message-texts/edit?name=overdue&language=en", text | why),
+        "announced": send_edit_form(browser, "/holidays/announced", _day("until", 2571) | note),
+        "text": send_edit_form(browser, "/message-texts/edit?name=overdue&language=en", text | why),
         "forms": changed("/forms", {"digits": "arabic", "note": REASON}),
         "substitutes": changed("/substitutes/governor", {"v:province_strategy": "office", "v:reason": REASON}),
-        "rule": browser.post("/processes/repairs/rule", {"act": ["repair", "retry_incident"], **why}),
+        "rule": send_edit_form(browser, "/processes/repairs", {"act": ["repair", "retry_incident"], **why}),
     }
     matches = {name: re.fullmatch(r"/approvals/(\d+)", answer.location or "") for name, answer in answers.items()}
     assert all(matches.values()), {name: answers[name].status_code for name in matches if not matches[name]}

@@ -4,6 +4,7 @@ import datetime as dt
 
 from engine import SYSTEM
 from tests.support.organization.staff_list_pages import GOOD, fields, send, workbook
+from tests.support.pages.edit_forms import OpenForm
 from web.organization.accounts.models import Account, Identity, SecondFactor
 from workflows.organization.models import PositionAppointment
 from workflows.organization.positions.appointments import end_appointment, record_departure, register_person
@@ -11,6 +12,7 @@ from workflows.organization.positions.appointments import end_appointment, recor
 PLANNERS = "province_strategy@TH-52"
 PEOPLE = "appoint order end member follow correct move leave return term go_on call_off closed factor identity slip"
 IDS = {person: 9000 + place for place, person in enumerate(PEOPLE.split())}  # of the holding and of the account
+EDIT_ACTS = {"correct", "leave", "term", "close"}
 
 
 def add_people(uow):
@@ -31,6 +33,24 @@ def add_people(uow):
     yesterday = now - dt.timedelta(days=1)
     record_departure(session, "return", at=yesterday, reason="ลาออก", actor=SYSTEM, now=now)
     end_appointment(session, IDS["go_on"], end=yesterday, reason="ย้าย", actor=SYSTEM, now=now)
+
+
+def staffing_inputs(browser, address, entries):
+    """Return what a staffing page sends for these entries. An edit form adds its versions and stored values."""
+    if entries.get("act") not in EDIT_ACTS:
+        return entries
+    page = f"{address}?term={entries['which']}" if entries["act"] == "term" else address
+    return OpenForm(browser, page, act=entries["act"]).filled(entries)
+
+
+def send_staffing_form(browser, address, entries):
+    """Submit the form of a staffing page that the entry `act` names."""
+    return browser.post(address, staffing_inputs(browser, address, entries))
+
+
+def undoing(appointment_id, reason="บันทึกผิดคน"):
+    """Return the URL and the entries of the form that withdraws an appointment."""
+    return f"/take-back/appointment/{appointment_id}", {"reason": reason}
 
 
 def _day(name, day):
@@ -60,7 +80,7 @@ def send_all(browser):
         "return": ("/people/return", {"act": "return"}),
         "term": ("/people/term", {"act": "term", "which": IDS["term"]} | _day("start", 1) | end),
         "go_on": ("/people/go_on", {"act": "go_on", "which": IDS["go_on"]}),
-        "call_off": ("/people/call_off", {"act": "call_off", "which": IDS["call_off"], "why": "ผิดคน"}),
+        "call_off": undoing(IDS["call_off"], "ผิดคน"),
         "office": ("/offices/TH-52-AGRI", {"act": "close"} | why),
         "list": (listed, {**fields(browser.get(listed).text), "act": "take"}),
         "closed": (f"/users/{IDS['closed']}/closed", {"closed": "1", "reason": "ลาศึกษาต่อ"}),
@@ -68,4 +88,7 @@ def send_all(browser):
         "identity": (f"/users/{IDS['identity']}/office-accounts/take-off", {"identity": "1"}),
         "slip": (f"/users/{IDS['slip']}/link", {"way": "paper", "here_only": "1"}),
     }
-    return {name: int(browser.post(*sent).location.removeprefix("/approvals/")) for name, sent in forms.items()}
+    return {
+        name: int(send_staffing_form(browser, *sent).location.removeprefix("/approvals/"))
+        for name, sent in forms.items()
+    }

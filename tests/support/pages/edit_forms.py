@@ -2,16 +2,22 @@
 
 from lxml import html
 
+STATE_VERSION = "version:*"  # Every edit form has this input.
+
 
 class OpenForm:
-    """The form of a page that has an input of this name. `containing` picks one of several by its action."""
+    """The form of a page that has an input of this name.
 
-    def __init__(self, browser, page, name, *, containing=""):
+    `containing` picks one of several by its action, and `act` by the value of its input `act`.
+    """
+
+    def __init__(self, browser, page, name=STATE_VERSION, *, containing="", act=""):
         response = browser.get(page) if isinstance(page, str) else page
         root = html.fromstring(response.text)
         for unused in root.xpath("//template | //noscript"):
             unused.drop_tree()
         forms = root.xpath("//form[.//*[@name=$name]][contains(@action, $part)]", name=name, part=containing)
+        forms = [form for form in forms if not act or ("act", act) in form.form_values()]
         assert forms, f"The page has no form with the input {name}."
         self.browser = browser
         self.action = forms[0].get("action") or response.request.full_path.rstrip("?")
@@ -23,10 +29,18 @@ class OpenForm:
     def __getitem__(self, name):
         return self.values[name][0]
 
+    def filled(self, changes=None):
+        """Return the form's inputs with these changes. None removes an input."""
+        return {name: value for name, value in (self.values | (changes or {})).items() if value is not None}
+
     def send(self, changes=None):
-        """Submit the form with these changes. None removes an input."""
-        values = self.values | (changes or {})
-        return self.browser.post(self.action, {name: value for name, value in values.items() if value is not None})
+        """Submit the form with these changes."""
+        return self.browser.post(self.action, self.filled(changes))
+
+
+def send_edit_form(browser, page, changes=None, *, containing=""):
+    """Open a page, and submit its edit form with these changes."""
+    return OpenForm(browser, page, containing=containing).send(changes)
 
 
 def assert_keeps_a_colleagues_value(browser, page, name, theirs, mine, *, containing="", also=None):

@@ -9,6 +9,7 @@ from lxml import html
 from sqlalchemy import select
 
 from tests.support.data.catalogue import record_values
+from tests.support.pages.edit_forms import OpenForm
 from tests.support.plans.drafting import LAMPANG as PLAN
 from tests.support.plans.plan_pages import LAMPANG
 from tests.support.plans.writing import DESK, WRITERS
@@ -73,8 +74,13 @@ def newest_file(product):
         return f"/plans/{PLAN}/files/{max(read.session.scalars(select(PlanFile.id).filter_by(role='content')))}"
 
 
+def assign_part(planner: Browser, part: str):
+    """Give a part of the plan to an office, on the part's page."""
+    return OpenForm(planner, f"{DESK}/{part}", containing="/assign").send(DUE)
+
+
 def two(product: Product, part: str) -> tuple[Browser, Browser]:
     """Return a writer of the plan, and somebody of an office to which a part is given."""
     planner, office = (product.browser(product.holder(position).actor.id) for position in (WRITERS, AGRI))
-    assert planner.post(f"{DESK}/assign", DUE | {"uid": part}).status_code == 303
+    assert assign_part(planner, part).status_code == 303
     return planner, office

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from typing import Any
 
+from tests.support.pages.edit_forms import send_edit_form
 from tests.support.web import Browser, Office
 
 WHY = "แนบไฟล์ผิดฉบับ"
@@ -31,7 +32,7 @@ def preview_and_repair(browser: Browser, office: Office, run: str, act: str, **m
 
 
 def require_two_person_approval(browser: Browser, *acts: str) -> None:
-    answer = browser.post("/processes/repairs/rule", {"act": list(acts), "reason": "ระเบียบของสำนักงาน"})
+    answer = send_edit_form(browser, "/processes/repairs", {"act": list(acts), "reason": "ระเบียบของสำนักงาน"})
     assert answer.status_code == 303
 
 

@@ -23,6 +23,8 @@ from tests.support.security.permissions import (
     PDF,
     PermissionSite,
 )
+from web.core.record_forms.versions import digest
+from workflows.plans.content.commands import version_digest
 
 UNKNOWN_ID: Final = "99999999"
 PLANS: Final = {
@@ -299,7 +301,9 @@ def form_of(world: PermissionSite, who: Identity, endpoint: str, thing: str) -> 
         "deadlines.give_cause": {"cause": "quorum", "note": "x"},  # in time, so that there is no cause
         "notifications.read_all": {"upto": UNKNOWN_ID},
         "findings.pin": {"uid": "none", "text": "x"},
-        "findings.align": {"node": "none:none"},
+        # The pages of these two have no form until an object is named, so they cannot supply the version.
+        "findings.align": {"node": "none:none", "version:*": ""},
+        "writing.baseline": {"version:*": digest(version_digest(None))},
         "opinions.change_reasons": {"text": "x"},
         "opinions.remove": {"revision": "1"},
         "ladders.assign": {"v:ladder": "invited", "v:role": "agency", "v:reason": "x"},

@@ -13,6 +13,7 @@ from tests.support.administration.audit import exported, search
 from tests.support.organization.appointments import SLIP, account, kept, name
 from tests.support.organization.approvals import WAS_ALONE
 from tests.support.organization.demo_people import AUDITOR, GOVERNOR
+from tests.support.organization.staffing_forms import send_staffing_form
 from tests.support.pages.page_text import words_at
 from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.plans.signing_files import (
@@ -174,7 +175,7 @@ def test_the_invitation_of_who_decides_is_redirected_by_two_and_marked_at_the_si
     number, before = account(product, GOVERNOR, used=False), kept(product, address)
     form = {"act": "correct", "v:name": name(product, GOVERNOR), "v:email": "mine@example.go.th"}
 
-    asked = product.browser(FIRST).post(f"/people/{GOVERNOR}", form).location
+    asked = send_staffing_form(product.browser(FIRST), f"/people/{GOVERNOR}", form).location
     assert kept(product, address) == before
     product.browser(SECOND).post(f"{asked}/approved")
     assert kept(product, address) == ["mine@example.go.th"]

@@ -9,6 +9,7 @@ from lxml import html
 from werkzeug.datastructures import MultiDict
 
 from tests.support.budget.action_plans import ActionOffice
+from tests.support.pages.edit_forms import send_edit_form
 from tests.support.plans.reviewing_bodies import fields_of
 from workflows.plans.content.annual.requests import basis_of
 from workflows.plans.content.storage.cache import get_working_content
@@ -33,7 +34,9 @@ def test_one_form_opens_the_plan_and_keeps_refused_input(office):
     assert (opened.location, office.open()) == ("/plans/FY2571-ACT/TH-55", ["call"])
     assert "กรอบวงเงินชั่วคราว 250,000,000.01 บาท" in planner.get(opened.location).text
     assert planner.post(NEW, form).status_code == 422
-    planner.post(f"/action-plans/{office.rows(Document)[0].id}/envelope", {"v:envelope": "260 ล้านบาท", "v:final": "on"})
+    send_edit_form(
+        planner, f"/action-plans/{office.rows(Document)[0].id}/envelope", {"v:envelope": "260 ล้านบาท", "v:final": "on"}
+    )
     assert "กรอบวงเงิน 260,000,000 บาท" in planner.get(opened.location).text
 
 

@@ -9,6 +9,7 @@ from lxml import html
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.budget_pages import ENTRY, named, planner_with_year, send, total
 from tests.support.budget.ledger import MILLION, PROJECTS
+from tests.support.pages.edit_forms import OpenForm
 
 
 @pytest.fixture
@@ -62,9 +63,10 @@ def test_bad_amounts_are_marked_and_kept(office):
 
 def test_a_corrected_owner_reads_the_project(office):
     planner, url = planner_with_year(office), "/budget/1/projects/2"
-    details = {"owner": "TH-55-A1", "district": "5502", "gfmis": "0070", "revision": "1"}
-    assert planner.post(url, named(details)).status_code == 303
-    assert planner.post(url, named(details | {"gfmis": "1"})).status_code == 409
+    details = {"owner": "TH-55-A1", "district": "5502", "gfmis": "0070"}
+    form = OpenForm(planner, f"{url}?edit=1", "v:district")
+    assert form.send(named(details)).status_code == 303
+    assert form.send(named(details | {"gfmis": "1"})).status_code == 409
     assert "แม่จริม" in office.browser("agency").get(url).text
     assert "gfmis 0070" in planner.get("/budget/1/history").text
 

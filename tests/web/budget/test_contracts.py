@@ -12,6 +12,7 @@ from engine import NotAuthorized
 from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.budget.progress import ReportOffice, report, request_now
 from tests.support.budget.year_end import YearEndOffice
+from tests.support.core.task_forms import date_fields
 from web.budget.monitoring.withdrawal_figures import year_undo_warnings
 from workflows.budget.contracts import errors
 from workflows.budget.contracts.commands import (
@@ -76,15 +77,24 @@ def test_a_contract_is_let_again_and_the_shortfall_is_recovered(office):
     agency = office.browser("agency")
     office.report("road", on=january(10), spending={1: Spending(29 * MILLION // 2, 2 * MILLION)})
     run(office, release_leftover, 1, {1: MILLION // 2}, "ประหยัด")
-    first = {"value": "14,500,000", "signed_on": "2027-01-04", "contractor": "สมชาย ทดสอบ"}
+    first = {
+        "value": "14,500,000",
+        **date_fields("signed_on", dt.date(2027, 1, 4), prefix=""),
+        "contractor": "สมชาย ทดสอบ",
+    }
     assert "ยอดรวมล่าสุดคือ 14,500,000 บาท ณ 10 มกราคม 2570" in agency.get(NEW).text
-    assert agency.post(NEW, first | {"included": "no"}).status_code == 303  # An older form's answer is ignored.
+    assert agency.post(NEW, first).status_code == 303
     assert millions(office) == (2, 12.5, 0)
 
-    cancellation = {"changed_on": "2027-01-20", "reason": REASON}
+    cancellation = {**date_fields("changed_on", dt.date(2027, 1, 20), prefix=""), "reason": REASON}
     assert agency.post(f"{PAGE}/contracts/1/cancellation", cancellation | {"owed": "0"}).status_code == 422
     assert agency.post(f"{PAGE}/contracts/1/cancellation", cancellation | {"owed": "2000000"}).status_code == 303
-    second = {"value": "12.9 ล้าน", "signed_on": "2027-02-01", "contractor": "บริษัท ทางดี จำกัด", "is_company": "true"}
+    second = {
+        "value": "12.9 ล้าน",
+        **date_fields("signed_on", dt.date(2027, 2, 1), prefix=""),
+        "contractor": "บริษัท ทางดี จำกัด",
+        "is_company": "true",
+    }
     assert agency.post(NEW, second | {"continues": "no"}).status_code == 303
     assert millions(office) == (2, 12.9, 0.4)
     page = html.fromstring(agency.get(PAGE).text)
@@ -111,7 +121,11 @@ def test_a_contract_is_let_again_and_the_shortfall_is_recovered(office):
 @pytest.mark.parametrize("budgets", [(10,), (10, 1)])
 def test_a_contract_above_the_budget_continues_next_year(office, budgets):
     agency = office.browser("agency")
-    typed = {"value": "24000000", "signed_on": "2027-01-04", "ends_on": "2028-06-30"}
+    typed = {
+        "value": "24000000",
+        **date_fields("signed_on", dt.date(2027, 1, 4), prefix=""),
+        **date_fields("ends_on", dt.date(2028, 6, 30), prefix=""),
+    }
     assert "9,000,000" in agency.post(NEW, typed).text
     assert agency.post(NEW, typed | {"continues": "yes"}).status_code == 303
     office.report("road", percent=10, expected_end=dt.date(2028, 6, 30))

@@ -136,7 +136,6 @@ def test_no_text_is_lost_in_a_conflict(office):
     assert [send(text="ของเพื่อน").status_code for _click in range(2)] == [303, 303]
     refused = send(text="ของฉันเอง")
     assert (refused.status_code, "ของเพื่อน" in refused.text, "ของฉันเอง" in refused.text) == (409, True, True)
-    assert planner.post(URL, {"text": "หน้าเก่า", "seen": "0"}).status_code == 409
     assert form_at(planner, f"{URL}?judge=overall", URL)(text="").status_code == 303
     assert "ของเพื่อน" not in planner.get(URL).text
     send = form_at(planner, f"{URL}?lesson=new", URL)
@@ -167,7 +166,7 @@ def test_the_next_plan_opens_with_results_and_lessons(office, start):
     assert send(answer="decline", reason="ไม่มีงานก่อสร้าง").status_code == 303
     assert send(answer="use").status_code == 409
     assert f"{NEXT}/previous" not in planner.get(f"{NEXT}/findings").text
-    run(office, save_lesson, YEAR, "a", "road", "ขอใช้ที่ดินล่วงหน้าหนึ่งปี", seen_revision=1)
+    run(office, save_lesson, YEAR, "a", "road", "ขอใช้ที่ดินล่วงหน้าหนึ่งปี")
     assert f"{NEXT}/previous" in planner.get(f"{NEXT}/findings").text
 
     def chapter():

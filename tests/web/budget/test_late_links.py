@@ -162,7 +162,7 @@ def test_links_follow_an_undone_import_and_the_stakeholder_register(office):
 def test_a_renamed_office_keeps_its_links_unless_the_name_was_a_mistake(office):
     def rename(name):
         with office.engine.unit_of_work(office.actor("planner")) as uow:
-            stakeholders.edit(uow, office.unit, code, {"name": name}, shown=None)
+            stakeholders.edit(uow, office.unit, code, {"name": name})
         return road_owners(office)
 
     for step in (register_year, register_plan, propose):
@@ -249,7 +249,7 @@ def test_a_new_name_spreads_and_can_be_taken_back(office):
     planner = office.browser("planner")
     for name in ("แขวงทางหลวงน่านเหนือ", HIGHWAYS):
         with office.engine.unit_of_work(office.actor("planner")) as uow:
-            stakeholders.edit(uow, office.unit, code, {"name": name}, shown=None)
+            stakeholders.edit(uow, office.unit, code, {"name": name})
         with office.engine.unit_of_work() as uow:
             source = source_for_year(uow.session, office.unit, 2570).content(uow.session)
             for content in (source, working_copy(uow, office.key)):
@@ -263,5 +263,5 @@ def test_a_typed_name_returns_when_a_wrong_office_is_cleared(office):
         open_year(uow, office.unit, 2569, [ProjectRow("road", "ถนน", [], owner_name=HIGHWAYS)])
     for code, typed, shown in (("TH-55-A1", "", "สำนักงานเกษตรจังหวัดน่าน"), ("", "", HIGHWAYS), ("", "สมาคม", "สมาคม")):
         with office.engine.unit_of_work(office.actor("planner")) as uow:
-            correct_project(uow, 1, 1, ProjectDetails(code, "", "", {}, typed), revision=None)
+            correct_project(uow, 1, 1, ProjectDetails(code, "", "", {}, typed))
         assert office.rows(YearProject)[0].owner_name == shown

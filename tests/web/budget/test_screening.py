@@ -166,11 +166,11 @@ def test_a_ministrys_later_answer_counts_even_after_the_announcement(office):
     submit_projects(office, until="end")
     planner, url = office.browser("planner"), f"{office.url}/answers/bridge"
     assert planner.get(f"{office.url}/answers/road").status_code == 404
-    assert invalid(planner.post(url, letter() | {"v:answer": "declined"})) == ["v:reason"]
+    assert invalid(send(planner, planner.get(url), letter() | {"v:answer": "declined"})) == ["v:reason"]
     for name, typed in (("v:amount", "มาก"), ("v:amount", "-5"), ("v:year", "2560")):
-        assert invalid(planner.post(url, letter() | {"v:answer": "accepted", name: typed})) == [name]
-    planner.post(url, letter() | {"v:answer": "accepted"})
-    planner.post(url, letter() | {"v:answer": "accepted", "v:amount": "45 ล้านบาท", "v:year": "๒๕๗๒"})
+        assert invalid(send(planner, planner.get(url), letter() | {"v:answer": "accepted", name: typed})) == [name]
+    send(planner, planner.get(url), letter() | {"v:answer": "accepted"})
+    send(planner, planner.get(url), letter() | {"v:answer": "accepted", "v:amount": "45 ล้านบาท", "v:year": "๒๕๗๒"})
     rows = office.rows(MinistryAnswer)
     assert [(one.fiscal_year, one.satang) for one in rows] == [(2571, 90 * MILLION), (2572, 45 * MILLION)]
     with office.engine.reading() as read:
@@ -178,7 +178,7 @@ def test_a_ministrys_later_answer_counts_even_after_the_announcement(office):
         assert [answer.id for answer in answers_for_project(read.session, unit, "bridge")] == [rows[1].id]
     assert "45,000,000" in planner.get(f"{office.url}/answers").text
     assert "คค 0601/55" in planner.get(f"/confirmations/{rows[1].request_id}").text
-    asked = planner.post(url, letter() | {"v:answer": "accepted", "v:amount": "900,000,000"})
+    asked = send(planner, planner.get(url), letter() | {"v:answer": "accepted", "v:amount": "900,000,000"})
     assert "data-questions" in asked.text
     assert len(office.rows(MinistryAnswer)) == 2
 
@@ -187,7 +187,7 @@ def test_an_answer_does_not_replace_a_colleagues_unseen(office):
     submit_projects(office, until="end")
     planner, url = office.browser("planner"), f"{office.url}/answers/bridge"
     older = planner.get(url)
-    planner.post(url, letter("คค 0601/56") | {"v:answer": "accepted"})
+    send(planner, planner.get(url), letter("คค 0601/56") | {"v:answer": "accepted"})
     refused = send(planner, older, letter() | {"v:answer": "considering"})
     assert (refused.status_code, "คค 0601/56" in refused.text, len(office.rows(MinistryAnswer))) == (409, True, 1)
     assert send(planner, refused).status_code == 303

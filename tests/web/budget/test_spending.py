@@ -130,15 +130,6 @@ def test_an_older_targets_form_keeps_a_colleagues_target(office):
     assert_keeps_a_colleagues_value(planner, TARGETS, "used_all_9", "80", "81", also={"source": "ว 1"})
 
 
-def test_an_older_client_saves_only_the_targets_that_it_changed(office):
-    planner = office.browser("planner")
-    submit(planner, TARGETS, {"used_all_9": "80", "source": "ว 1"})
-    cells = {"used_all_9": "79", "was_used_all_9": "79", "used_all_3": "37.5", "was_used_all_3": "", "source": "ว 2"}
-    assert planner.post(TARGETS, cells).status_code == 303
-    targets = query(office, load_spending_targets)
-    assert (targets.at(DAY)[0], targets.last_due(DAY)[0]) == (80, Decimal("37.5"))
-
-
 def test_an_actual_value_does_not_replace_a_colleagues_unseen(office):
     open_year(office)
     register_indicators(office)

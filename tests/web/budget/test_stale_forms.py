@@ -50,8 +50,8 @@ def test_a_total_that_was_not_edited_keeps_the_colleagues_release(office):
     assert agency.post(url, form).status_code == 303
     assert office.money("released") == {"paving": MILLION}
     unversioned = {name: value for name, value in form.items() if not name.startswith("version:")}
-    assert agency.post(url, unversioned).status_code == 303
-    assert office.money("released") == {"paving": MILLION // 2}
+    assert agency.post(url, unversioned).status_code == 409
+    assert office.money("released") == {"paving": MILLION}
 
 
 def test_an_older_correction_of_a_visit_keeps_a_colleagues_changes(office):

@@ -31,7 +31,6 @@ SOMEBODY_WAS_FASTER = {
     "conflict",
     "enclosure_rule_changed",
     "list_changed",
-    "role_renamed",
     "shown_changed",
     "state_conflict",
     "substitutes_changed",

@@ -317,9 +317,8 @@ def test_a_withdrawn_series_is_reachable_only_by_citation(on_both):
     site.record({"2022": 5}, dimensions={"row": "right"})
     (link,) = site.open(f"?series={wrong}").page.xpath("//a[@data-withdraw]/@href")
     assert "mislabelled" in site.browser.get(link).text
-    action = f"{site.url}/series/withdraw?series={wrong}"
     for _click in range(2):
-        assert site.browser.post(action, {"note": "a slip"}).status_code == 303
+        assert site.browser.post(link, {"reason": "a slip"}).status_code == 303
 
     for url in ("/data", "/data/profile", site.url, f"{site.url}/export", f"{site.url}/value"):
         assert "mislabelled" not in site.browser.get(url).text

@@ -9,7 +9,7 @@ from lxml import html
 from sqlalchemy import delete, select, update
 
 from engine import NotAuthorized
-from tests.support.pages.edit_forms import assert_keeps_a_colleagues_value
+from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
 from tests.support.product import Product
 from tests.support.servers.ckan import LOOPBACK, PUBLISHER, Response, ckan_site, error
 from web.data.subscriptions.labels import failure_text
@@ -265,8 +265,8 @@ def test_the_pages_keep_input_and_show_causes(s):
 
     url = browser.get(f"/notifications/{s.notices()[0]}").location
     assert html.fromstring(browser.get(url).text).findtext(".//h1").startswith("<i>โรงแรม")
-    assert browser.post(url, {"interval_days": "2", "owner": s.actor.id}).status_code == 422
-    browser.post(url, {"interval_days": "0", "owner": s.actor.id})
+    assert OpenForm(browser, url).send({"interval_days": "2", "owner": s.actor.id}).status_code == 422
+    OpenForm(browser, url).send({"interval_days": "0", "owner": s.actor.id})
     assert s.all(Subscription.next_at) == [None]
     s.site.overrides["package_show"] = error(403, "Authorization Error")
     browser.post(url, {})

@@ -9,6 +9,7 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
+from tests.support.core.task_forms import date_fields
 from tests.support.deadlines.conversation import AGENCY, GOVERNOR, HEAD, NESDC, PLANNER, act, give_task
 from tests.support.security.permissions import PDF
 from web.administration.backups.stores import referenced_upload_hashes
@@ -52,13 +53,17 @@ def follow_notification(product, position):
     return browser_of(product, position).get(f"/notifications/{message.id}", follow_redirects=True)
 
 
+def until(day):
+    return date_fields("until", day, prefix="")
+
+
 def test_a_tasks_heading_offers_time_and_counts_the_notes_and_the_thread_folds_its_history(product):
     task = give_task(product)
     officer = browser_of(product, AGENCY)
     before = html.fromstring(officer.get(f"/tasks/{task.id}").text)
     (url,) = before.xpath("//a[@data-ask-for-time]/@href")
 
-    officer.post(url, {"cause": "disaster", "text": "At the flood", "until": LATER.isoformat()})
+    officer.post(url, {"cause": "disaster", "text": "At the flood", **until(LATER)})
 
     after = html.fromstring(officer.get(f"/tasks/{task.id}").text)
     thread = html.fromstring(browser_of(product, GOVERNOR).get(deadline_url(product, task)).text)
@@ -71,11 +76,11 @@ def test_a_superior_gives_time_with_one_button_and_a_second_answer_is_refused(pr
     task = give_task(product)
     officer, governor = browser_of(product, AGENCY), browser_of(product, GOVERNOR)
     url, request = f"/conversations/{task.id}/time-request", {"cause": "disaster", "text": "At the flood"}
-    early = officer.post(url, {**request, "until": "2026-03-04"})
+    early = officer.post(url, {**request, **until(dt.date(2026, 3, 4))})
     assert early.status_code == 422
     assert "At the flood" in early.text
     assert html.fromstring(early.text).xpath("//*[contains(@class, 'has-error')]//*[starts-with(@name, 'until')]")
-    assert officer.post(url, {**request, "until": "2026-03-20"}).status_code == 303
+    assert officer.post(url, {**request, **until(dt.date(2026, 3, 20))}).status_code == 303
     above = browser_of(product, NESDC).get(deadline_url(product, task)).text
     assert 'data-cause="disaster"' in above
     assert "At the flood" not in above
@@ -184,10 +189,10 @@ def test_a_masked_reader_gets_no_name_from_a_note_or_its_file_name_unless_they_w
 def test_a_holder_changes_their_request_and_reads_why_it_is_declined(product):
     url = f"/conversations/{give_task(product).id}"
     officer, governor = browser_of(product, AGENCY), browser_of(product, GOVERNOR)
-    for until in ("2026-03-20", "2026-03-25"):
+    for day in (dt.date(2026, 3, 20), dt.date(2026, 3, 25)):
         assert f"{url}/time-request" in officer.get(url).text
         assert officer.get(f"{url}/time-request").status_code == 200
-        assert officer.post(f"{url}/time-request", {"cause": "staff", "until": until}).status_code == 303
+        assert officer.post(f"{url}/time-request", {"cause": "staff", **until(day)}).status_code == 303
     (request,) = html.fromstring(governor.get(f"{url}/decline").text).xpath("//input[@name='request_id']/@value")
 
     assert governor.post(f"{url}/decline", {"request_id": request, "text": "We meet on Monday"}).status_code == 303
@@ -280,7 +285,7 @@ def test_a_replaced_request_is_not_sent_and_its_answer_leads_to_the_new_one(prod
     new = act(product, AGENCY, request_time, task.id, dt.date(2026, 3, 25), Cause.STAFF)
     assert (delivery_states(product, old), delivery_states(product, new)) == ({"dropped"}, {"waiting"})
 
-    page = head.post(f"{url}/time", {"request_id": old, "until": LATER.isoformat(), "text": "My words"})
+    page = head.post(f"{url}/time", {"request_id": old, **until(LATER), "text": "My words"})
 
     assert page.status_code == 409
     assert "My words" in page.text

@@ -13,7 +13,7 @@ from sqlalchemy import select
 
 from tests.support.core.charts import map_classes
 from tests.support.engine.bpmn import process
-from tests.support.pages.edit_forms import assert_keeps_a_colleagues_value
+from tests.support.pages.edit_forms import assert_keeps_a_colleagues_value, send_edit_form
 from tests.support.product import Product
 from tests.support.web import Browser
 from workflows.deadlines.due_dates.models import TaskDeadline
@@ -120,9 +120,9 @@ def test_only_the_late_office_is_invited_to_add_a_cause(product):
 def test_a_cause_is_kept_with_its_note_and_counted(product: Product) -> None:
     planner, path = browser(product, PLANNER), f"/deadlines/{clock_of(product, 'TH-52')}"
 
-    refused = planner.post(f"{path}/cause", {"cause": "other", "note": " "})
-    taken = planner.post(f"{path}/cause", {"cause": "agency_data", "note": "รอสำนักงานเกษตร"})
-    planner.post(f"{path}/cause", {"cause": "quorum", "note": "ประชุม 30 มี.ค."})
+    refused = send_edit_form(planner, f"{path}/cause", {"cause": "other", "note": " "})
+    taken = send_edit_form(planner, f"{path}/cause", {"cause": "agency_data", "note": "รอสำนักงานเกษตร"})
+    send_edit_form(planner, f"{path}/cause", {"cause": "quorum", "note": "ประชุม 30 มี.ค."})
 
     assert refused.status_code == 422
     assert "โปรดเขียนในหมายเหตุ" in refused.text
@@ -136,7 +136,7 @@ def test_a_cause_is_kept_with_its_note_and_counted(product: Product) -> None:
 
 def test_who_is_above_a_late_office_adds_a_remark_and_leaves_its_cause(product: Product) -> None:
     planner, path = browser(product, PLANNER), f"/deadlines/{clock_of(product, 'TH-52')}"
-    planner.post(f"{path}/cause", {"cause": "agency_data", "note": "รอข้อมูล"})
+    send_edit_form(planner, f"{path}/cause", {"cause": "agency_data", "note": "รอข้อมูล"})
     above = browser(product, NESDC)
 
     empty = above.post(f"{path}/cause", {"cause": "staff", "note": " "})
@@ -224,7 +224,7 @@ def test_a_date_some_days_before_one_of_the_cycle_tells_both_and_how_it_is_count
     assert "วันครบกำหนดนี้จะเลื่อนตาม" in said
     assert re.search("5 วันทำการ ก่อนวัน.*ไม่นับวันนั้น", said)
     order = {"v:act": "extend", "v:due:day": "1", "v:due:month": "6", "v:due:year": "2596"}
-    answer = browser(product, NESDC).post(f"/clocks/{product.task(f'{CYCLE}/TH-52', 'remind').id}", order)
+    answer = send_edit_form(browser(product, NESDC), f"/clocks/{product.task(f'{CYCLE}/TH-52', 'remind').id}", order)
     assert "เกิน 10 ปี" in words(answer.text), "an order that extends it knows how far is too far"
     assert "ลำดับที่ 1" in said
 

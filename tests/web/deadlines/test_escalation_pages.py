@@ -9,7 +9,7 @@ from lxml.html import fromstring
 
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
-from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
+from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value, send_edit_form
 from tests.support.product import NESDC, Product
 from web.deadlines.escalation.page import step_titles
 from workflows.core.calendar import day_of
@@ -34,8 +34,10 @@ def test_a_ladder_is_changed_on_its_page_and_the_dry_run_follows(product: Produc
     admin = product.browser(product.holder(ADMIN).actor.id)
     row = {"v:rungs:row": "n0", "v:rungs:n0:days": "0", "v:rungs:n0:tells": "role:governor"}
 
-    refused = admin.post("/ladders/default", {**row, "v:title": "บันได", "v:rungs:n0:tells": "", "v:reason": "ทดลอง"})
-    saved = admin.post("/ladders/default", {**row, "v:title": "บันไดใหม่", "v:reason": "ทดลอง"})
+    refused = send_edit_form(
+        admin, "/ladders/default", {**row, "v:title": "บันได", "v:rungs:n0:tells": "", "v:reason": "ทดลอง"}
+    )
+    saved = send_edit_form(admin, "/ladders/default", {**row, "v:title": "บันไดใหม่", "v:reason": "ทดลอง"})
     page = admin.get("/ladders/default").text
     (due,) = (task.due_at for task in product.engine.tasks(limit=50) if STRATEGY in task.candidate_groups)
     assert due is not None
@@ -59,9 +61,9 @@ def test_an_order_extends_a_due_date_on_the_page_of_the_clock(product: Product) 
         **day("dated", 1),
     }
 
-    without_date = desk.post(f"/clocks/{task.id}", order)
+    without_date = send_edit_form(desk, f"/clocks/{task.id}", order)
     forbidden = planner.post(f"/clocks/{task.id}", {**order, **day("due", 31)})
-    saved = desk.post(f"/clocks/{task.id}", {**order, **day("due", 31)})
+    saved = send_edit_form(desk, f"/clocks/{task.id}", {**order, **day("due", 31)})
     seen = planner.get(f"/clocks/{task.id}").text
 
     assert (without_date.status_code, forbidden.status_code, saved.status_code) == (422, 403, 303)
@@ -75,9 +77,9 @@ def test_what_an_order_pauses_is_on_no_board_and_its_task_leads_to_the_clock(pro
     (task,) = (task for task in product.engine.tasks(limit=50) if STRATEGY in task.candidate_groups)
     order = {"v:number": "ลป 2/2569", "v:authority": "ก.น.บ.", "v:reason": "อุทกภัย", **day("dated", 1)}
 
-    desk.post(f"/clocks/{task.id}", {**order, "v:act": "pause"})
+    send_edit_form(desk, f"/clocks/{task.id}", {**order, "v:act": "pause"})
     paused = planner.get(f"/tasks/{task.id}").text, planner.get("/deadlines?show=all").text
-    desk.post(f"/clocks/{task.id}", {**order, "v:act": "resume"})
+    send_edit_form(desk, f"/clocks/{task.id}", {**order, "v:act": "resume"})
     running = planner.get(f"/tasks/{task.id}").text, planner.get("/deadlines?show=all").text
 
     assert [f'href="/clocks/{task.id}"' in text for text in (paused[0], running[0])] == [True, False]

@@ -16,6 +16,7 @@ from tests.support.imports.import_pages import correct, count, every_kind, impor
 from tests.support.imports.list_files import workbook
 from tests.support.imports.undo import dependencies
 from tests.support.organization.demo_people import PLANNER
+from tests.support.pages.edit_forms import send_edit_form
 from tests.support.participation.opinions import uid_of
 from tests.support.plans.plan_pages import LAMPANG
 from tests.support.plans.writing import add_content_object, content_of
@@ -112,7 +113,7 @@ def statuses(browser, number=1):
 
 
 def assign_set(product, uid, position=AGRI):
-    answer = product.browser(PLANNER).post(f"{LAMPANG}/project-sets/assign?set={uid}", DUE | {"v:position": position})
+    answer = send_edit_form(product.browser(PLANNER), f"{LAMPANG}/projects?set={uid}", DUE | {"v:position": position})
     assert answer.status_code == 303
 
 
@@ -210,13 +211,12 @@ def test_a_correction_outdates_a_request_that_waits_for_approval(product, kind):
     page = upload(first, case, case.file())
     old = send(first, case, page).location
     assert send(first, case, page).location == old
-    seen = html.fromstring(second.get(old).text).xpath("//*[@name='seen']/@value")[0]
 
     new = send(first, case, correct(first, {"column:A": "ignore"})).location
-    second.post(f"{old}/approved", {"seen": seen})
+    second.post(f"{old}/approved")
     assert states(product) == ["preview"]
 
-    second.post(f"{new}/approved", {"seen": html.fromstring(second.get(new).text).xpath("//*[@name='seen']/@value")[0]})
+    second.post(f"{new}/approved")
     assert states(product) == ["applied"]
 
 

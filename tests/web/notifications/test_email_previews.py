@@ -8,6 +8,7 @@ import pytest
 from flask_babel import Domain
 from lxml import html
 
+from tests.support.pages.edit_forms import send_edit_form
 from tests.support.product import Product
 from tests.support.web import Browser
 from web.core.text.notifications import MESSAGE_TEXTS
@@ -49,9 +50,11 @@ def test_every_preview_fills_every_placeholder(admin: Browser, language: str, mo
         used = [word for word in template_language.INLINE_PLACEHOLDERS if "{{" + word + "}}" in template]
         used += ["task", "about", "unit", "due"] if "due" in name else []
         body = "\n\n".join(word + "={{" + word + "}}" for word in used)
-        form = {"name": name, "language": language, "subject": "x", "body": body, "act": "preview"}
+        form = {"subject": "x", "body": body, "act": "preview"}
         filled = dict(
-            line.split("=", 1) for line in _lines(admin.post("/message-texts/edit", form).text) if "=" in line
+            line.split("=", 1)
+            for line in _lines(send_edit_form(admin, f"/message-texts/edit?name={name}&language={language}", form).text)
+            if "=" in line
         )
         assert [word for word in used if not filled[word]] == [], name
     assert empty == []

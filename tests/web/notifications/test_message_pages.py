@@ -11,7 +11,7 @@ import pytest
 
 from engine import SYSTEM, Task
 from tests.support.engine.bpmn import process
-from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
+from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value, send_edit_form
 from tests.support.product import Product
 from tests.support.web import Browser
 from web.core.text.notifications import MESSAGE_TEXTS
@@ -25,12 +25,10 @@ from workflows.organization.models import Person
 
 PLANNER, KEY = "province_strategy@TH-52", "FY2571-NEW/TH-52"
 TEXTS = "/message-texts/edit"
+OVERDUE_TEXT = f"{TEXTS}?name=overdue&language=th"
 GOOD = {
-    "name": "overdue",
-    "language": "th",
     "subject": "{{task}} ล่าช้า",
     "body": "เรียน {{person}}\n\n{{facts}}",
-    "seen": "0",
 }
 
 
@@ -132,38 +130,38 @@ def test_a_strange_question_to_the_log_is_met_calmly(admin: Browser, query: str)
 
 
 def test_a_text_is_tried_saved_and_taken_back(product: Product, admin: Browser) -> None:
-    tried = admin.post(TEXTS, {**GOOD, "act": "preview"}).text
-    saved = admin.post(TEXTS, {**GOOD, "act": "save", "reason": "สั้นลง"})
-    stale = admin.post(TEXTS, {**GOOD, "act": "save", "reason": "อีกครั้ง"})
-    back = admin.post(TEXTS, {**GOOD, "act": "shipped", "seen": "1", "reason": "เดิมดีกว่า"})
+    form = OpenForm(admin, OVERDUE_TEXT)
+    tried = form.send({**GOOD, "act": "preview"}).text
+    saved = form.send({**GOOD, "act": "save", "reason": "สั้นลง"})
+    stale = form.send({**GOOD, "act": "save", "reason": "อีกครั้ง"})
+    back = send_edit_form(admin, OVERDUE_TEXT, {"act": "shipped", "reason": "เดิมดีกว่า"})
 
     assert "ยกร่างแผนพัฒนาจังหวัด ล่าช้า" in tried
     assert (saved.status_code, back.status_code) == (303, 303)
-    assert stale.status_code == 422
-    assert "มีผู้บันทึกฉบับอื่นไปก่อนแล้ว" in stale.text
+    assert stale.status_code == 409
     with product.engine.reading() as read:
         newest = newest_wording(read.session, "overdue", "th")
     assert newest is not None
     assert (newest.version, newest.body) == (2, "")
-    assert "{{sentence}}" in admin.get(f"{TEXTS}?name=overdue&language=th").text
+    assert "{{sentence}}" in admin.get(OVERDUE_TEXT).text
 
 
 def test_a_text_of_one_process_is_written_in_its_draft_and_never_over_another(product: Product, admin: Browser) -> None:
     with product.engine.reading() as read:
         process = read.deployments.latest("provincial-plan")
     draft = admin.post("/processes/drafts", {"definition": process.id}).location.split("/")[3]
-    address = f"{TEXTS}?draft_id={draft}"
-    typed = {**GOOD, "name": "due_soon", "act": "save"}
+    form = OpenForm(admin, f"{TEXTS}?draft_id={draft}&name=due_soon&language=th")
+    typed = {**GOOD, "act": "save"}
 
-    saved = admin.post(address, typed)
-    late = admin.post(address, {**typed, "subject": "ของฉัน"})
+    saved = form.send(typed)
+    late = form.send({**typed, "subject": "ของฉัน"})
     listed = admin.get(f"/message-texts?draft_id={draft}").text
     told = admin.get(f"/processes/drafts/{draft}").text
 
     with product.engine.reading() as read:
         kept = read.drafts.files(int(draft))["due_soon.th.txt"].decode()
         general = newest_wording(read.session, "due_soon", "th")
-    assert (saved.status_code, late.status_code) == (303, 422)
+    assert (saved.status_code, late.status_code) == (303, 409)
     assert "ของฉัน" in late.text
     assert "{{task}} ล่าช้า</p>" in late.text, "both stand there"
     assert kept == f"{GOOD['subject']}\n\n{GOOD['body']}\n"
@@ -250,14 +248,16 @@ def summary(product: Product, task: Task, *processes: str, tasks: int = 9) -> st
     ],
 )
 def test_a_text_that_cannot_be_filled_in_is_shown_again(admin: Browser, changed: dict[str, str], words: str) -> None:
-    answer = admin.post(TEXTS, {**GOOD, "reason": "x", "act": "save", **changed})
+    answer = send_edit_form(admin, OVERDUE_TEXT, {**GOOD, "reason": "x", "act": "save", **changed})
 
     assert answer.status_code == 422
     assert words in answer.text
 
 
 def test_what_looks_like_markup_is_shown_as_words(admin: Browser) -> None:
-    shown = admin.post(TEXTS, {**GOOD, "body": "<script>alert(1)</script> {% raw %} ${7*7}", "act": "preview"}).text
+    shown = send_edit_form(
+        admin, OVERDUE_TEXT, {**GOOD, "body": "<script>alert(1)</script> {% raw %} ${7*7}", "act": "preview"}
+    ).text
 
     assert "<script>alert(1)" not in shown
     assert "&lt;script&gt;alert(1)&lt;/script&gt; {% raw %} ${7*7}" in shown

@@ -18,6 +18,7 @@ from tests.acceptance.story import A_PDF, LETTER, MEETING
 from tests.support.administration.audit import exported
 from tests.support.files.letters import docx_text
 from tests.support.organization.approvals import approve
+from tests.support.pages.edit_forms import send_edit_form
 from tests.support.plans.drafting import LAMPANG as DRAFTED
 from tests.support.plans.plan_pages import send
 from tests.support.plans.printing import PICTURE
@@ -88,14 +89,16 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: ReviewStory) -> None:
 
     def change_head(emblem: bytes = b"", **texts: str) -> tuple[int, str]:
         sent = HEAD | texts | ({"emblem": (io.BytesIO(emblem), "ตรา.png")} if emblem else {})
-        answer = planner.post(f"/plans/{story.key(UNIT)}/letterhead", sent)
+        answer = send_edit_form(planner, f"/plans/{story.key(UNIT)}/letterhead", sent)
         return answer.status_code, answer.text
 
     story.do("decide_review", MEETING, "no_change", unit="TH-50", comment="แผนยังเหมาะสม")
     story.do("sign_unchanged", {**LETTER, "document_number": "55"}, unit="TH-50")
     story.clock.advance(minutes=1)
-    story.browser("province_strategy@TH-50").post(
-        f"/plans/{story.key('TH-50')}/letterhead", {"address": "ศาลากลางจังหวัดเชียงใหม่", "prefix": "ชม 0017.2/"}
+    send_edit_form(
+        story.browser("province_strategy@TH-50"),
+        f"/plans/{story.key('TH-50')}/letterhead",
+        {"address": "ศาลากลางจังหวัดเชียงใหม่", "prefix": "ชม 0017.2/"},
     )
     unchanged = file_at(story.browser("nesdc@TH"), f"/plans/{story.key('TH-50')}/letters/unchanged.docx")
     assert lacks(unchanged, "ครั้งที่ ๑/๒๕๖๘", "มีมติไม่ทบทวนแผน เนื่องจาก แผนยังเหมาะสม", "ศาลากลางจังหวัดเชียงใหม่") == []

@@ -205,7 +205,7 @@ def test_returned_minutes_are_corrected_while_the_resolution_holds(office):
     sitting.resolve("คำขอ", votes=Votes(3, 1))
     sitting.do(record_attendance, Attendance([1, 2, 5, 6], {}))
     for ends, status in (("8:00", 422), ("25:00", 422), ("๑๒.๓๐ น.", 303)):
-        assert browser.post(meeting, {"act": "close", "ends": ends}).status_code == status
+        assert browser.post(meeting, {"act": "close", "ends:time": ends}).status_code == status
     sitting.sign("return", comment="คะแนนผิด")
     assert "รายงานส่งกลับให้แก้ไข" in browser.get(meeting).text
     form = fields(browser.get(url))

@@ -14,6 +14,7 @@ from werkzeug.test import TestResponse
 
 from engine import SYSTEM, Base
 from tests.support.organization.staffed_installation import PLANNERS, SITE, StaffedInstallation, code_in, set_password
+from tests.support.organization.staffing_forms import send_staffing_form, staffing_inputs
 from tests.support.servers.smtp_process import SmtpProcess
 from tests.support.web import PASSWORD
 from web import create_app
@@ -271,7 +272,8 @@ def test_who_begins_later_is_invited_before(staffed: StaffedInstallation) -> Non
 def correct(staffed: StaffedInstallation, person: str, name: str, email: str) -> str:
     """Correct somebody's address as a clerk does; returns the page that follows."""
     form = {"act": "correct", "v:name": name, "v:email": email}
-    return staffed.admin().post(f"/people/{person}", form, follow_redirects=True).text
+    admin, page = staffed.admin(), f"/people/{person}"
+    return admin.post(page, staffing_inputs(admin, page, form), follow_redirects=True).text
 
 
 def test_a_corrected_address_moves_the_letter_and_leaves_paper_alone(staffed: StaffedInstallation) -> None:
@@ -306,15 +308,15 @@ def test_an_address_of_somebody_else_is_asked_about_and_locks_nobody_out(staffed
     new = {"v:name": "นายใหม่ มาดี", "v:email": "kanda@lampang.go.th", "v:position": PLANNERS}
     new |= {"v:start:day": "24", "v:start:month": "11", "v:start:year": "2569"}
 
-    asked = [admin.post("/people/prasert", mistyped), admin.post("/offices/TH-52/people/new", new)]
+    asked = [send_staffing_form(admin, "/people/prasert", mistyped), admin.post("/offices/TH-52/people/new", new)]
 
     for answer in asked:
         assert answer.status_code == 422
         assert "นางสาวกานดา ใจดี ใช้อีเมลนี้อยู่แล้ว" in answer.text
         assert 'name="v:shared"' in answer.text
-    assert admin.post("/people/prasert", {**mistyped, "v:shared": "true"}).status_code == 303
+    assert send_staffing_form(admin, "/people/prasert", {**mistyped, "v:shared": "true"}).status_code == 303
     unchanged = {**mistyped, "v:name": "นายประเสริฐ บุญมาก"}
-    assert admin.post("/people/prasert", unchanged).status_code == 303, "it was said already"
+    assert send_staffing_form(admin, "/people/prasert", unchanged).status_code == 303, "it was said already"
 
     def sign_in(name: str, password: str = PASSWORD) -> TestResponse:
         return staffed.visitor().post("/sign-in", {"login": name, "password": password})

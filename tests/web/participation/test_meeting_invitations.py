@@ -190,7 +190,7 @@ def test_links_and_contacts_outlast_a_postponement(product):
 @pytest.mark.both_databases
 def test_four_desks_scanning_at_once_count_one_arrival(product):
     desks, typed = [planner(product) for _ in range(4)], links_of(product)[0].translate(THAI_KEYS)
-    desks[0].post(f"{MEETING}/1/reply", {"reply": "represented"})
+    OpenForm(desks[0], f"{MEETING}/1", containing="/reply").send({"reply": "represented"})
     with ThreadPoolExecutor(4) as pool:
         assert sorted(pool.map(scan, desks, [typed] * 4)) == ["arrived", "repeated", "repeated", "repeated"]
     assert present(product) == {1: "represented"}
@@ -341,9 +341,9 @@ def test_links_are_emailed_once_and_again_after_an_outage(database_url, tmp_path
         mail = {"smtp_url": office.url, "mail_from": "plan@example.go.th", "site_url": "http://localhost"}
         with closing(open_invitations(database_url, tmp_path, **mail)) as product:
             desk, settings = planner(product), product.app.extensions[EXTENSION].settings
-            assert desk.post(f"{MEETING}/2/email", {"email": "ไม่มี"}).status_code == 422
+            assert OpenForm(desk, f"{MEETING}/2", "email").send({"email": "ไม่มี"}).status_code == 422
             for number in (2, 3):
-                desk.post(f"{MEETING}/{number}/email", {"email": f"{number}@example.org; b@example.org"})
+                OpenForm(desk, f"{MEETING}/{number}", "email").send({"email": f"{number}@example.org; b@example.org"})
             desk.post(f"{MEETING}/3/revoke")
             mailer = InvitationMailer(product.engine, settings, lambda: product.app)
             with monkeypatch.context() as outage:

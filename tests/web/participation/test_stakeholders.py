@@ -25,7 +25,7 @@ from workflows.organization.structure.offices import close_office
 from workflows.participation.readers.stakeholders import mask_except_phones, read_stakeholders
 from workflows.participation.stakeholders import commands
 from workflows.participation.stakeholders.classification import district_names
-from workflows.participation.stakeholders.errors import OfficeManaged, StakeholderChanged
+from workflows.participation.stakeholders.errors import OfficeManaged
 from workflows.participation.stakeholders.models import Profile
 from workflows.participation.stakeholders.queries import has_unused_contact, list_stakeholders
 from workflows.plans.models import Consultation, Cycle, Document, Invitation
@@ -239,10 +239,8 @@ def test_commands_protect_offices(office):
         with pytest.raises(NotFound):
             commands.find_or_add(uow, "TH-52", YOUTH)
         with pytest.raises(OfficeManaged):
-            commands.edit(uow, NAN, entry.code, {"name": "อื่น"}, shown=commands.entry_version(entry))
-        commands.edit(uow, NAN, entry.code, {"contact": "ก"}, shown=commands.entry_version(entry))
-        with pytest.raises(StakeholderChanged):
-            commands.edit(uow, NAN, entry.code, {"contact": "ข"}, shown=commands.entry_version(entry))
+            commands.edit(uow, NAN, entry.code, {"name": "อื่น"})
+        commands.edit(uow, NAN, entry.code, {"contact": "ก"})
     assert not query(office, select(Profile.unit).where(has_unused_contact()))
     with office.engine.unit_of_work() as uow:
         with pytest.raises(NotFound):

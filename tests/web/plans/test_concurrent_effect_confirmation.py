@@ -94,10 +94,10 @@ def test_a_date_is_not_taken_back_under_somebody_who_is_just_keeping_it(story: R
     draft = {"edition": story.upload(LAMPANG), "substance_changed": False}
     with story.engine.unit_of_work(story.product.holder(NESDC).actor) as uow:
         later = {"due": story.product.day(200), "reason": "น้ำท่วม", "order_ref": "ว 1"}
-        typed = {"v:reissue": str(commands.reissue_due(uow, story.cycle, step="draft", **later).id)}
+        number = commands.reissue_due(uow, story.cycle, step="draft", **later).id
     story.clock.advance(minutes=1)
-    desk, address = story.browser(NESDC), f"/cycles/{story.cycle}/calendar/withdraw"
-    typed |= {"v:reason": "ประกาศผิดวัน"}
+    desk, address = story.browser(NESDC), f"/take-back/rescheduling/{number}"
+    typed = {"reason": "ประกาศผิดวัน"}
     asked = desk.post(address, typed).text
     assert "งานที่ยังไม่เสร็จ 1 งานจะเปลี่ยนวันครบกำหนด" in asked
     assert [name for name in names_in(asked) if "ลำปาง" in name and "ยกร่างแผน" in name]

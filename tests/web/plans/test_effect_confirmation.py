@@ -9,6 +9,7 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
+from tests.support.pages.edit_forms import OpenForm
 from tests.support.participation.answers import single_form_consultation
 from tests.support.plans.task_steps import (
     LAMPHUN,
@@ -185,14 +186,15 @@ def test_closing_an_office_names_its_people_and_the_work_that_stays_without_them
     unit, head = office.partition("@")[2], f"province_office_head@{LAMPHUN}"
     browser = product.browser(product.holder(head).actor.id, head)
 
-    asked = browser.post(f"/offices/{unit}", {"act": "close", "v:reason": "ยุบรวม"})
+    closing = OpenForm(browser, f"/offices/{unit}", act="close").filled({"v:reason": "ยุบรวม"})
+    asked = browser.post(f"/offices/{unit}", closing)
 
     told = names_in(asked.text)
     assert [line for line in told if "พ้นจากตำแหน่ง" in line]
     assert [line for line in told if "ไม่มีผู้รับผิดชอบ" in line]
     assert product.holder(office), "the office is open"
-    assert browser.confirm(f"/offices/{unit}", {"act": "close", "v:reason": "ยุบรวม"}).status_code == 303
-    assert browser.post(f"/offices/{unit}", {"act": "close", "v:reason": "เปิดอีกครั้ง"}).status_code == 303
+    assert browser.confirm(f"/offices/{unit}", closing).status_code == 303
+    assert OpenForm(browser, f"/offices/{unit}", "v:reason").send({"v:reason": "เปิดอีกครั้ง"}).status_code == 303
 
 
 @pytest.mark.both_databases

@@ -310,7 +310,7 @@ def test_the_owner_closes_a_remark_with_edition_and_proof(drafting: Product) -> 
 
     answer = browser.post(
         f"{LAMPANG}/observations/{observation}/close",
-        {"edition": "1", "proof": "หน้า 42 เพิ่มค่าฐานแล้ว"},
+        {"edition": "1", "answer": "หน้า 42 เพิ่มค่าฐานแล้ว"},
         follow_redirects=True,
     )
 
@@ -328,8 +328,8 @@ def test_without_proof_nothing_is_closed_and_what_was_typed_stays(drafting: Prod
     observation, browser = remark(drafting), as_(drafting, PLANNER)
     upload(browser)
 
-    no_proof = browser.post(f"{LAMPANG}/observations/{observation}/close", {"edition": "1", "proof": " "})
-    no_edition = browser.post(f"{LAMPANG}/observations/{observation}/close", {"edition": "7", "proof": "หน้า 42"})
+    no_proof = browser.post(f"{LAMPANG}/observations/{observation}/close", {"edition": "1", "answer": " "})
+    no_edition = browser.post(f"{LAMPANG}/observations/{observation}/close", {"edition": "7", "answer": "หน้า 42"})
 
     assert (no_proof.status_code, no_edition.status_code) == (422, 422)
     assert f'href="#proof-{observation}"' in no_proof.text
@@ -346,7 +346,7 @@ def test_only_the_owner_closes_a_remark(drafting: Product) -> None:
 
     for person, status in (("demo-th52-agency", 403), ("demo-th-nesdc", 403), ("demo-th51-planner", 404)):
         answer = as_(drafting, person).post(
-            f"{LAMPANG}/observations/{observation}/close", {"edition": "1", "proof": "หน้า 42"}
+            f"{LAMPANG}/observations/{observation}/close", {"edition": "1", "answer": "หน้า 42"}
         )
         assert answer.status_code == status, person
 

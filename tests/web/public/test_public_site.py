@@ -239,7 +239,7 @@ def test_drafters_say_who_may_come_and_overwrite_no_colleague(hearing):
 def test_posters_are_one_page_and_nobody_makes_the_server_set_many(hearing, monkeypatch):
     monkeypatch.setattr(posters, "MAX_RENDERS_PER_MINUTE", 3)
     with round_transaction(hearing) as (uow, round_):
-        forums.save_notes(uow, round_, dict.fromkeys(forums.FIELDS, "รถรับส่ง " * 54 + "#panic()"), revision=0)
+        forums.save_notes(uow, round_, dict.fromkeys(forums.FIELDS, "รถรับส่ง " * 54 + "#panic()"))
     (picture,) = read(hearing, HOME, "//meta[@property='og:image']/@content")
 
     assert picture == f"{SITE}{HOME}/share/preview.png?year=FY2571-NEW"

@@ -11,7 +11,7 @@ from typing_extensions import override
 from engine import UnitOfWork
 from web.budget.evaluation import labels
 from web.budget.evaluation.page import EvaluationView
-from web.core.record_forms import Choice, EditForm, LegacyRevision, LongText
+from web.core.record_forms import Choice, EditForm, LongText
 from workflows.budget.evaluation import commands
 from workflows.budget.evaluation.figures import OVERALL
 from workflows.budget.evaluation.models import EvaluationNote
@@ -24,8 +24,6 @@ class NoteForm(EditForm[EvaluationNote | None]):
 
     about: Choice[str] = Choice(_l("Lesson about"))
     text = LongText(_l("Evaluators’ judgement"), limit=MAX_TEXT, height=5)
-    # The note's revision, which only older clients send.
-    seen = LegacyRevision()
 
     def __init__(self, view: EvaluationView, key: str, *, is_lesson: bool) -> None:
         self.scope = view.scope
@@ -43,10 +41,6 @@ class NoteForm(EditForm[EvaluationNote | None]):
             self.omit("about")
 
     @override
-    def submission(self) -> dict[str, list[str]]:
-        return {"about": [OVERALL], **super().submission()}
-
-    @override
     def values_of(self, note: EvaluationNote | None, /) -> Mapping[str, object]:
         return {} if note and note.text else {"about": OVERALL, "text": ""}
 
@@ -55,18 +49,11 @@ class NoteForm(EditForm[EvaluationNote | None]):
         return commands.lock_note(uow, self.scope, self.key, is_lesson=self.is_lesson)
 
     def save(self, uow: UnitOfWork) -> None:
-        """Save the note.
-
-        A form without a legacy revision field is already merged with the stored note, so it uses that note's revision.
-        """
-        revision = self.seen
-        if revision is None:
-            note = self.lock(uow)
-            revision = note.revision if note else 0
+        """Save the note."""
         if self.is_lesson:
-            commands.save_lesson(uow, self.scope, self.key, self.about, self.text, seen_revision=revision)
+            commands.save_lesson(uow, self.scope, self.key, self.about, self.text)
         else:
-            commands.save_judgement(uow, self.scope, self.key, self.text, seen_revision=revision)
+            commands.save_judgement(uow, self.scope, self.key, self.text)
 
 
 def _subjects(view: EvaluationView, note: EvaluationNote | None) -> dict[str, str]:

@@ -9,7 +9,7 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import Reading
-from web.core.record_forms import Choice, EditForm, LegacyRevision, Text
+from web.core.record_forms import Choice, EditForm, Text
 from web.core.text.plan_content import SCHEMES
 from workflows.budget.ledger.command_support import writable_year
 from workflows.budget.ledger.corrections import ProjectDetails, issue_uids_by_name, possible_districts
@@ -29,7 +29,6 @@ class ProjectForm(EditForm[YearProject]):
     district = Choice[str](_l("District"), required=False, empty="")
     issue = Choice[str](_l("Development issue"), required=False, empty="")
     new_issue = Text(_l("Development issue, if it is not listed"), limit=300, required=False, stored=False)
-    revision = LegacyRevision()
 
     def __init__(self, read: Reading, year: BudgetYear, project: YearProject) -> None:
         super().__init__(project)

@@ -63,13 +63,13 @@ def project(year_id: int, project_id: int) -> str:
 
 
 @signed_in
-@describe_route(_l("Correct the details"), expect.UNIT_PLANNERS.conflict)
+@describe_route(_l("Correct the details"), expect.UNIT_PLANNERS)
 def correct(year_id: int, project_id: int) -> Response | tuple[str, int]:
     """Save a project's owner, issue, district and external codes."""
     with reading() as read:
         frame = load_writable_year(read, year_id)
         form = ProjectForm(read, frame.year, readable_project(read.session, frame.year, project_id, frame.access))
-    if form.submit(lambda uow: correct_project(uow, year_id, project_id, form.details(), revision=form.revision)):
+    if form.submit(lambda uow: correct_project(uow, year_id, project_id, form.details())):
         flash(_("The project's details were saved."), "done")
         return redirect(url_for(".project", year_id=year_id, project_id=project_id), 303)
     with reading() as read:

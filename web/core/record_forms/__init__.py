@@ -24,7 +24,7 @@ from web.core.record_forms.fields import (
     WholeNumber,
 )
 from web.core.record_forms.form import FilterForm, Form, Saved
-from web.core.record_forms.parameters import Hidden, LegacyRevision, LegacyVersion, RowId
+from web.core.record_forms.parameters import Hidden, RowId
 from web.core.record_forms.uploads import FileField, Upload
 
 __all__ = [
@@ -40,8 +40,6 @@ __all__ = [
     "FormField",
     "Group",
     "Hidden",
-    "LegacyRevision",
-    "LegacyVersion",
     "Lines",
     "LongText",
     "Money",

@@ -7,6 +7,7 @@ value reveals who changed the field.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from collections.abc import Set as AbstractSet
 from functools import cached_property
 from http import HTTPStatus
 from typing import Any, ClassVar, Final, Generic, TypeVar, cast
@@ -18,8 +19,8 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import current_or_new_reading, transact
-from web.core.record_forms.field_set import FormField, Rows
-from web.core.record_forms.fields import Checklist
+from web.core.record_forms.field_set import FormField, Rows, Submission
+from web.core.record_forms.fields import Checklist, Choice
 from web.core.record_forms.form import Form, FormAction, Result, Saved
 from web.core.record_forms.versions import (
     VERSION_PREFIX,
@@ -31,12 +32,14 @@ from web.core.record_forms.versions import (
     read_rows_version,
     rows_version,
 )
-from web.core.task_forms import BoundForm, Control, FieldType, FormError
-from web.core.task_forms.values import value_to_inputs
+from web.core.task_forms import BoundForm, Control, Field, FieldType, FormError
+from web.core.task_forms.values import RawInputs, value_to_inputs
+from web.core.text.typed_text import clean_text
 from workflows.core.errors import DomainError
 
 Record = TypeVar("Record")
 _STATE_VERSION_KEY: Final = "*"  # the key of the version of `state_of`
+_BOXES: Final = frozenset({FieldType.CHECKBOX, FieldType.CHECKLIST})
 
 
 class EditConflict(Exception):
@@ -51,8 +54,8 @@ class EditForm(Form, Generic[Record]):
     """A form whose fields show a record's attributes of the same names, each with a hidden version.
 
     When it is saved, a field that only a colleague changed keeps the colleague's value. If both changed a field, the
-    form comes back with status 409, shows both values, and saves the typed one when it is sent again. A request without
-    versions comes from an older client, and is saved as it is.
+    form comes back with status 409, shows both values, and saves the typed one when it is sent again. A form that
+    lacks any of its versions is refused, because nobody can tell who changed those fields.
 
     Args:
         record: The record to edit. It is read here, so create the form inside `reading()`.
@@ -98,6 +101,10 @@ class EditForm(Form, Generic[Record]):
         self.is_submitted = True
         with current_or_new_reading() as read:
             self.bound = self._decorate(self._task_form(read).open(self._variables(), self.submission()))
+        if self._unversioned_keys:
+            self._show_unversioned_fields()
+            self.problems.append(_unversioned_message())
+            return None
 
         def run_if_unchanged(uow: UnitOfWork) -> Result:
             self._require_unchanged(self.lock(uow))
@@ -110,6 +117,28 @@ class EditForm(Form, Generic[Record]):
         except DomainError as error:
             self.refuse(error)
         return None
+
+    @override
+    def validate(self) -> bool:
+        if self.is_submitted or not self._is_sent() or not self._unversioned_keys:
+            return super().validate()
+        self.problems.append(_unversioned_message())
+        super().validate()
+        self._show_unversioned_fields()
+        return False
+
+    @override
+    def submission(self) -> Submission:
+        """Return the inputs of the request. A field that came with neither inputs nor a version gets its stored value.
+
+        An unticked box sends no input, so it stays unticked if no version tells which fields the page had.
+        """
+        submission = super().submission()
+        for field in self._unversioned_fields():
+            may_be_unticked = field.type in _BOXES and not self._sent_versions
+            if not may_be_unticked and submission.keys().isdisjoint(field.names()):
+                submission |= _inputs_of(field, self._stored_inputs)
+        return submission
 
     @override
     def attempt(self, action: Callable[[], Result]) -> Saved[Result] | None:
@@ -133,13 +162,11 @@ class EditForm(Form, Generic[Record]):
         """
         if self._typed is None:
             self._typed = self.values  # A transaction that is run again starts from the entries.
-        if not self._sent_versions:
-            return
         record = self.lock(uow)
         merge = self._start_merge(record)
         values = dict(self._typed)
         for key, stored in self._read_stored_values(record).items():
-            if key in values and key in self._sent_versions:
+            if key in values and key in self._versions:
                 values[key] = self._merge_field(merge, key, values[key], stored)
         if merge.conflicts:
             raise EditConflict(merge)
@@ -151,15 +178,46 @@ class EditForm(Form, Generic[Record]):
         sent = request.form.items()
         return {name.removeprefix(VERSION_PREFIX): value for name, value in sent if name.startswith(VERSION_PREFIX)}
 
-    @override
-    def _bind(self) -> None:
-        """Treat a field that the older page did not have as shown empty, so that it does not clear a stored value."""
-        if self._sent_versions:
-            submission = self.submission()
-            for field in self.schema.walk():
-                if field.key in self._stored and submission.keys().isdisjoint(field.names()):
-                    self._sent_versions.setdefault(field.key, self._version(field.key, []))
-        super()._bind()
+    @cached_property
+    def _versions(self) -> dict[str, str]:
+        """The versions of the stored values, as they were when the form was created."""
+        drawn_keys = (key for key, field in self.fields.items() if field.control_type and key in self._stored)
+        return {key: self._version(key, self._stored[key]) for key in drawn_keys} | {_STATE_VERSION_KEY: self._state}
+
+    @property
+    def _shown_versions(self) -> dict[str, str]:
+        """The versions that the page carries. A redisplayed form keeps those that it first showed."""
+        return self._versions | self._sent_versions if self.is_submitted else self._versions
+
+    @cached_property
+    def _unversioned_keys(self) -> AbstractSet[str]:
+        return self._versions.keys() - self._sent_versions.keys()
+
+    def _unversioned_fields(self) -> list[Field]:
+        return [field for field in self.schema.walk() if field.key in self._unversioned_keys]
+
+    @cached_property
+    def _stored_inputs(self) -> RawInputs:
+        """The inputs that the form would submit if it showed the stored values."""
+        stored = {
+            key: field.to_input(self._stored[key])
+            for key, field in self.fields.items()
+            if key in self._versions and not _is_unchosen(field, self._stored[key])
+        }
+        with current_or_new_reading() as read:
+            return self._task_form(read).inputs_of(stored)
+
+    def _show_unversioned_fields(self) -> None:
+        """Show the stored value beside each entry that differs from it. The form then carries that value's version."""
+        if not self.bound.errors:
+            self._status = HTTPStatus.CONFLICT
+        submission = self.submission()
+        for field in self._unversioned_fields():
+            if _texts_of(field, submission) != _texts_of(field, self._stored_inputs):
+                control = self.control(field.key)
+                value = _in_words(self.fields[field.key], self._stored[field.key], control)
+                message = _("The saved value is “%(value)s”. Save again to replace it with yours.", value=value or "–")
+                self._add_conflict_error(control, field.label, message)
 
     def _read_stored_values(self, record: Record) -> dict[str, Any]:
         values = dict(self.values_of(record))
@@ -186,7 +244,7 @@ class EditForm(Form, Generic[Record]):
     def _start_merge(self, record: Record) -> Merge:
         merge = Merge(self.merges)
         state = digest(self.state_of(record))
-        if self._sent_versions.get(_STATE_VERSION_KEY, state) != state:
+        if self._sent_versions[_STATE_VERSION_KEY] != state:
             merge.conflicts.append(Conflict(_STATE_VERSION_KEY, None))
             merge.versions[_STATE_VERSION_KEY] = state
         return merge
@@ -202,7 +260,7 @@ class EditForm(Form, Generic[Record]):
     def _require_unchanged(self, record: Record) -> None:
         merge = self._start_merge(record)
         for key, stored in self._read_stored_values(record).items():
-            if key not in self.fields or key not in self._sent_versions:
+            if key not in self._versions:
                 continue
             version = self._version(key, stored)
             if self._sent_versions[key] != version:
@@ -212,7 +270,7 @@ class EditForm(Form, Generic[Record]):
             raise EditConflict(merge)
 
     def _shown_rows(self, key: str) -> RowVersions:
-        rows = read_rows_version(self._sent_versions[key])
+        rows = read_rows_version(self._shown_versions[key])
         return abort(HTTPStatus.BAD_REQUEST) if rows is None else rows
 
     @override
@@ -220,14 +278,14 @@ class EditForm(Form, Generic[Record]):
         """Give each submitted row the id that it had when it was shown, because rows are named by their position."""
         variables = super()._variables()
         for key, field in self.fields.items():
-            if self.is_submitted and isinstance(field, Rows) and field.id_key and key in self._sent_versions:
+            if self.is_submitted and isinstance(field, Rows) and field.id_key and key in self._versions:
                 variables[key] = [{field.id_key: row_id} for row_id in self._shown_rows(key)]
         return variables
 
     @override
     def _value_to_save(self, key: str, /) -> Any:
         """Anticipate the merge, so that nobody is asked about an untouched value that a colleague has corrected."""
-        if key in self._stored and key in self._sent_versions:
+        if key in self._versions:
             return self._merge_field(Merge(self.merges), key, self.values[key], self._stored[key])
         return self.values[key]
 
@@ -237,12 +295,7 @@ class EditForm(Form, Generic[Record]):
 
     @override
     def _decorate(self, bound: BoundForm) -> BoundForm:
-        versions = {key: self._version(key, stored) for key, stored in self._stored.items() if key in self.fields}
-        versions[_STATE_VERSION_KEY] = self._state
-        if self.is_submitted:
-            # A redisplayed form keeps the versions that it first showed. An older client's form gets no versions.
-            versions = versions | self._sent_versions if self._sent_versions else {}
-        _attach_versions(bound, versions)
+        _attach_versions(bound, self._shown_versions)
         return bound
 
     def _show_conflicts(self, merge: Merge) -> None:
@@ -314,8 +367,36 @@ def conflict_message(value: str, author: str | None = None) -> str:
 def _changed_message(field: FormField[Any], stored: Any, control: Control) -> str:
     if lines := _missing_lines(field.to_input(stored), control.value()):
         return str(_("Somebody else has saved these lines: “%(lines)s”. Saving again replaces them.", lines=lines))
+    return conflict_message(_in_words(field, stored, control))
+
+
+def _in_words(field: FormField[Any], stored: Any, control: Control) -> str:
     chosen = control.lookup.records.chosen(str(stored)) if control.lookup and stored else None
-    return conflict_message(chosen.label if chosen else field.in_words(stored))
+    return chosen.label if chosen else field.in_words(stored)
+
+
+def _unversioned_message() -> str:
+    return str(
+        _(
+            "Nothing was saved, because this form could not be checked for changes by others. "
+            "Your entries are still here. Check them, and save again."
+        )
+    )
+
+
+def _is_unchosen(field: FormField[Any], value: object) -> bool:
+    return isinstance(field, Choice) and value == field.empty and value not in field.choices
+
+
+def _inputs_of(field: Field, inputs: RawInputs) -> Submission:
+    """Return the inputs of a field, with its parts and cells, such as `due:day` or `commitments:s0:amount`."""
+    return {name: list(texts) for name, texts in inputs.items() if f"{name}:".startswith(f"{field.name}:")}
+
+
+def _texts_of(field: Field, inputs: RawInputs) -> set[tuple[str, str]]:
+    """Return the names and texts of a field's filled inputs."""
+    texts = ((name, clean_text(text)) for name, texts in _inputs_of(field, inputs).items() for text in texts)
+    return {(name, text) for name, text in texts if text}
 
 
 def _missing_lines(stored: object, typed: str) -> str:

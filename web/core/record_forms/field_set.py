@@ -129,9 +129,6 @@ class FormField(Generic[Value]):
         shown = self.to_input(value)
         return "" if shown is None else str(shown)
 
-    def accept_older_input(self, _name: str, _submission: Submission, /) -> None:
-        """Convert an older client's input for this field to the inputs that the renderer expects."""
-
     def questions(self, _value: Any, _stored: Any, _row_name: str, /) -> list[str]:
         """Return the questions that the user has to confirm before a valid value is saved."""
         return []

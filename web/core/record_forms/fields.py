@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Iterator, Mapping
-from contextlib import suppress
 from dataclasses import replace
 from decimal import Decimal
 from typing import Any, Literal, TypeVar, Unpack, overload
@@ -19,14 +18,13 @@ from typing_extensions import override
 from web.core.forms.confirm_questions import amount_question
 from web.core.forms.date_ranges import WIDE_DATE_LIMITS, DateRange
 from web.core.forms.page_forms import PEOPLE
-from web.core.record_forms.field_set import DisplayText, FieldOptions, FormField, Submission, Value
+from web.core.record_forms.field_set import DisplayText, FieldOptions, FormField, Value
 from web.core.task_forms import Field, FieldType, Option
 from web.core.task_forms.date_limits import read_limits
 from web.core.task_forms.values import Wrong
 from web.core.text.formatting import long_date, short_date
 from web.core.text.value_messages import INVALID_AMOUNT, invalid_date_message
 from web.core.text.years import reader_year
-from workflows.core.fiscal_years import from_either_era
 from workflows.core.money import format_baht, is_implausible
 from workflows.core.thai import tidy
 from workflows.core.typed_values.dates import read_date
@@ -290,19 +288,6 @@ class Day(FormField[Value]):
     @override
     def in_words(self, value: Any) -> str:
         return long_date(value) if value else ""
-
-    @override
-    def accept_older_input(self, name: str, submission: Submission, /) -> None:
-        """Split an ISO date that is sent under the field's own name. Any other text fails as the day."""
-        text = "".join(submission.get(name, ())[:1]).strip()
-        if not text or f"{name}:day" in submission:
-            return
-        parts = (text, text, text)
-        with suppress(ValueError):
-            day = dt.date.fromisoformat(text)
-            parts = (str(day.day), str(day.month), str(from_either_era(day.year)))
-        for part, digits in zip(("day", "month", "year"), parts, strict=True):
-            submission[f"{name}:{part}"] = [digits]
 
 
 class TypedDay(FormField[dt.date]):

@@ -25,7 +25,7 @@ from web.core.forms.page_forms import add_control_error, page_form
 from web.core.forms.people_picker import People, Positions
 from web.core.inputs import Action, Query
 from web.core.record_forms.field_set import FieldSet, Submission
-from web.core.record_forms.parameters import Hidden, LegacyRevision, LegacyVersion
+from web.core.record_forms.parameters import Hidden
 from web.core.record_forms.uploads import FileField, Upload
 from web.core.task_forms import BoundForm, Control, Field, FieldType, FormError, TaskForm
 from web.core.task_forms.date_limits import Days
@@ -154,12 +154,8 @@ class Form(FieldSet, Action):
         self.add_error(key, describe_form_refusal(error, error.status), row=row)
 
     def submission(self) -> Submission:
-        """Return the inputs of the request. An override can rename those that older clients send."""
-        submission = self.sent_values().to_dict(flat=False)
-        for field in self.schema.walk():
-            if field.key in self.fields:
-                self.fields[field.key].accept_older_input(field.name, submission)
-        return submission
+        """Return the inputs of the request. An override can adjust them before they are validated."""
+        return self.sent_values().to_dict(flat=False)
 
     def people(self, _read: Reading, /) -> People | None:
         """Return who can be chosen in the form's searches for people. The default is anybody."""
@@ -208,9 +204,8 @@ class Form(FieldSet, Action):
 
     @property
     def hidden_inputs(self) -> list[tuple[str, object]]:
-        """The names and values of the `Hidden` fields, and the revision of an older page that comes back."""
-        kinds = (Hidden, LegacyRevision, LegacyVersion) if self.is_submitted else (Hidden,)
-        names = {field.name or key: key for key, field in self.fields.items() if isinstance(field, kinds)}
+        """The names and values of the `Hidden` fields."""
+        names = {field.name or key: key for key, field in self.fields.items() if isinstance(field, Hidden)}
         if self.is_submitted:
             return [(name, request.form[name]) for name in names if name in request.form]
         return [(name, self.initial[key]) for name, key in names.items() if self.initial.get(key) is not None]

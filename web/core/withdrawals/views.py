@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from flask import Blueprint, abort, flash, redirect
 from flask_babel import lazy_gettext as _l
-from typing_extensions import override
 from werkzeug.wrappers import Response
 
 from engine import StateConflict
@@ -13,7 +12,6 @@ from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Form, LongText
-from web.core.record_forms.field_set import Submission
 from web.core.withdrawals.kinds import Entry, load_entry, take_back_url
 from web.core.withdrawals.preview import preview_withdrawal
 from workflows.core.database.ids import is_valid_id
@@ -27,16 +25,6 @@ class TakeBackForm(Form):
     """Asks why an entry is taken back."""
 
     reason = LongText(_l("Reason (others read it)"), limit=MAX_REASON_LENGTH, height=2)
-
-    def __init__(self, input_name: str = "reason") -> None:
-        super().__init__()
-        self._input_name = input_name
-
-    @override
-    def submission(self) -> Submission:
-        """Accept the reason under the name that a feature's own route uses."""
-        sent = super().submission()
-        return {**sent, "reason": sent.get(self._input_name, [""])}
 
 
 @blueprint.get("/<entry_kind>/<int:entry_id>")
@@ -61,12 +49,10 @@ def take_back_page(kind: str, entry_id: int) -> tuple[str, int]:
     return _render(entry, TakeBackForm(), take_back_url(kind, entry_id))
 
 
-def take_back(
-    kind: str, entry_id: int, *, needs_reason: bool = True, input_name: str = "reason"
-) -> Response | tuple[str, int]:
+def take_back(kind: str, entry_id: int, *, needs_reason: bool = True) -> Response | tuple[str, int]:
     """Withdraw an entry with the posted reason, or show the page with the error. Features' own routes call this too."""
     entry = _load(kind, entry_id)
-    form = TakeBackForm(input_name)
+    form = TakeBackForm()
     form.change("reason", required=needs_reason)
     try:
         if submit_for_approval := entry.submit:

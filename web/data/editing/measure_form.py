@@ -18,7 +18,7 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import Reading, current_access, directory
-from web.core.record_forms import Checkbox, Choice, Day, EditForm, Form, LegacyRevision, LongText, Text, WholeNumber
+from web.core.record_forms import Checkbox, Choice, Day, EditForm, Form, LongText, Text, WholeNumber
 from web.core.text.formatting import long_date
 from web.core.text.translated_names import translated
 from web.data.labels import AGGREGATIONS, PERIOD_KINDS
@@ -133,7 +133,6 @@ class EditMeasureForm(MeasureFields, EditForm[Measure]):
     grace_days = CountField(
         "grace_days", _l("The latest value expires this many days after the next one was expected.")
     )
-    revision = LegacyRevision()
 
     def __init__(self, read: Reading, measure: Measure) -> None:
         super().__init__(measure)

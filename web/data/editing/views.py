@@ -18,17 +18,15 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading, current_access, directory, reading, unit_of_work
 from web.core.inputs import Action, Button
-from web.core.pagination import int_cursor, offset_page
+from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role, signed_in
-from web.core.withdrawals.views import take_back
 from web.data.catalogues import current_catalogue, editable_measure
 from web.data.editing.decision_forms import SourcesForm
 from web.data.editing.measure_form import EditMeasureForm, NewMeasureForm, change_log
 from workflows.core.calendar import day_of
 from workflows.data.decisions import (
-    SERIES_ENTRY,
     choose_versions,
     disagreements,
     open_disagreements,
@@ -42,7 +40,6 @@ from workflows.data.measures import (
 )
 from workflows.data.models import Batch, Measure, Series
 from workflows.data.permissions import DataAccess
-from workflows.data.queries.series import get_series
 from workflows.data.recording import preview, record
 
 PAGE_SIZE: Final = 50
@@ -107,7 +104,7 @@ def save(measure_id: int) -> Response | tuple[str, int]:
 
     def save_description(uow: UnitOfWork) -> None:
         description = form.description(uow)
-        edit_measure(uow.session, measure_id, description, actor=uow.actor, now=uow.now, revision=form.revision)
+        edit_measure(uow.session, measure_id, description, actor=uow.actor, now=uow.now)
 
     if form.submit(save_description):
         return _flash_and_redirect(_("The measure was saved."), url_for("data.measure", measure_id=measure_id))
@@ -197,19 +194,6 @@ def choose_sources(measure_id: int) -> Response | tuple[str, int]:
     count, endpoint = saved.result
     message = _("Your choice of sources was saved.") if count else _("Nothing was changed.")
     return _flash_and_redirect(message, url_for(endpoint, measure_id=measure_id))
-
-
-@blueprint.post("/<int:measure_id>/series/withdraw")
-@signed_in
-@describe_route(_l("Withdraw this series"), expect.MEASURE_OWNERS)
-def withdraw(measure_id: int) -> Response | tuple[str, int]:
-    """Withdraw the series that the URL names."""
-    with reading() as read:
-        measure = editable_measure(read, measure_id)
-        if not (series_id := int_cursor("series", strict=True)):
-            return _flash_and_redirect(_("Nothing was changed."), url_for("data.measure", measure_id=measure_id))
-        get_series(read.session, measure, series_id)
-    return take_back(SERIES_ENTRY, series_id, needs_reason=False, input_name="note")
 
 
 def _require_managed_catalogue(read: Reading) -> str:

@@ -112,8 +112,6 @@ class ReleaseForm(TermsForm):
 class BulkReleaseForm(TermsForm):
     """Releases the measures that the user ticks. The keys of each measure's fields end in its id."""
 
-    sent_sources = ByKey("v:default_source_")
-
     def __init__(self, read: Reading, measures: Sequence[Measure]) -> None:
         super().__init__(measures, {"licence": "cc-by"} | {f"use_{measure.id}": True for measure in measures})
         # The shared email and licence inputs are not fields of any one stored measure.
@@ -136,11 +134,8 @@ class BulkReleaseForm(TermsForm):
         groups: dict[object, list[Measure]] = {}
         for measure in self.record:
             if measure.id in batches:
-                key = f"default_source_{measure.id}"
-                shared = (batches[measure.id], self.initial[key])
-                # An older client sends a source for each measure.
-                is_separate = shared in groups and str(measure.id) in self.sent_sources
-                groups.setdefault(key if is_separate else shared, []).append(measure)
+                shared = (batches[measure.id], self.initial[f"default_source_{measure.id}"])
+                groups.setdefault(shared, []).append(measure)
         for measures in groups.values():
             key = f"default_source_{measures[0].id}"
             names = ", ".join(f"“{measure.name}”" for measure in measures).replace("{{", "{ {")

@@ -5,7 +5,6 @@ from __future__ import annotations
 import datetime as dt
 from abc import ABC, abstractmethod
 from collections.abc import Mapping
-from functools import cached_property
 from typing import TypeVar
 
 from flask_babel import gettext as _
@@ -14,9 +13,8 @@ from typing_extensions import override
 from engine import UnitOfWork
 from web.core.composition import Reading, current_or_new_reading, directory
 from web.core.record_forms import EditForm, conflict_message
-from web.core.record_forms.versions import Conflict, RemovedRow, digest
+from web.core.record_forms.versions import Conflict, RemovedRow
 from web.core.text.formatting import long_date
-from web.organization.staffing.inputs import StaffingAction
 from workflows.organization.safeguards.last_administrator import lock_administration
 from workflows.organization.staffing.conflicts import ChangedMeanwhile, comparable_text
 
@@ -55,18 +53,6 @@ class RegisterEditForm(EditForm[Record], ABC):
         record = self.lock_record(uow)
         self.shown = {key: comparable_text(value) for key, value in self.values_of(record).items()}
         return record
-
-    @cached_property
-    @override
-    def _sent_versions(self) -> dict[str, str]:
-        """Add the versions of the values that an older client sends as `shown`."""
-        stored = self._stored
-        older = {
-            key: digest(stored[key] if value == comparable_text(stored[key]) else value)
-            for key, value in StaffingAction().shown.items()
-            if key in stored
-        }
-        return older | super()._sent_versions
 
     @override
     def _show_conflict(self, conflict: Conflict | RemovedRow) -> None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from functools import cached_property
 from typing import Final
 
 from flask import abort
@@ -20,11 +19,10 @@ from web.core.record_forms import (
     Form,
     Text,
 )
-from web.core.record_forms.versions import Merge, digest
+from web.core.record_forms.versions import Merge
 from web.core.text import labels
 from web.organization.staffing.edit_conflicts import RegisterEditForm
 from web.organization.staffing.forms import reason_field
-from web.organization.staffing.inputs import StaffingAction
 from workflows.core.errors import DomainError
 from workflows.organization.errors import OfficeExists
 from workflows.organization.models import Unit
@@ -135,16 +133,6 @@ class ClosingForm(_OfficeEditForm):
     def show_refusal(self, error: DomainError) -> None:
         self.add_error(
             "reason", self._describe_conflict() if isinstance(error, ChangedMeanwhile) else _error_message(error)
-        )
-
-    @cached_property
-    @override
-    def _sent_versions(self) -> dict[str, str]:
-        # A page from an earlier release sends the displayed `closed_at`. It serves as the version of the record's state
-        # ("*").
-        displayed_values = StaffingAction().shown
-        return (
-            {"*": digest(displayed_values["closed_at"])} if "closed_at" in displayed_values else super()._sent_versions
         )
 
     @override

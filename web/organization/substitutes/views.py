@@ -6,7 +6,6 @@ import datetime as dt
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
-from http import HTTPStatus
 from typing import Final
 
 from flask import Blueprint, abort, flash, redirect, render_template, url_for
@@ -23,15 +22,13 @@ from web.core.forms.date_ranges import limit_years_from_today
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
-from web.core.record_forms import Choice, Day, EditForm, LegacyRevision, LongText
+from web.core.record_forms import Choice, Day, EditForm, LongText
 from web.core.text.escalation import current_role_names, role_display_name
 from web.core.text.formatting import bangkok_date, long_date
-from workflows.core.errors import DomainError
 from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.organization.models import SubstituteRule
 from workflows.organization.positions.substitute_rules import (
     Substitutes,
-    SubstitutesChanged,
     possible_substitute_roles,
     read_rule,
     rules_starting_after,
@@ -108,7 +105,6 @@ class RuleForm(EditForm[SubstitutionRuleView]):
         stored=False,
     )
     reason = LongText(_l("Reason"), limit=MAX_REASON_LENGTH, stored=False)
-    seen = LegacyRevision()
 
     def __init__(self, read: Reading, role: str) -> None:
         self.others = possible_substitute_roles(role, current_role_names())
@@ -119,13 +115,12 @@ class RuleForm(EditForm[SubstitutionRuleView]):
             self.add(other_role, Choice(role_display_name(other_role), _ELIGIBILITY_LABELS))
         self.fields |= declared
 
-    def command(self, seen: int | None) -> ChangeSubstitutes:
-        """Return the command for a valid form. Without `seen`, the form's own version check covers the newest rule."""
+    def command(self, newest: int) -> ChangeSubstitutes:
+        """Return the command for a valid form. `newest` is the ID of the rule that it replaces."""
         office, above = (
             tuple(other_role for other_role in self.others if self.values[other_role] == eligibility)
             for eligibility in (Eligibility.OFFICE, Eligibility.ABOVE)
         )
-        newest = self.record.newest if seen is None else seen
         return ChangeSubstitutes(self.record.role, Substitutes(office, above), self.start, newest, self.reason)
 
     @override
@@ -140,15 +135,6 @@ class RuleForm(EditForm[SubstitutionRuleView]):
     def lock(self, uow: UnitOfWork) -> SubstitutionRuleView:
         lock_administration(uow.session)
         return _rule(uow, self.record.role)
-
-    @override
-    def show_refusal(self, error: DomainError) -> None:
-        if isinstance(error, SubstitutesChanged):
-            self.problems.append(
-                _("Somebody has changed this in the meantime: see below. What you have chosen still appears here.")
-            )
-        else:
-            super().show_refusal(error)
 
 
 @blueprint.get("")
@@ -185,11 +171,10 @@ def change(role: str) -> Response | tuple[str, int]:
     _require_known_role(role)
     with reading() as read:
         form = RuleForm(read, role)
-    saved = form.submit_change(lambda: form.command(form.seen))
+    saved = form.submit_change(lambda: form.command(form.record.newest))
     if not saved:
-        is_outdated = isinstance(form.refusal, SubstitutesChanged)
         with reading() as read:
-            return _page(read, form), HTTPStatus.CONFLICT if is_outdated else form.status
+            return _page(read, form), form.status
     flash(
         _("Saved. It applies to orders and absences that start on %(date)s or later.", date=long_date(saved.result)),
         "done",

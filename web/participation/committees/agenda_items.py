@@ -42,7 +42,7 @@ from workflows.processes.tasks.drafts import drop_draft
 @describe_route(
     _l("Meeting agenda"),
     expect.UNIT_READERS,
-    post=expect.UNIT_PLANNERS_AND_SECRETARY.conflict,
+    post=expect.UNIT_PLANNERS_AND_SECRETARY,
     post_label=_l("Agreed without objection"),
 )
 def item(meeting_id: int, item_id: int) -> str | tuple[str, int] | Response:
@@ -74,7 +74,7 @@ def _save(
     """Save the notes, run the action of the pressed button, and return whether the item was resolved."""
     meeting_id = notes.record.id
     item_id = notes.item_id
-    save_notes(uow, meeting_id, item_id, notes.notes(), seen=notes.seen)
+    save_notes(uow, meeting_id, item_id, notes.notes())
     if notes.resolves:
         if pending_item is None or answers is None:
             raise NotWaiting

@@ -25,13 +25,11 @@ from web.core.record_forms import (
     Day,
     EditForm,
     Form,
-    LegacyVersion,
     LongText,
     Text,
     TimeOfDay,
     WholeNumber,
 )
-from web.core.record_forms.field_set import Submission
 from web.participation.committees.labels import SECTIONS, SHARES, SWITCHES
 from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.organization.structure.calendar_areas import proposed_due_day
@@ -111,7 +109,6 @@ class SeatsForm(EditForm[Committee | None]):
     notice_days = WholeNumber(
         _l("Days of notice (0 to 60)"), required=False, one_of=True, within=range(MAX_NOTICE_DAYS + 1)
     )
-    seen = LegacyVersion()
 
     def __init__(
         self, unit: str, committee: Committee | None, offices: Mapping[str, str], ex_officio: Sequence[str]
@@ -161,9 +158,3 @@ class ClosingForm(Form):
     """The time at which a meeting closed."""
 
     ends = TimeOfDay(_l("Meeting closed at"), required=False, one_of=True)
-
-    @override
-    def submission(self) -> Submission:
-        """Also accept the time under the name `ends`, which older pages send."""
-        submission = super().submission()
-        return {"ends:time": submission.get("ends", [""]), **submission}

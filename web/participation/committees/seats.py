@@ -35,7 +35,7 @@ def seats(unit: str) -> ResponseReturnValue:
         current_seats = held_seats(read.session, committee, day_of(read.now)) if committee else []
         posts = [] if committee else posts_at(read.session, unit, read.now)
         form = SeatsForm(unit, committee, offices, [post.title for post in posts if post.is_ex_officio])
-    if not form.submit(lambda uow: save_committee(uow, unit, form.listed_seats(), form.rules(), seen=form.seen)):
+    if not form.submit(lambda uow: save_committee(uow, unit, form.listed_seats(), form.rules())):
         return render("seats", unit, form=form, held=current_seats), form.status
     flash(_("The committee is saved. Seats: %(count)s.", count=len(form.listed_seats())), "done")
     return redirect(url_for("committees.index", unit=unit), 303)

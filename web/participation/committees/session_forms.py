@@ -12,7 +12,7 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.inputs import Button, Parameter
-from web.core.record_forms import Checkbox, Checklist, Choice, EditForm, LegacyVersion, LongText, Text, WholeNumber
+from web.core.record_forms import Checkbox, Checklist, Choice, EditForm, LongText, Text, WholeNumber
 from web.core.record_forms.field_set import Submission
 from workflows.participation.committees.agenda import MAX_TEXT
 from workflows.participation.committees.models import Meeting
@@ -34,7 +34,6 @@ class AttendanceForm(EditForm[Meeting]):
     present = Checklist[int](_l("Committee member"), required=False)
     chair = Choice[int](_l("Who presides"), required=False, one_of=True, empty=0)
     guests = LongText(_l("Other participants, one per line"), limit=MAX_TEXT, required=False, height=3)
-    seen = LegacyVersion()
 
     def __init__(self, meeting: Meeting, *, all_ticked: bool = False) -> None:
         self.members = {member.seat: member.label for member in meeting.members}
@@ -90,7 +89,6 @@ class ItemForm(EditForm[Meeting]):
     correct = Button()
     # identifies the newer draft of the plan that the page mentioned, if any
     newer = Parameter(str)
-    seen = LegacyVersion()
 
     def __init__(self, meeting: Meeting, item_id: int) -> None:
         self.item_id = item_id
@@ -117,10 +115,10 @@ class ItemForm(EditForm[Meeting]):
 
     @override
     def submission(self) -> Submission:
-        """Read a dash as an empty total, and the 0 of older pages as the meeting's chair."""
+        """Read a dash as an empty total."""
         submission = super().submission()
-        for name, empty in {**dict.fromkeys(_TOTALS, "-"), "chair": "0"}.items():
-            if "".join(submission.get(name, ())).strip() == empty:
+        for name in _TOTALS:
+            if "".join(submission.get(name, ())).strip() == "-":
                 submission[name] = [""]
         return submission
 

@@ -200,7 +200,7 @@ def schedule(meeting_id: int) -> tuple[str, int] | Response:
 @blueprint.route(f"{_MEETING}/attendance", methods=_GET_AND_POST)
 @signed_in
 @describe_route(
-    _l("Record who attends"), expect.UNIT_PLANNERS_AND_SECRETARY, post=expect.UNIT_PLANNERS_AND_SECRETARY.conflict
+    _l("Record who attends"), expect.UNIT_PLANNERS_AND_SECRETARY, post=expect.UNIT_PLANNERS_AND_SECRETARY.checked
 )
 def attendance(meeting_id: int) -> tuple[str, int] | Response:
     """Record who attends, in person or through a representative."""
@@ -208,7 +208,7 @@ def attendance(meeting_id: int) -> tuple[str, int] | Response:
         meeting = load_meeting(read, meeting_id, write=True)
         form = AttendanceForm(meeting, all_ticked=MeetingQuery().all_members)
         refusal = attendance_refusal(read, meeting, load_waiting_states(read, MEETING, [meeting])[0])
-    if form.submit(lambda uow: record_attendance(uow, meeting_id, form.attendance(), seen=form.seen)):
+    if form.submit(lambda uow: record_attendance(uow, meeting_id, form.attendance())):
         return redirect_after_save(meeting_id)
     return render("attendance", meeting.unit, meeting=meeting, form=form, refusal=refusal), form.status
 

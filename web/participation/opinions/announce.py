@@ -40,8 +40,8 @@ def save_forum(cycle: str, unit: str, number: int) -> ResponseReturnValue:
     """Save the notes on the forum."""
     with reading() as read:
         round_page = load_round_for_editing(read, cycle, unit, number)
-        form = ForumForm(round_page, forums.forum_notes_of(read.session, round_page.round)[0])
-    if form.submit(lambda uow: forums.save_notes(uow, round_page.round_in(uow), form.values, revision=form.revision)):
+        form = ForumForm(round_page, forums.forum_notes_of(read.session, round_page.round))
+    if form.submit(lambda uow: forums.save_notes(uow, round_page.round_in(uow), form.values)):
         flash(_("The notes on the forum are saved."), "done")
         return redirect(round_page.url("announce"), code=303)
     with reading() as read:
@@ -49,7 +49,7 @@ def save_forum(cycle: str, unit: str, number: int) -> ResponseReturnValue:
 
 
 def _render_announcement(read: Reading, round_page: RoundPage, form: ForumForm | None = None) -> str:
-    notes = forums.forum_notes_of(read.session, round_page.round)[0]
+    notes = forums.forum_notes_of(read.session, round_page.round)
     books = draft_books(read.session, round_page.round)
     return round_page.render(
         "announce.html",

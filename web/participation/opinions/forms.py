@@ -17,8 +17,6 @@ from web.core.record_forms import (
     EditForm,
     Form,
     Hidden,
-    LegacyRevision,
-    LegacyVersion,
     LongText,
     Text,
     TypedDay,
@@ -51,7 +49,6 @@ class ForumForm(EditForm[Mapping[str, str]]):
     other_ways = _note_field(
         "other_ways", _l("For example: on paper at each district office, or the telephone of the office")
     )
-    revision = LegacyRevision()
 
     def __init__(self, round_page: RoundPage, notes: Mapping[str, str]) -> None:
         super().__init__(notes)
@@ -65,7 +62,7 @@ class ForumForm(EditForm[Mapping[str, str]]):
     def lock(self, uow: UnitOfWork) -> Mapping[str, str]:
         round_ = self.opened.round_in(uow)
         lock_round_for_editing(uow, round_)
-        return forums.forum_notes_of(uow.session, round_)[0]
+        return forums.forum_notes_of(uow.session, round_)
 
 
 class OpinionFields(Form):
@@ -103,8 +100,6 @@ class NewOpinionForm(OpinionFields):
 
 class CorrectOpinionForm(OpinionFields, EditForm[Opinion]):
     """Corrects an opinion that was entered or imported."""
-
-    seen = LegacyVersion()
 
     def __init__(self, round_page: RoundPage, opinion: Opinion) -> None:
         super().__init__(opinion)

@@ -128,9 +128,7 @@ def correct_keyed(cycle: str, unit: str, number: int, opinion_id: int) -> Respon
             round_page, manual_entry.get_staff_entered(read.session, round_page.round, opinion_id)
         )
     if form.submit(
-        lambda uow: manual_entry.correct(
-            uow, round_page.round_in(uow), opinion_id, form.to_received_opinion(), seen=form.seen
-        )
+        lambda uow: manual_entry.correct(uow, round_page.round_in(uow), opinion_id, form.to_received_opinion())
     ):
         flash(_("The opinion is corrected; its receipt stays the same."), "done")
         return redirect(round_page.url("key", further=1), code=303)

@@ -23,7 +23,6 @@ from web.core.record_forms import (
     FieldSet,
     Form,
     Hidden,
-    LegacyRevision,
     LongText,
     Money,
     RowId,
@@ -171,7 +170,6 @@ class EditAgreementForm(AgreementFields, EditForm[Partnership]):
     """Changes an agreement's terms. A change to a signed one needs a reason."""
 
     reason = LongText(_l("Reason for the change"), limit=MAX_REASON_LENGTH, stored=False)
-    seen = LegacyRevision()
 
     def __init__(self, read: Reading, partnership: Partnership) -> None:
         super().__init__(partnership)

@@ -226,9 +226,9 @@ def edit(partnership_id: int) -> ResponseReturnValue:
 
     def change(uow: UnitOfWork) -> None:
         if form.is_signed:
-            commands.correct(uow, partnership_id, form.terms(), form.signature(), form.reason, seen=form.seen)
+            commands.correct(uow, partnership_id, form.terms(), form.signature(), form.reason)
         else:
-            commands.resubmit(uow, partnership_id, form.terms(), seen=form.seen)
+            commands.resubmit(uow, partnership_id, form.terms())
 
     if form.submit(change):
         return _redirect_after_save(partnership_id)

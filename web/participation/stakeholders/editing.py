@@ -112,7 +112,7 @@ def quotas(unit: str) -> ResponseReturnValue:
 
 
 @signed_in
-@describe_route(_l("Quotas"), expect.UNIT_PLANNERS_AND_SECRETARY.checked)
+@describe_route(_l("Quotas"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def save_quotas(unit: str) -> ResponseReturnValue:
     """Store the quotas."""
     return _edit_quotas(unit)
@@ -131,7 +131,7 @@ def _edit_entry(unit: str, office: str) -> ResponseReturnValue:
     frame = writable_frame(unit)
     with reading() as read:
         form = EditOrganisationForm(read, unit, commands.get_editable_entry(read.session, unit, office))
-    if form.submit(lambda uow: commands.edit(uow, unit, office, form.values, shown=form.version)):
+    if form.submit(lambda uow: commands.edit(uow, unit, office, form.values)):
         return _redirect_to_register(unit, _("Saved."))
     return form.render("stakeholders/entry.html", frame=frame, entry=form.record, removal_form=RemovalForm())
 

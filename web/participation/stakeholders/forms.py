@@ -10,7 +10,7 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import Reading
-from web.core.record_forms import Choice, EditForm, Form, LegacyVersion, Text, WholeNumber
+from web.core.record_forms import Choice, EditForm, Form, Text, WholeNumber
 from web.core.text.labels import SECTORS
 from web.participation.stakeholders.labels import FIELDS, GROUPS, KINDS, MERGED_RECORDS, options
 from workflows.budget.ledger.owners import count_owned_projects
@@ -64,8 +64,6 @@ class NewOrganisationForm(OrganisationFields):
 
 class EditOrganisationForm(OrganisationFields, EditForm[Stakeholder]):
     """Changes an entry of a unit's register."""
-
-    version = LegacyVersion()
 
     def __init__(self, read: Reading, unit: str, entry: Stakeholder) -> None:
         super().__init__(entry)
@@ -142,12 +140,6 @@ class QuotasForm(EditForm[Mapping[str, int]]):
     @override
     def lock(self, uow: UnitOfWork) -> Mapping[str, int]:
         return lock_quotas(uow, self.unit)
-
-    @override
-    def check(self, _read: Reading, /) -> None:
-        """Refuse a request that leaves a group out, because it would turn that quota off."""
-        for key in self.fields.keys() - self.submission().keys():
-            self.add_error(key, _("Enter %(label)s.", label=GROUPS[key]))
 
     def quotas(self) -> dict[str, int]:
         """Return the quotas for the command."""

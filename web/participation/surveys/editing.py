@@ -35,9 +35,7 @@ def save_settings(survey_id: int) -> ResponseReturnValue:
     """Save the title, the introduction and the minimum size of a group whose results are shown."""
     with reading() as read:
         form = SettingsForm(load_survey(read, survey_id, write=True)[0])
-    if form.submit(
-        lambda uow: commands.update_settings(commands.lock_survey(uow, survey_id, form.revision), **form.values)
-    ):
+    if form.submit(lambda uow: commands.update_settings(commands.lock_survey(uow, survey_id), **form.values)):
         return _redirect_after_save(survey_id)
     with reading() as read:
         return _questions_page(read, survey_id, form)
@@ -70,12 +68,11 @@ def save_question(survey_id: int, key: int) -> ResponseReturnValue:
             survey_id,
             form.question(),
             position=form.position or 0,
-            revision=form.revision,
             confirmed=form.same_meaning or "",
         )
 
     def remove(uow: UnitOfWork) -> None:
-        commands.remove_question(uow, survey_id, key, revision=form.revision)
+        commands.remove_question(uow, survey_id, key)
 
     saved = form.submit_unchanged(remove) if form.remove else form.submit(save)
     if saved:

@@ -20,7 +20,6 @@ from web.core.record_forms import (
     Day,
     EditForm,
     Form,
-    LegacyRevision,
     Lines,
     LongText,
     Text,
@@ -62,7 +61,6 @@ class SettingsForm(SurveyForm):
         within=GROUP_SIZES,
         hint=_l("The default of 5 people is provisional. We know of no rule that sets it."),
     )
-    revision = LegacyRevision()
 
 
 class QuestionForm(SurveyForm):
@@ -90,7 +88,6 @@ class QuestionForm(SurveyForm):
     remove = Button()
     # saves a question that a colleague has removed as a new one
     add_again = Button()
-    revision = LegacyRevision()
 
     def __init__(self, survey: Survey, key: int) -> None:
         self.key = key
@@ -113,11 +110,8 @@ class QuestionForm(SurveyForm):
             raise QuestionRemoved
 
     def _is_removed_from(self, survey: Survey) -> bool:
-        """Return whether the submitted page showed a question that has since been removed.
-
-        For a legacy page that sends only a revision, such a question is treated as not found instead.
-        """
-        return self.revision is None and self.key not in {0, *(question.key for question in survey.questions)}
+        """Return whether the submitted page showed a question that has since been removed."""
+        return self._is_sent() and self.key not in {0, *(question.key for question in survey.questions)}
 
     def question(self) -> SurveyQuestion:
         """Return the question as it was entered."""

@@ -13,7 +13,7 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
 from engine import UnitOfWork
-from web.core.inputs import Many, Parameter
+from web.core.inputs import Many
 from web.core.record_forms import Choice, EditForm, LongText
 from web.core.text.typed_text import clean_text
 from workflows.core.form_values import MAX_REASON_LENGTH
@@ -33,7 +33,6 @@ class AlignmentForm(EditForm[Sequence[Alignment]]):
     reason = LongText(_l("Reason"), limit=MAX_REASON_LENGTH, required=False, stored=False)
     added = Many(str, name="node")
     removed = Many(str, name="remove")
-    seen = Parameter(str.split)  # the versions that an older client sends
 
     def __init__(self, content: Content, uid: str) -> None:
         super().__init__(content.items[uid].body.alignments if uid in content.items else ())
@@ -61,9 +60,7 @@ class AlignmentForm(EditForm[Sequence[Alignment]]):
 
     def save(self, uow: UnitOfWork) -> None:
         """Add or remove the selected links."""
-        finding_responses.align(
-            uow, self._plan_key, self.uid, *self._links(), serves=not self.removes, seen_versions=self.seen
-        )
+        finding_responses.align(uow, self._plan_key, self.uid, *self._links(), serves=not self.removes)
 
     def _links(self) -> list[Alignment]:
         codes = (clean_text(code).partition(":") for code in self.ticked or [""])

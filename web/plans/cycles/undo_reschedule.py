@@ -8,10 +8,9 @@ from __future__ import annotations
 from functools import partial
 from typing import Final
 
-from flask import abort, flash, url_for
+from flask import abort, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
-from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading
@@ -23,7 +22,7 @@ from web.core.permissions.route_guards import signed_in
 from web.core.text.formatting import date_time, short_date
 from web.core.text.translated_names import translated
 from web.core.withdrawals.kinds import Entry, Withdrawable
-from web.core.withdrawals.views import take_back, take_back_page
+from web.core.withdrawals.views import take_back_page
 from web.plans.cycles.rescheduling import load_reschedulable_cycle
 from web.plans.cycles.views import blueprint, calendar
 from workflows.core.errors import DomainError
@@ -39,10 +38,9 @@ from workflows.processes.calendar_steps import CALENDAR_NAMES
 
 
 class SelectedRescheduling(QueryOrAction):
-    """The rescheduling that a link or a form selects."""
+    """The rescheduling that a link selects."""
 
     linked = Code(name="reissue")
-    posted = Code(name="v:reissue")
 
 
 @blueprint.get("/<code>/calendar/withdraw")
@@ -52,19 +50,6 @@ def withdraw(code: str) -> str | tuple[str, int]:
     """Show what undoing a rescheduling will change, or the calendar if none is selected."""
     rescheduling_id = _find_latest_id(code, SelectedRescheduling().linked)
     return take_back_page(RESCHEDULING.name, rescheduling_id) if rescheduling_id else calendar(code)
-
-
-@blueprint.post("/<code>/calendar/withdraw")
-@signed_in
-@describe_route(_l("Withdraw a schedule change"), expect.CYCLE_MANAGERS.checked)
-def withdraw_submit(code: str) -> tuple[str, int] | Response:
-    """Preview the effects of undoing a rescheduling, or undo it once that is confirmed. Any refusal has status 422."""
-    rescheduling_id = _find_latest_id(code, SelectedRescheduling().posted)
-    if rescheduling_id is None:
-        flash(_("This item no longer exists. Check the current status."), "due")
-        return calendar(code), 422
-    response = take_back(RESCHEDULING.name, rescheduling_id, input_name="v:reason")
-    return (response[0], 422) if isinstance(response, tuple) else response
 
 
 def _find_latest_id(code: str, selected: str) -> int | None:

@@ -26,7 +26,6 @@ class BaselineForm(EditForm[Baseline | None]):
     parent = Parameter(str)
     # a random value, so that a form that is sent twice adds one indicator
     ticket = Parameter(str)
-    seen = Parameter(str)  # the version that an older client sends
 
     def __init__(self, plan_key: str, shown: Baseline | None = None) -> None:
         super().__init__(shown)

@@ -7,9 +7,10 @@ period.
 from __future__ import annotations
 
 from collections.abc import Sequence
+from http import HTTPStatus
 from typing import Final, NamedTuple
 
-from flask import flash, redirect, url_for
+from flask import abort, flash, redirect, render_template, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -85,7 +86,7 @@ def baseline(cycle: str, unit: str) -> ResponseReturnValue:
         if form.unlink:
             commands.unlink(uow, plan, uid)
         elif form.uid:
-            commands.set_baseline_from_catalogue(uow, plan, uid, form.value, seen_version=form.seen)
+            commands.set_baseline_from_catalogue(uow, plan, uid, form.value)
         else:
             commands.add_indicator(uow, plan, uid, form.value, parent=parent)
         return uid
@@ -121,10 +122,15 @@ def _render_baseline_picker(
             # "due" is the warning style.
             flash(_("This part has been removed, or is not given to your office."), "due")
             return redirect(url_for(".index", cycle=cycle, unit=unit), code=303)
+        is_unchecked = rejected_form is not None and rejected_form.refusal is None  # The command has not run.
+        if is_unchecked and not workspace_view.may_change(item):
+            abort(HTTPStatus.FORBIDDEN)
         options = _baseline_options(read.session, workspace_view.space.document.unit, body)
-        form = rejected_form or BaselineForm(workspace_view.space.document.plan_key, body.baseline)
-        return form.render(
+        page = render_template(
             "writing/baseline.html",
+            # The page shows the present baseline, so it carries that version after a refusal too.
+            form=BaselineForm(workspace_view.space.document.plan_key, body.baseline),
+            errors=rejected_form.errors if rejected_form else (),
             desk=workspace_view,
             item=item,
             body=body,
@@ -133,6 +139,7 @@ def _render_baseline_picker(
             expired={value.key for value in options.values if has_expired(value, day_of(read.now))},
             **options._asdict(),
         )
+    return page, rejected_form.status if rejected_form else HTTPStatus.OK
 
 
 def _baseline_options(session: Session, unit: str, body: Indicator) -> _BaselineOptions:

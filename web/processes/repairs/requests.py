@@ -22,7 +22,6 @@ from web.core.composition import Reading, composition, directory, reading, trans
 from web.core.display.instance_labels import element_names
 from web.core.forms.change_commands import ACTION_LABELS, register_change_command, register_value_kind
 from web.core.forms.repair_fields import reason_problem
-from web.core.inputs import Parameter
 from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -114,9 +113,7 @@ class ApprovalRuleForm(EditForm[frozenset[str]]):
 
 
 class RejectionForm(ReasonForm):
-    """Rejects a request. A client may also send a note with a withdrawal, which needs none."""
-
-    note = Parameter(str.strip, default="")
+    """Rejects a request."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -170,7 +167,7 @@ def answer_repair_request(request_id: int, answer: str) -> Response | tuple[str,
         may_approve = may_approve_repair(read, requested_repair.asked_by)
     if state is RequestState.REFUSED and not form.validate():
         return _render_request(requested_repair, form=form), form.status
-    note = form.reason if state is RequestState.REFUSED else form.note
+    note = form.reason if state is RequestState.REFUSED else ""
     if state is RequestState.APPROVED and not may_approve:
         return _render_request(
             requested_repair, problem=_("You cannot approve your own request. Another administrator must approve it.")

@@ -42,24 +42,19 @@ from workflows.organization.models import Unit
 from workflows.processes.bindings.binding import ActionEffects
 
 
-def save_judgement(uow: Context, scope: EvaluationScope, issue: str, text: str, *, seen_revision: int = 0) -> None:
-    """Save the judgement of an issue, or the `OVERALL` one.
-
-    `seen_revision` is the revision that the writer started from, or 0 for a new note.
-    """
-    _save_note(uow, scope, EvaluationNote(is_lesson=False, key=issue, about=issue, text=text), seen_revision)
+def save_judgement(uow: Context, scope: EvaluationScope, issue: str, text: str) -> None:
+    """Save the judgement of an issue, or the `OVERALL` one. An empty text removes it."""
+    _save_note(uow, scope, EvaluationNote(is_lesson=False, key=issue, about=issue, text=text))
 
 
-def save_lesson(
-    uow: Context, scope: EvaluationScope, key: str, about: str, text: str, *, seen_revision: int = 0
-) -> int:
+def save_lesson(uow: Context, scope: EvaluationScope, key: str, about: str, text: str) -> int:
     """Add or change a lesson and return its id. An empty text removes it.
 
     The caller chooses the key, so that a form that is sent twice adds one lesson.
     """
     if not re.fullmatch(r"[\w-]{1,64}", key):
         raise EvaluationChanged
-    return _save_note(uow, scope, EvaluationNote(is_lesson=True, key=key, about=about, text=text), seen_revision)
+    return _save_note(uow, scope, EvaluationNote(is_lesson=True, key=key, about=about, text=text))
 
 
 def lock_note(uow: Context, scope: EvaluationScope, key: str, *, is_lesson: bool) -> EvaluationNote | None:
@@ -137,18 +132,16 @@ def validate_text(text: str, field: str, *, required: bool) -> str:
     return text
 
 
-def _save_note(uow: Context, scope: EvaluationScope, new_note: EvaluationNote, seen_revision: int) -> int:
+def _save_note(uow: Context, scope: EvaluationScope, new_note: EvaluationNote) -> int:
     evaluation = _authorize_and_lock(uow, scope)
     if evaluation.concluded_on:
         raise EvaluationConcluded
-    text = validate_text(new_note.text, "text", required=not seen_revision)
     old_note = uow.session.scalar(
         select(EvaluationNote).filter_by(evaluation_id=evaluation.id, is_lesson=new_note.is_lesson, key=new_note.key)
     )
+    text = validate_text(new_note.text, "text", required=old_note is None)
     if old_note and (old_note.text, old_note.about) == (text, new_note.about):
         return old_note.id
-    if old_note and old_note.text and old_note.revision != seen_revision:
-        raise EvaluationChanged
     name = old_note.about_name if old_note and old_note.about == new_note.about else _subject_name(uow, scope, new_note)
     note = old_note or new_note
     note.evaluation_id = evaluation.id

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from engine import UnitOfWork
 from workflows.budget.ledger.command_support import checked_text, log_year_event, writable_year
-from workflows.budget.ledger.errors import BudgetChanged, InvalidEntry
+from workflows.budget.ledger.errors import InvalidEntry
 from workflows.budget.ledger.models import YearProject
 from workflows.budget.ledger.permissions import budget_access_of, readable_project
 from workflows.budget.ledger.states import LedgerAction
@@ -43,9 +43,7 @@ def issue_uids_by_name(session: Session, year_id: int) -> dict[str, str]:
     return {name: uid for name, uid in sorted(session.execute(query)) if name}
 
 
-def correct_project(
-    uow: UnitOfWork, year_id: int, project_id: int, details: ProjectDetails, *, revision: int | None
-) -> None:
+def correct_project(uow: UnitOfWork, year_id: int, project_id: int, details: ProjectDetails) -> None:
     """Save corrected details. Later submissions of the action plan do not overwrite them."""
     session = uow.session
     year = writable_year(uow, year_id)
@@ -57,8 +55,6 @@ def correct_project(
     changes = {name: value for name, value in asdict(details).items() if value != getattr(project, name)}
     if not changes:
         return
-    if revision not in {None, project.revision}:
-        raise BudgetChanged
     owners = {office.code: office.name_th for office in possible_owners(session, year.unit)}
     for name, allowed_codes in (("owner", owners), ("district", possible_districts(year.unit))):
         if changes.get(name) and changes[name] not in allowed_codes:

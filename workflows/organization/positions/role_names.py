@@ -8,7 +8,6 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from http import HTTPStatus
 from typing import Final
 from weakref import WeakKeyDictionary
 
@@ -24,16 +23,6 @@ from workflows.organization.safeguards.last_administrator import lock_administra
 from workflows.organization.units import invalidate_name_caches, shared_unit_name_cache
 
 UNIT_PLACEHOLDER: Final = "{unit}"
-
-
-class RoleRenamed(DomainError):
-    """Expected the name that the page showed, but somebody has renamed the role meanwhile.
-
-    Someone else renamed the role after the page was opened.
-    """
-
-    code = "role_renamed"
-    status = HTTPStatus.CONFLICT
 
 
 class RoleNameTaken(DomainError):
@@ -96,7 +85,6 @@ def rename_role(
     role: str,
     names: Mapping[str, str],
     *,
-    seen: int | None,
     reason: str,
     actor: Actor,
     now: dt.datetime,
@@ -108,24 +96,18 @@ def rename_role(
         role: The code of the role.
         names: `name_th` and `name_en`. `title_th` and `title_en` are the text before a unit's name, if that differs
             from the role's name.
-        seen: The id of the role's latest renaming that the user saw, or 0 if there was none. None if the caller has
-            compared the names.
         reason: The reason for the renaming.
         actor: The person who renames the role.
         now: The current time.
 
     Raises:
         UnknownRole: There is no such role.
-        RoleRenamed: Somebody has renamed the role in the meantime.
         RoleNameTaken: Another role has this name.
     """
     lock_administration(session)
     invalidate_name_caches(session)
     if role not in role_names(session).roles:
         raise UnknownRole(f"Expected a role of the table of roles, but got {role!r}.", role=role)
-    newest = next((row.id for row in renamings_of(session, role, limit=1)), 0)
-    if seen is not None and newest != seen:
-        raise RoleRenamed(f"Expected renaming {seen} of {role} to be the newest, but {newest} is.", role=role)
     require_unused_role_name(session, names, role)
     session.add(RoleName(role=role, **names, saved_at=now, saved_by=actor.id, capacity=actor.capacity, reason=reason))
     session.flush()

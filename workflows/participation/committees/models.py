@@ -84,11 +84,6 @@ class Committee(Base):
         """The rules for meetings that have not begun."""
         return load_payload(self.settings, Rules)
 
-    @property
-    def content_hash(self) -> str:
-        """The hash of the seats and rules."""
-        return digest(self.settings, [(seat.title, seat.holder) for seat in self.seats])
-
 
 class Member(Base):
     """A seat as it was at one meeting."""

@@ -1,9 +1,6 @@
 """Records a committee meeting's attendance, recusals and resolutions.
 
 A resolution completes the task that waits for it. Members are identified by seat numbers, which start at 1.
-
-A `seen` parameter is the hash of the data when the user loaded the page. If the data has changed since, the command
-raises `PageOutdated`.
 """
 
 from __future__ import annotations
@@ -50,14 +47,12 @@ class Notes:
     chair: int = 0
 
 
-def record_attendance(uow: UnitOfWork, meeting_id: int, attendance: Attendance, *, seen: str | None = None) -> None:
+def record_attendance(uow: UnitOfWork, meeting_id: int, attendance: Attendance) -> None:
     """Record who is present now.
 
     A member who attended a resolution and is no longer present is recorded as having left early.
     """
     meeting = lock_meeting_at_step(uow, meeting_id, HOLD)
-    if seen not in {None, meeting.attendance_hash}:
-        raise errors.PageOutdated
     ensure_possible(why_not_record_attendance(meeting, day_of(uow.now), is_in_session=True))
     refresh_holders(uow.session, meeting)
     voted = {seat for item in meeting.items if (resolution := item.resolution) for seat in resolution.attending}
@@ -81,9 +76,9 @@ def record_attendance(uow: UnitOfWork, meeting_id: int, attendance: Attendance, 
     meeting.chair = attendance.chair
 
 
-def save_notes(uow: UnitOfWork, meeting_id: int, item_id: int, notes: Notes, *, seen: str | None = None) -> None:
+def save_notes(uow: UnitOfWork, meeting_id: int, item_id: int, notes: Notes) -> None:
     """Save an item's notes. After its resolution, only the discussion and the dissent change."""
-    meeting, item = _writable_item(uow, meeting_id, item_id, seen)
+    meeting, item = _writable_item(uow, meeting_id, item_id)
     discussion = validate_text(notes.discussion, "discussion")
     dissent = validate_text(notes.dissent, "dissent")
     item.discussion = discussion
@@ -97,7 +92,7 @@ def correct_vote(uow: UnitOfWork, meeting_id: int, item_id: int, notes: Notes, v
 
     The resolution must keep its quorum and majority among the members who attended at the time.
     """
-    meeting, item = _writable_item(uow, meeting_id, item_id, None)
+    meeting, item = _writable_item(uow, meeting_id, item_id)
     if (resolution := item.resolution) is None:
         raise errors.WrongStage
     before = _vote_record(item)
@@ -146,7 +141,7 @@ def resolve(
 
     `answers` holds the `outcome` and the other answers to the task's form. Without `votes`, nobody objected.
     """
-    meeting, item = _writable_item(uow, meeting_id, item_id, None)
+    meeting, item = _writable_item(uow, meeting_id, item_id)
     pending_item = pending_items_of(uow, meeting).get(item.id)
     task = _lock_task(uow, pending_item)
     ensure_possible(why_not_resolve(meeting, item, pending_item_version(uow, pending_item) if pending_item else None))
@@ -180,12 +175,9 @@ def resolve(
         uow.tasks.complete(task.id, {"note": f"มติที่ประชุมครั้งที่ {meeting.number}: {label}"})
 
 
-def _writable_item(uow: UnitOfWork, meeting_id: int, item_id: int, seen: str | None) -> tuple[Meeting, AgendaItem]:
+def _writable_item(uow: UnitOfWork, meeting_id: int, item_id: int) -> tuple[Meeting, AgendaItem]:
     meeting = lock_meeting_at_step(uow, meeting_id, HOLD)
-    item = get_agenda_item(meeting, item_id)
-    if seen not in {None, meeting.item_hash(item)}:
-        raise errors.PageOutdated
-    return meeting, item
+    return meeting, get_agenda_item(meeting, item_id)
 
 
 def _lock_task(uow: UnitOfWork, pending_item: PendingItem | None) -> Task | None:

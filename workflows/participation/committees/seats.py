@@ -20,7 +20,7 @@ from workflows.core.thai import tidy
 from workflows.imports.readers.formats.quoting import RecordSplitter
 from workflows.organization.geography import clusters
 from workflows.organization.models import Unit
-from workflows.participation.committees.errors import InvalidEntry, InvalidSeats, PageOutdated
+from workflows.participation.committees.errors import InvalidEntry, InvalidSeats
 from workflows.participation.committees.models import OPEN_STAGES, Committee, Meeting, Member, Seat
 from workflows.participation.committees.quorum_and_votes import Presence, Rules
 from workflows.participation.committees.seat_holders import held_seats
@@ -70,13 +70,8 @@ def lock_committee(uow: Context, unit: str) -> Committee | None:
     return committee
 
 
-def save_committee(
-    uow: Context, unit: str, seats: Sequence[tuple[str, str]], rules: Rules, *, seen: str | None = None
-) -> None:
-    """Replace the seats and rules of a committee, and of its open meetings that have no resolution.
-
-    `seen` is the hash of the seats and rules when the user loaded the page.
-    """
+def save_committee(uow: Context, unit: str, seats: Sequence[tuple[str, str]], rules: Rules) -> None:
+    """Replace the seats and rules of a committee, and of its open meetings that have no resolution."""
     access_of(uow).require_write(unit)
     if not MIN_SEATS <= len(seats) <= MAX_SEATS:
         raise InvalidSeats(field="seats")
@@ -84,10 +79,7 @@ def save_committee(
         raise InvalidSeats(field="seats")
     if not 0 <= rules.notice_days <= MAX_NOTICE_DAYS:
         raise InvalidEntry(field="notice_days")
-    committee = lock_committee(uow, unit)
-    if committee and seen not in {None, committee.content_hash}:
-        raise PageOutdated
-    committee = committee or Committee(unit=unit)
+    committee = lock_committee(uow, unit) or Committee(unit=unit)
     committee.settings = dump_payload(rules)
     references = {seat.title: seat.reference for seat in committee.seats}
     committee.seats = [Seat(title=title, holder=holder, reference=references.get(title)) for title, holder in seats]

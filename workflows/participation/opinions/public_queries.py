@@ -375,7 +375,7 @@ def find_forum(read: UnitOfWork, round_: Round) -> Forum | None:
         place=PUBLIC_VENUE.mask(place),
         is_online=is_online,
         is_over=is_over,
-        notes=forum_notes_of(read.session, round_)[0],
+        notes=forum_notes_of(read.session, round_),
         corrections=public_corrections,
         has_private_correction=len(public_corrections) < len(corrections),
     )

@@ -10,7 +10,7 @@ from workflows.budget.ledger.command_support import checked_text
 from workflows.core.calendar import day_of
 from workflows.core.database.command_context import Context
 from workflows.organization.approvals.commands import Attachment
-from workflows.participation.partnerships.errors import PartnershipChanged, ProofMissing
+from workflows.participation.partnerships.errors import ProofMissing
 from workflows.participation.partnerships.models import Partnership, PartnershipEvent, ProofFile
 from workflows.participation.partnerships.permissions import access_of
 from workflows.participation.partnerships.queries import readable_partnership
@@ -26,11 +26,8 @@ class Proof:
     file: Attachment | None = None
 
 
-def lock_partnership(uow: UnitOfWork, partnership_id: int, seen: int | None = None) -> Partnership:
-    """Lock and return a partnership that the actor may read. Its process instance is locked first.
-
-    `seen` is the revision that the user's form showed.
-    """
+def lock_partnership(uow: UnitOfWork, partnership_id: int) -> Partnership:
+    """Lock and return a partnership that the actor may read. Its process instance is locked first."""
     session = uow.session
     partnership = readable_partnership(session, partnership_id, access_of(uow))
     uow.instances.hold(partnership.instance_id)
@@ -39,8 +36,6 @@ def lock_partnership(uow: UnitOfWork, partnership_id: int, seen: int | None = No
         session.expire(commitment)
     session.expire(partnership)
     session.refresh(partnership, with_for_update={"key_share": True})
-    if seen not in {None, partnership.revision}:
-        raise PartnershipChanged
     return partnership
 
 
@@ -60,7 +55,7 @@ def store_proof(uow: UnitOfWork, partnership: Partnership, proof: Proof, *, is_a
 
 
 def record_event(uow: Context, partnership: Partnership, action: str, *lines: str) -> None:
-    """Add an entry to the history, and increase the revision so that open forms become outdated."""
+    """Add an entry to the history, and increase the revision."""
     partnership.revision += 1
     author = {"recorded_by": uow.actor.id, "capacity": uow.actor.capacity or "", "recorded_at": uow.now}
     detail = "\n".join(filter(None, lines))

@@ -1,8 +1,7 @@
 """Records, corrects, signs and closes a unit's agreements with partner organisations.
 
 The planners do so, and the process diagram says who signs. An agreement (`Partnership`) has commitments, which are the
-partners' promises of money or help. `AGREEMENT` connects it to its process. A `seen` parameter is the revision that the
-user's form showed, so that a stale form is refused.
+partners' promises of money or help. `AGREEMENT` connects it to its process.
 """
 
 from __future__ import annotations
@@ -62,9 +61,9 @@ def why_not_edit(partnership: Partnership) -> DomainError | None:
     return None if partnership.state in {*UNSIGNED_STATES, State.ACTIVE} else PartnershipChanged()
 
 
-def resubmit(uow: UnitOfWork, partnership_id: int, terms: AgreementTerms, *, seen: int | None = None) -> None:
+def resubmit(uow: UnitOfWork, partnership_id: int, terms: AgreementTerms) -> None:
     """Change an unsigned agreement. The committee gets a new task, so that it never approves terms unseen."""
-    partnership = _lock_for_editing(uow, partnership_id, *UNSIGNED_STATES, seen=seen)
+    partnership = _lock_for_editing(uow, partnership_id, *UNSIGNED_STATES)
     write_terms(uow, partnership, terms, {})
     partnership.decided_on = None
     record_event(uow, partnership, "proposed", *_history_lines(partnership))
@@ -101,17 +100,9 @@ def sign(uow: UnitOfWork, partnership_id: int, signature: Proof) -> None:
     tasks.update_tasks(uow, partnership)
 
 
-def correct(
-    uow: UnitOfWork,
-    partnership_id: int,
-    terms: AgreementTerms,
-    signature: Proof,
-    reason: str,
-    *,
-    seen: int | None = None,
-) -> None:
+def correct(uow: UnitOfWork, partnership_id: int, terms: AgreementTerms, signature: Proof, reason: str) -> None:
     """Correct or amend a signed agreement. The history keeps the reason and the earlier terms."""
-    partnership = _lock_for_editing(uow, partnership_id, State.ACTIVE, seen=seen)
+    partnership = _lock_for_editing(uow, partnership_id, State.ACTIVE)
     reason = checked_text(reason, "reason", required=True)
     before = _history_lines(partnership)
     earlier_assignments = {
@@ -176,8 +167,8 @@ def withdraw(uow: UnitOfWork, partnership_id: int, reason: str) -> None:
     tasks.update_tasks(uow, partnership)
 
 
-def _lock_for_editing(uow: UnitOfWork, partnership_id: int, *states: State, seen: int | None = None) -> Partnership:
-    partnership = lock_partnership(uow, partnership_id, seen)
+def _lock_for_editing(uow: UnitOfWork, partnership_id: int, *states: State) -> Partnership:
+    partnership = lock_partnership(uow, partnership_id)
     access_of(uow).require_write(partnership.unit)
     if partnership.state not in states:
         raise PartnershipChanged

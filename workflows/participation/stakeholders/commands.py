@@ -23,7 +23,6 @@ from workflows.participation.stakeholders.classification import sector_of
 from workflows.participation.stakeholders.errors import (
     InvalidStakeholder,
     OfficeManaged,
-    StakeholderChanged,
     StakeholderExists,
 )
 from workflows.participation.stakeholders.permissions import access_of
@@ -79,16 +78,12 @@ def register_offices(uow: UnitOfWork, unit: str, province: str, names: Sequence[
     return codes
 
 
-def edit(uow: UnitOfWork, unit: str, code: str, values: Mapping[str, str], *, shown: str | None) -> None:
-    """Change an entry. `shown` is the `entry_version` of the entry that the user saw."""
+def edit(uow: UnitOfWork, unit: str, code: str, values: Mapping[str, str]) -> None:
+    """Change an entry."""
     register, office = lock_entry(uow, unit, code)
     values = {field: tidy(value) for field, value in values.items()}
     entry = register.entry(office)
     validate(values, register.province)
-    if shown not in {None, entry_version(entry)} and any(
-        getattr(entry, field) != value for field, value in values.items()
-    ):
-        raise StakeholderChanged
     if (name := values.get("name", entry.name)) != entry.name:
         if not may_rename(uow.session, entry):
             raise OfficeManaged(field="name")

@@ -100,7 +100,6 @@ def save_question(
     new_question: SurveyQuestion,
     *,
     position: int,
-    revision: int | None,
     confirmed: str = "",
 ) -> None:
     """Change a question, or add one if its key is 0. An answered question can be reworded and get more options.
@@ -109,7 +108,7 @@ def save_question(
         OptionsReworded: The meaning of earlier replies may change. To accept this, pass the error's `version` as
             `confirmed`.
     """
-    survey = lock_survey(uow, survey_id, revision)
+    survey = lock_survey(uow, survey_id)
     if new_question.kind is QuestionKind.TEXT:
         new_question = replace(new_question, options=(), has_other=False)
     elif new_question.kind is QuestionKind.RATING:
@@ -138,9 +137,9 @@ def save_question(
     set_questions(survey, questions)
 
 
-def remove_question(uow: UnitOfWork, survey_id: int, key: int, *, revision: int | None) -> None:
+def remove_question(uow: UnitOfWork, survey_id: int, key: int) -> None:
     """Remove a question that nobody has answered."""
-    survey = lock_survey(uow, survey_id, revision)
+    survey = lock_survey(uow, survey_id)
     _require_unanswered(uow, survey, key)
     set_questions(survey, [question for question in survey.questions if question.key != key])
     survey.revision = max(survey.revision, key)  # keeps `next_key` above the removed key

@@ -10,6 +10,7 @@ from playwright.sync_api import Page, expect
 from engine import SYSTEM, DiagramSteps
 from tests.support.pages.browser import ConsoleErrors, edit_new_draft, select_element, violations
 from tests.support.pages.diagram_editor import open_more
+from tests.support.pages.edit_forms import send_edit_form
 from tests.support.web import Office
 from workflows.processes.definitions import bundle
 
@@ -108,7 +109,7 @@ def _control_f_in_thai(desk: Page) -> None:
 def test_roles_come_from_results_follow_lanes_and_are_renamed(desk: Page, address: str, office: Office) -> None:
     renamed = {"v:name_th": "ผู้บริหารสูงสุด", "v:name_en": "Chief executive", "v:reason": "ตามคำสั่งใหม่"}
     admin = office.browser("admin")
-    assert admin.post("/processes/roles/governor", renamed).status_code == 303
+    assert send_edit_form(admin, "/processes/roles/governor", renamed).status_code == 303
     draft = edit_new_draft(desk, address, office, bundle("provincial-plan"))
     expect(desk.locator('.djs-element[data-element-id="lane_governor"]').first).to_have_text("ผู้บริหารสูงสุด")
     complaints, state, strays = ConsoleErrors(desk), desk.locator("[data-save-state]"), desk.locator("[data-stray]")

@@ -5,6 +5,7 @@ from functools import partial
 import pytest
 from sqlalchemy import event, select
 
+from tests.support.core.task_forms import date_fields
 from tests.support.pages.form_users import text_at_xpath
 from tests.support.participation.opinion_pages import DESK, OpinionRegisterClient
 from tests.support.participation.opinions import WEIR, enter_opinions, group_opinions, round_transaction, uid_of
@@ -240,7 +241,7 @@ def test_an_older_page_does_not_recall_a_topic_from_another_office(hearing):
     path = f"/topics/{group_opinions(hearing, 'ฝาย', enter_opinions(hearing, 'ขอฝาย'))}"
     page = desk.open(path)
     first, second = page.xpath("//*[@name='v:position']/option[@value!='']/@value")[:2]
-    due = {"v:due": hearing.day(3).isoformat(), "v:due:day": []}
+    due = date_fields("due", hearing.day(3))
     older = desk.send(page, "/office", **due, **{"v:position": first})
     desk.send(older, "/office", **due, **{"v:position": second})
 

@@ -1,6 +1,5 @@
 """What an edit form does when a colleague has saved the same record, shown on surveys and partnerships."""
 
-import datetime as dt
 from contextlib import closing
 from decimal import Decimal
 
@@ -10,7 +9,7 @@ from lxml import html
 from tests.support.budget.project_changes import ChangeOffice
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
 from tests.support.participation.partnerships import pledge, proposed
-from web.core.record_forms import Day, Form, Text
+from web.core.record_forms import Form, Text
 from web.core.record_forms.versions import digest
 from web.participation.partnerships.forms import AgreementFields
 from workflows.participation.partnerships.models import Commitment, Partnership
@@ -108,28 +107,81 @@ def test_a_second_change_after_a_conflict_is_shown_too(planner):
     assert again.send().status_code == 409
 
 
-def test_a_field_that_the_page_did_not_have_keeps_its_value(office, planner):
-    introduction = office.rows(Survey)[0].introduction
-    older = OpenForm(planner, SETTINGS, "title")
+def without_versions(form):
+    return {name: None for name in form.values if name.startswith("version:")}
 
-    assert older.send({"introduction": None, "version:introduction": None, "title": "ชื่อใหม่"}).status_code == 303
-    assert [(survey.title, survey.introduction) for survey in office.rows(Survey)] == [("ชื่อใหม่", introduction)]
+
+def test_a_form_without_versions_is_refused_and_shows_what_is_stored(office, planner):
+    theirs, mine = copies(planner, SETTINGS, "title")
+    theirs.send({"title": "ชื่อของเพื่อน"})
+    refused = mine.send(without_versions(mine) | {"title": "ชื่อของฉัน"})
+
+    assert (refused.status_code, office.rows(Survey)[0].title) == (409, "ชื่อของเพื่อน")
+    assert "ยังไม่ได้บันทึก" in refused.text
+    assert html.fromstring(refused.text).xpath("//*[contains(@class, 'has-error')]//input/@value") == ["ชื่อของฉัน"]
+    assert "“ชื่อของเพื่อน”" in refused.text
+    assert OpenForm(planner, refused, "title").send().status_code == 303
+    assert office.rows(Survey)[0].title == "ชื่อของฉัน"
+
+
+def test_a_change_after_a_form_was_refused_for_its_versions_is_a_conflict(planner):
+    theirs, mine = copies(planner, SETTINGS, "title")
+    again = OpenForm(planner, mine.send(without_versions(mine) | {"title": "ชื่อของฉัน"}), "title")
+    theirs.send({"title": "ชื่อของเพื่อน"})
+
+    assert again.send().status_code == 409
+
+
+def test_an_invalid_form_without_versions_shows_what_is_stored_too(planner):
+    theirs, mine = copies(planner, SETTINGS, "title")
+    theirs.send({"title": "ชื่อของเพื่อน"})
+    refused = mine.send(without_versions(mine) | {"smallest_group": "1"})
+
+    assert (refused.status_code, "“ชื่อของเพื่อน”" in refused.text) == (422, True)
+
+
+def test_a_field_that_the_page_did_not_have_comes_back_with_its_stored_value(office, planner):
+    theirs, mine = copies(planner, SETTINGS, "title")
+    theirs.send({"introduction": "คำชี้แจงของเพื่อน", "smallest_group": "7"})
+    refused = mine.send({"introduction": None, "version:introduction": None, "title": "ชื่อใหม่"})
+
+    assert refused.status_code == 409
+    assert OpenForm(planner, refused, "title").send().status_code == 303
+    (survey,) = office.rows(Survey)
+    assert (survey.title, survey.introduction, survey.smallest_group) == ("ชื่อใหม่", "คำชี้แจงของเพื่อน", 7)
+
+
+def test_rows_without_versions_keep_their_entries_and_show_the_stored_rows(office, planner):
+    theirs, mine = copies(planner, AGREEMENT, "v:title")
+    theirs.send({"v:commitments:s1:description": "ปูนซีเมนต์"})
+    refused = mine.send(without_versions(mine) | with_new_row(mine))
+
+    assert (refused.status_code, "ปูนซีเมนต์" in refused.text, len(commitments(office))) == (409, True, 2)
+    assert OpenForm(planner, refused, "v:title").send().status_code == 303
+    assert commitments(office) == [(1, "ท่อ", 500_000_00), (2, "ปูน", 500_000_00), (3, "สมทบค่าแรง", 7_000_00)]
+
+
+def test_rows_that_were_not_sent_stay(office, planner):
+    stored = commitments(office)
+    refused = planner.post(AGREEMENT, {"v:title": "ชื่อใหม่"})
+
+    assert refused.status_code == 409
+    assert OpenForm(planner, refused, "v:title").send().status_code == 303
+    assert (office.rows(Partnership)[0].title, commitments(office)) == ("ชื่อใหม่", stored)
+
+
+def test_a_record_is_not_removed_by_a_form_without_versions(office, planner):
+    refused = planner.post(f"{SETTINGS}/6", {"remove": "1"})
+
+    assert (refused.status_code, len(office.rows(Survey)[0].questions)) == (409, 6)
+    assert OpenForm(planner, refused, "text").send({"remove": "1"}).status_code == 303
+    assert len(office.rows(Survey)[0].questions) == 5
 
 
 def test_a_browser_does_not_restore_old_entries_beside_new_versions(planner):
     (form,) = html.fromstring(planner.get(SETTINGS).text).xpath("//form[.//*[@name='version:title']]")
 
     assert form.get("autocomplete") == "off"
-
-
-def test_an_older_client_is_checked_by_its_revision(office, planner):
-    values = {"title": "ชื่อใหม่", "introduction": "", "smallest_group": "5"}
-    revision = office.rows(Survey)[0].revision
-
-    assert planner.post(SETTINGS, values | {"revision": revision}).status_code == 303
-    refused = planner.post(SETTINGS, values | {"revision": revision, "title": "ชื่อที่สอง"})
-    assert refused.status_code == 409
-    assert OpenForm(planner, refused, "title").send().status_code == 409
 
 
 def test_a_form_that_does_not_merge_shows_every_change(office, planner):
@@ -239,16 +291,6 @@ def test_a_new_text_column_needs_one_line_of_the_form(office, planner, monkeypat
     assert office.rows(Partnership)[0].result == "ของฉัน"
 
 
-@pytest.mark.parametrize(("sent", "day"), [("2026-11-24", dt.date(2026, 11, 24)), ("24/11", None)])
-def test_a_day_accepts_an_iso_date_from_an_older_client(office, sent, day):
-    class DatedForm(Form):
-        due = Day("Due")
-
-    with office.app.test_request_context(method="POST", data={"due": sent}):
-        form = DatedForm()
-        assert (form.due if form.validate() else None) == day
-
-
 def test_a_field_cannot_hide_a_member_of_the_form():
     with pytest.raises(TypeError, match="status"):
         type("StatusForm", (Form,), {"status": Text("Status", limit=10)})
@@ -279,4 +321,3 @@ def test_a_question_that_a_colleague_removed_keeps_its_text_and_can_be_added_aga
     added, *others = office.rows(Survey)[0].questions
     assert (added.text, added.options, others) == ("คำถามของฉัน", ("น้ำ", "ถนน"), remaining)
     assert planner.get(f"{SETTINGS}/1").status_code == 404
-    assert planner.post(f"{SETTINGS}/1", {"text": "คำถามของฉัน"}).status_code == 404

@@ -11,6 +11,7 @@ from lxml import html
 
 from engine import SYSTEM
 from tests.support.organization.staffed_installation import PLANNERS, StaffedInstallation, code_in, set_password
+from tests.support.organization.staffing_forms import staffing_inputs
 from tests.support.servers.smtp_process import SmtpProcess
 from tests.support.web import PASSWORD
 from workflows.core.calendar import day_of, moment_of
@@ -126,7 +127,7 @@ def test_a_slip_names_what_goes_on_working_and_a_changed_address_what_works_now(
     assert set_password(staffed.visitor(), code) == 303
 
     form = {"act": "correct", "v:name": "นางสาวกานดา ใจดี", "v:email": ""}
-    page = admin.post("/people/kanda", form, follow_redirects=True).text
+    page = admin.post("/people/kanda", staffing_inputs(admin, "/people/kanda", form), follow_redirects=True).text
 
     assert f"เข้าสู่ระบบด้วยชื่อ {login}" in page
     assert staffed.visitor().post("/sign-in", {"login": login, "password": PASSWORD}).status_code == 303

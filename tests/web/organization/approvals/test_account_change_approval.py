@@ -14,6 +14,7 @@ from tests.support.organization.approvals import ALONE, WAS_ALONE
 from tests.support.organization.change_forms import differences
 from tests.support.organization.demo_people import AUDITOR, DEPUTY, GOVERNOR, HEAD
 from tests.support.organization.staff_list_pages import fields, send, workbook
+from tests.support.organization.staffing_forms import send_staffing_form, undoing
 from tests.support.pages.page_text import words
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.plan_pages import upload
@@ -90,7 +91,7 @@ def test_the_address_of_an_account_in_use_is_changed_by_two_also_while_it_is_clo
     before, asker = kept(two, address), two.browser(who)
     form = {"act": "correct", "v:name": name(two, GOVERNOR), "v:email": "mine@example.go.th"}
 
-    assert asker.get(asker.post(f"/people/{GOVERNOR}", form).location).status_code == 200
+    assert asker.get(send_staffing_form(asker, f"/people/{GOVERNOR}", form).location).status_code == 200
     assert kept(two, address) == before
     assert "mine@example.go.th" in second.get("/approvals/1").text
     second.post("/approvals/1/approved")
@@ -135,12 +136,11 @@ def test_no_page_makes_an_administrator_the_only_one_without_the_other(two, firs
         (f"/users/{account(two, SECOND)}/closed", {"closed": "1", "reason": "ลาศึกษาต่อ"}),
         ("/positions/system_admin@TH", {"act": "end", "which": f"holding:{held}", **why}),
         (person, {"act": "leave", **date_fields("end", TODAY.replace(day=13)), **why}),
-        (person, {"act": "anything", **date_fields("end", TODAY.replace(day=12)), **why}),
-        (person, {"act": "call_off", "which": held}),
+        undoing(held),
         (person, {"act": "term", "which": held, **date_fields("start", TODAY.replace(month=12))}),
     ]
 
-    asked = [first.post(address, form).location for address, form in ways]
+    asked = [send_staffing_form(first, address, form).location for address, form in ways]
 
     assert asked == [f"/approvals/{number}" for number in range(1, len(ways) + 1)]
     assert not is_alone(two)
@@ -250,7 +250,9 @@ def test_an_office_with_people_in_it_is_closed_by_two(two, first, second) -> Non
     )
     position = kept(two, held)[0]
 
-    asked = first.post(f"/offices/{position.partition('@')[2]}", {"act": "close", "v:reason": "ยุบ"}).location
+    asked = send_staffing_form(
+        first, f"/offices/{position.partition('@')[2]}", {"act": "close", "v:reason": "ยุบ"}
+    ).location
 
     assert position in kept(two, held)
     second.post(f"{asked}/approved")

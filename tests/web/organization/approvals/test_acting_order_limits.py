@@ -28,6 +28,7 @@ from tests.support.organization.appointments import (
     without_orders,
 )
 from tests.support.organization.demo_people import AUDITOR, DEPUTY, GOVERNOR, HEAD
+from tests.support.organization.staffing_forms import send_staffing_form, staffing_inputs
 from tests.support.pages.page_text import words
 from tests.support.product import Product
 from workflows.notifications.models import Delivery, Notification
@@ -79,7 +80,7 @@ def shorten(product: Product, person: str, position: str, days: int | None) -> N
     )
     last = date_fields("end", TODAY + (days or 0) * DAY)
     sent = dict(form.form_values()) | (dict.fromkeys(last, "") if days is None else last)
-    assert governor.post(f"/people/{person}", sent).status_code == 303
+    assert send_staffing_form(governor, f"/people/{person}", sent).status_code == 303
 
 
 def test_an_order_ends_with_a_shortened_term_without_any_worker_and_comes_back_with_it(two) -> None:
@@ -217,6 +218,7 @@ def test_who_is_said_to_have_left_hears_of_it_and_of_its_undoing(two, second) ->
         uow.session.get_one(Person, person).email = "officer@example.go.th"
     assert "มีผลเมื่อผู้ดูแลระบบอนุมัติแล้ว" in head.get(f"/people/{person}").text
     form = {"act": "leave", "v:reason": "ลาออก", **date_fields("end", TODAY - DAY)}
+    form = staffing_inputs(head, f"/people/{person}", form)
     (sure,) = html.fromstring(head.post(f"/people/{person}", form).text).xpath('//input[@name="sure"]')
     mails = select(Delivery.id).where(Delivery.person_id == person)
     assert head.post(f"/people/{person}", form | {sure.name: sure.get("value")}).status_code == 303

@@ -13,6 +13,8 @@ from tests.support.organization.appointments import AGENCY, DAY, FIRST_DAY, LAST
 from tests.support.organization.approvals import ALONE, approve, asked_as, day_off, days_off, waiting
 from tests.support.organization.change_forms import differences
 from tests.support.organization.demo_people import HEAD, PLANNER
+from tests.support.organization.staffing_forms import send_staffing_form, undoing
+from tests.support.pages.edit_forms import send_edit_form
 from tests.support.pages.page_text import words
 from tests.support.product import Product
 from tests.support.web import Browser
@@ -39,15 +41,15 @@ def days(product: Product, holding: int) -> tuple[dt.date, dt.date]:
 def test_a_head_shortens_and_lengthens_a_term_outside_with_an_administrator(two: Product, second: Browser) -> None:
     governor, (page, holding), (own_page, own) = two.browser(GOVERNOR), placed(two), placed(two, INSIDE)
 
-    governor.post(own_page, term(own, FIRST_DAY - DAY, LAST_DAY + DAY))
-    governor.post(own_page, term(own, FIRST_DAY - DAY, LAST_DAY - DAY))
+    send_staffing_form(governor, own_page, term(own, FIRST_DAY - DAY, LAST_DAY + DAY))
+    send_staffing_form(governor, own_page, term(own, FIRST_DAY - DAY, LAST_DAY - DAY))
     assert (days(two, own), waiting(two)) == ((FIRST_DAY - DAY, LAST_DAY - DAY), [])
-    governor.post(page, term(holding, FIRST_DAY + DAY, LAST_DAY - DAY))
+    send_staffing_form(governor, page, term(holding, FIRST_DAY + DAY, LAST_DAY - DAY))
     assert days(two, holding) == (FIRST_DAY, LAST_DAY)
     approve(two, second, "dismiss")
     before = FIRST_DAY + DAY, LAST_DAY - DAY
     for longer in ((FIRST_DAY, LAST_DAY - DAY), (FIRST_DAY, LAST_DAY)):
-        governor.post(page, term(holding, *longer))
+        send_staffing_form(governor, page, term(holding, *longer))
         assert days(two, holding) == before
         approve(two, second)
         assert days(two, holding) == (before := longer)
@@ -55,8 +57,10 @@ def test_a_head_shortens_and_lengthens_a_term_outside_with_an_administrator(two:
     with two.engine.unit_of_work() as uow:
         start = moment_of(LAST_DAY + DAY, dt.time())
         next_one = appoint(uow.session, PLANNER, AGENCY, start=start, replaces=holding, actor=SYSTEM, now=uow.now).id
-    governor.post(
-        f"/people/{PLANNER}", {"act": "term", "which": str(next_one), **date_fields("start", LAST_DAY + 9 * DAY)}
+    send_staffing_form(
+        governor,
+        f"/people/{PLANNER}",
+        {"act": "term", "which": str(next_one), **date_fields("start", LAST_DAY + 9 * DAY)},
     )
     assert days(two, holding) == before, "a successor who comes later would keep the other one there"
     approve(two, second)
@@ -77,11 +81,12 @@ def test_an_end_a_leaving_and_a_move_are_made_and_taken_back_outside_by_two(two:
         ),
     ]
     for address, ends, back in ways:
-        assert governor.post(address, ends | why).status_code == 303
+        assert send_staffing_form(governor, address, ends | why).status_code == 303
         assert days(two, holding) == (FIRST_DAY, LAST_DAY), back
         approve(two, second, "dismiss")
         two.clock.advance(seconds=1)
-        governor.post(page, {"act": back, "which": str(held(two, page.split("/")[-1]).get(INSIDE, holding))})
+        which = held(two, page.split("/")[-1]).get(INSIDE, holding)
+        governor.post(*(undoing(which) if back == "call_off" else (page, {"act": back, "which": str(which)})))
 
         assert days(two, holding)[1] <= TODAY + DAY, back
         assert agency.split()[0] in approve(two, second), "whoever approves reads which position goes on"
@@ -90,7 +95,7 @@ def test_an_end_a_leaving_and_a_move_are_made_and_taken_back_outside_by_two(two:
     comes = {"v:person": page.split("/")[-1], "v:present": "leaves", **date_fields("start", TODAY + DAY), **why}
     governor.post("/offices/TH-52/people/new", comes | {"v:position": INSIDE})
     governor.post(f"/positions/{INSIDE}/successor", comes)
-    governor.post(f"/offices/{AGENCY.partition('@')[2]}", {"act": "close", **why})
+    send_staffing_form(governor, f"/offices/{AGENCY.partition('@')[2]}", {"act": "close", **why})
     assert (asked_as(two), days(two, holding)) == (["dismiss"] * 3, (FIRST_DAY, LAST_DAY))
 
 
@@ -102,7 +107,9 @@ def test_the_place_of_a_holder_outside_is_not_given_away_by_another_address(two:
             return [read.session.get_one(Person, page.split("/")[-1]).email for page in pages]
 
     for number, page in enumerate(pages):
-        head.post(page, {"act": "correct", "v:name": "นางอื่น สมมติ", "v:email": f"other{number}@example.go.th"})
+        send_staffing_form(
+            head, page, {"act": "correct", "v:name": "นางอื่น สมมติ", "v:email": f"other{number}@example.go.th"}
+        )
 
     assert addresses() == [None, "other1@example.go.th"]
     assert "นายวาระ สมมติ (สำนักงาน" in approve(two, second)
@@ -111,13 +118,13 @@ def test_the_place_of_a_holder_outside_is_not_given_away_by_another_address(two:
 
 def test_a_head_renames_alone_only_those_below_in_the_own_office(two: Product, second: Browser) -> None:
     head, renaming = two.browser(HEAD), {"act": "correct", "v:name": "นางอื่น สมมติ"}
-    below = head.post(placed(two, "province_strategy@TH-52")[0], renaming)
+    below = send_staffing_form(head, placed(two, "province_strategy@TH-52")[0], renaming)
     assert "แก้ไขชื่อแล้ว" in head.get(below.location).text
     assert asked_as(two) == []
 
     for position in (AGENCY, "deputy_governor@TH-52"):
         page = placed(two, position)[0]
-        head.post(page, renaming)
+        send_staffing_form(head, page, renaming)
         assert ">นายวาระ สมมติ</h1>" in head.get(page).text
         assert ") → นางอื่น สมมติ" in approve(two, second)
         assert ">นางอื่น สมมติ</h1>" in head.get(page).text
@@ -217,8 +224,8 @@ def test_reminders_do_not_go_by_fewer_repetitions_nor_behind_another_ladder(two:
         assign_escalation_policy(uow.session, PolicyTarget(role="agency"), "often", **said)
     once = {"v:rungs:row": "n0", "v:rungs:n0:days": "1", "v:rungs:n0:tells": "owner", "v:title": "ถี่"}
 
-    first.post("/ladders/often", {**once, "v:reason": "พอแล้ว"})
-    first.post("/ladders/uses", {"v:step": "provincial-plan", "v:ladder": "default", "v:reason": "พอแล้ว"})
+    send_edit_form(first, "/ladders/often", {**once, "v:reason": "พอแล้ว"})
+    send_edit_form(first, "/ladders", {"v:step": "provincial-plan", "v:ladder": "default", "v:reason": "พอแล้ว"})
 
     with two.engine.reading() as read:
         ladder = read_escalation_policies(read.session).policy_for("provincial-plan", "return_data", "agency")

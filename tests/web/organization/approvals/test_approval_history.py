@@ -14,6 +14,7 @@ from tests.support.deadlines.calendar_forms import REISSUE, shown_effects, wante
 from tests.support.organization.appointments import POSITION, TODAY, holding, kept, name, order
 from tests.support.organization.approvals import ask_for, send_text
 from tests.support.organization.demo_people import AUDITOR, DEPUTY, GOVERNOR, HEAD
+from tests.support.organization.staffing_forms import send_staffing_form
 from tests.support.pages.page_text import words
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.plan_pages import upload
@@ -51,7 +52,7 @@ def test_ends_and_changes_by_two_name_both(two, first, second) -> None:
     at_once = {"act": "end", "which": f"holding:{holding(two, GOVERNOR, 'governor@TH-52')}", "v:reason": "ย้าย"}
     later = {"act": "leave", "v:reason": "ลาออก", **date_fields("end", TODAY + dt.timedelta(days=9))}
     for page, form in ((POSITION, at_once), (f"/people/{HEAD}", later)):
-        second.post(f"{first.post(page, form).location}/approved")
+        second.post(f"{send_staffing_form(first, page, form).location}/approved")
         two.clock.advance(seconds=1)
     second.post(f"{send_text(first, 'เรียน ท่าน')}/approved")
     ask_for(first, "free")

@@ -16,6 +16,7 @@ from tests.support.organization.staff_list_pages import (
     send,
     workbook,
 )
+from tests.support.pages.edit_forms import send_edit_form
 from tests.support.pages.page_text import words
 from web.administration.operations import approvals
 from web.core.forms.change_commands import ACTION_LABELS
@@ -80,10 +81,10 @@ def test_a_large_request_is_checked_on_approval_but_not_on_a_page_view(two, firs
 
 def test_a_level_names_its_stop_condition_and_only_the_difference_is_highlighted(first, second):
     form = {**LEVEL, "v:title": "<b>เกณฑ์"}
-    second.post(first.post("/ladders/default", form).location + "/approved")
+    second.post(send_edit_form(first, "/ladders/default", form).location + "/approved")
 
     more = {"v:rungs:n0:until": "taken", "v:rungs:n0:channels": "line"}
-    page = second.get(first.post("/ladders/default", form | more).location)
+    page = second.get(send_edit_form(first, "/ladders/default", form | more).location)
 
     assert texts(page, "//ins | //del") == ["; หยุดแจ้งเมื่อมีผู้รับงานแล้ว; ช่องทาง: LINE"]
     assert differences(second.get("/approvals/1").text)[0][2] == "<b>เกณฑ์"
@@ -105,7 +106,7 @@ def test_the_inbox_counts_requests_and_their_titles_name_the_action(two, first, 
 
 
 def test_an_outdated_request_says_so_first_and_closing_it_notifies_the_requester(two, first, second):
-    asked, other = (first.post("/ladders/default", {**LEVEL, "v:title": title}).location for title in "กข")
+    asked, other = (send_edit_form(first, "/ladders/default", {**LEVEL, "v:title": title}).location for title in "กข")
     assert second.post(f"{asked}/refused", {"outdated": "1"}).status_code == 422
     second.post(f"{other}/approved")
 

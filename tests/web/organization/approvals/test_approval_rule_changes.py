@@ -11,6 +11,8 @@ from tests.support.core.task_forms import date_fields
 from tests.support.organization.appointments import POSITION, TODAY, account, kept, name, order
 from tests.support.organization.approvals import ALONE
 from tests.support.organization.demo_people import GOVERNOR, HEAD
+from tests.support.organization.staffing_forms import send_staffing_form
+from tests.support.pages.edit_forms import send_edit_form
 from tests.support.pages.page_text import words
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.plan_pages import upload
@@ -44,7 +46,9 @@ def test_a_signature_keeps_the_name_of_its_time_and_who_is_renamed_is_told(two) 
 
     for other in ("นายคนกลาง ระหว่างทาง", "นายคนอื่น ไม่ได้ลงนาม"):
         form = {"act": "correct", "v:name": other, "v:email": address or ""}
-        two.browser(SECOND).post(two.browser(FIRST).post(f"/people/{GOVERNOR}", form).location + "/approved")
+        two.browser(SECOND).post(
+            send_staffing_form(two.browser(FIRST), f"/people/{GOVERNOR}", form).location + "/approved"
+        )
 
     governor, history = two.browser(GOVERNOR), f"/plans/{LAMPANG}?tab=history"
     both = f"{signer} (ปัจจุบันชื่อ นายคนอื่น ไม่ได้ลงนาม)"
@@ -61,7 +65,7 @@ def test_a_signature_keeps_the_name_of_its_time_and_who_is_renamed_is_told(two) 
 def test_the_rule_is_lowered_for_nobody_until_the_second_agrees_and_then_forms_say_so(two) -> None:
     first, second = two.browser(FIRST), two.browser(SECOND)
 
-    asked = first.post("/processes/repairs/rule", {"reason": "คนไม่พอ"}).location
+    asked = send_edit_form(first, "/processes/repairs", {"act": None, "reason": "คนไม่พอ"}).location
 
     assert "ลดเรื่องที่ต้องมีผู้อนุมัติคนที่สอง" in words(second.get("/notifications").text)
     assert ALONE not in second.get(POSITION).text
@@ -72,7 +76,7 @@ def test_the_rule_is_lowered_for_nobody_until_the_second_agrees_and_then_forms_s
         assert actions_needing_approval(read.session) == frozenset()
     assert ALONE in first.get(POSITION).text
     assert ALONE in second.get(POSITION).text
-    raised = first.post("/processes/repairs/rule", {"act": "acting_order", "reason": "มีคนพอแล้ว"})
+    raised = send_edit_form(first, "/processes/repairs", {"act": "acting_order", "reason": "มีคนพอแล้ว"})
     assert raised.location.endswith("/repairs")
     assert second.post(OFFICE, order(PLANNER)).location.startswith("/approvals/"), "more holds at once"
 

@@ -19,6 +19,7 @@ from tests.support.core.task_forms import date_fields
 from tests.support.organization.appointments import FIRST_DAY, POSITION, SLIP, kept, name, order, placed, term
 from tests.support.organization.approvals import waiting
 from tests.support.organization.demo_people import AUDITOR, DEPUTY, GOVERNOR, HEAD
+from tests.support.organization.staffing_forms import send_staffing_form, undoing
 from tests.support.pages.page_text import words
 from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import Product
@@ -106,19 +107,19 @@ def test_each_change_of_a_term_is_a_line_and_the_entry_stays_as_it_was(two: Prod
     person, why = page.split("/")[-1], {"v:reason": "ย้าย"}
     with two.engine.unit_of_work() as uow:
         record_import_operator(uow.session, UNIT, "somchai", actor=SYSTEM, now=uow.now)
-    for form in (
-        term(holding, FIRST_DAY, dt.date(2026, 9, 30)),
-        {"act": "leave", **date_fields("end", dt.date(2026, 4, 30)), **why},
-        {"act": "return"},
-        {"act": "call_off", "which": str(holding)},
+    for address, form in (
+        (page, term(holding, FIRST_DAY, dt.date(2026, 9, 30))),
+        (page, {"act": "leave", **date_fields("end", dt.date(2026, 4, 30)), **why}),
+        (page, {"act": "return"}),
+        undoing(holding),
     ):
         two.clock.advance(minutes=1)
-        head.post(page, form)
+        send_staffing_form(head, address, form)
         for number in waiting(two):
             second.post(f"/approvals/{number}/approved")
     asker, approver = name(two, HEAD), name(two, SECOND)
     two.clock.advance(minutes=1)
-    head.post(f"/people/{HEAD}", {"act": "correct", "v:name": "นางชื่อใหม่ สมมติ"})
+    send_staffing_form(head, f"/people/{HEAD}", {"act": "correct", "v:name": "นางชื่อใหม่ สมมติ"})
     auditor, then = two.browser(AUDITOR), f"{asker} (ปัจจุบันชื่อ นางชื่อใหม่ สมมติ)"
 
     lines = search(auditor, "/authority", person=person)[::-1]

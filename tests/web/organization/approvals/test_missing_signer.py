@@ -23,6 +23,7 @@ from tests.support.organization.appointments import (
     without_orders,
 )
 from tests.support.organization.demo_people import DEPUTY, GOVERNOR, HEAD
+from tests.support.organization.staffing_forms import send_staffing_form, undoing
 from tests.support.pages.page_text import words
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.plan_pages import upload
@@ -171,11 +172,13 @@ def test_who_only_acts_as_governor_removes_and_appoints_nobody_of_her_rank_or_ab
     (link,) = page.xpath('//a[contains(@href, "/take-back/")]/@href')
     assert (head.get(link).status_code, head.post(link, {"reason": ""}).status_code) == (200, 422)
 
-    too_long = head.post(f"/people/{DEPUTY}", {"act": "call_off", "which": str(held), "why": "ก" * 5_001})
+    too_long = head.post(*undoing(held, "ก" * 5_001))
     assert (too_long.status_code, "ก" * 5_001 in too_long.text) == (422, True)
-    head.post(f"/people/{DEPUTY}", {"act": "call_off", "which": str(held), "why": "บันทึกผิดคน"})
+    head.post(*undoing(held))
     head.post(f"/positions/{DEPUTIES}", {"act": "end", "which": f"holding:{held}", "v:reason": "ย้าย"})
-    head.post(f"/people/{DEPUTY}", {"act": "leave", "v:reason": "ลาออก", **date_fields("end", TODAY + DAY)})
+    send_staffing_form(
+        head, f"/people/{DEPUTY}", {"act": "leave", "v:reason": "ลาออก", **date_fields("end", TODAY + DAY)}
+    )
     head.post(f"/positions/{PLANNERS}", {"act": "end", "which": f"holding:{planner}", "v:reason": "ย้าย"})
 
     ended = select(PositionAppointment.id).where(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from tests.support.organization.change_forms import differences
 from tests.support.organization.staff_list_pages import GOOD, fields, people, send, workbook
+from tests.support.pages.edit_forms import send_edit_form
 from tests.support.product import Product
 from tests.support.web import Browser
 from workflows.deadlines.due_dates import read_escalation_policies
@@ -53,7 +54,9 @@ def test_reminders_stay_until_the_second_administrator_lets_them_go(
     before = rungs()
     only = {"v:rungs:row": "n0", "v:rungs:n0:days": "0", "v:rungs:n0:tells": "role:governor"}
 
-    asked = first.post("/ladders/default", {**only, "v:title": "เกณฑ์ใหม่", "v:reason": "แจ้งบ่อยเกินไป"}).location
+    asked = send_edit_form(
+        first, "/ladders/default", {**only, "v:title": "เกณฑ์ใหม่", "v:reason": "แจ้งบ่อยเกินไป"}
+    ).location
     assert rungs() == before > 1
     assert second.post(f"{asked}/approved").status_code == 303
 

@@ -14,6 +14,7 @@ from tests.support.core.conversions import convert_stored_forms
 from tests.support.imports.old_imports import migrate_in
 from tests.support.organization.change_forms import differences
 from tests.support.organization.staffing_forms import IDS, add_people, send_all
+from tests.support.pages.edit_forms import OpenForm
 from workflows.organization.approvals.change_queries import get_change
 from workflows.organization.approvals.models import ChangeRequest
 from workflows.organization.models import PositionAppointment, Unit
@@ -46,7 +47,9 @@ def test_every_stored_form_shows_the_table_of_a_new_request_and_is_applied(two, 
         with two.engine.reading() as read:
             old, same = (get_change(read.session, one) for one in (number, new[name]))
             assert (old.state, old.act, old.kind) == ("approved", same.act, same.kind), name
-            assert name == "list" or old.payload == same.payload, name
+            # The fixture's forms were stored without the values that their pages showed.
+            old_command, new_command = (json.loads(one.payload) | {"shown": {}} for one in (old, same))
+            assert name == "list" or old_command == new_command, name
 
 
 def test_a_stored_form_about_a_term_that_has_ended_is_out_of_date(two, second, pending):
@@ -71,6 +74,9 @@ def test_a_term_without_a_typed_date_can_be_approved_days_after_the_upgrade(two,
 
 @pytest.mark.parametrize("act", ["", "anything"])
 def test_closing_an_office_waits_whatever_the_form_calls_it(two, first, act):
-    assert first.post("/offices/TH-52-AGRI", {"act": act, "v:reason": "ยุบ"}).location == "/approvals/1"
+    assert (
+        OpenForm(first, "/offices/TH-52-AGRI", act="close").send({"act": act, "v:reason": "ยุบ"}).location
+        == "/approvals/1"
+    )
     with two.engine.reading() as read:
         assert read.session.get_one(Unit, "TH-52-AGRI").closed_at is None

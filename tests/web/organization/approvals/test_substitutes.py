@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import datetime as dt
-import re
 
 from tests.support.core.task_forms import date_fields
 from tests.support.organization.appointments import TODAY
 from tests.support.organization.change_forms import differences
-from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.edit_forms import OpenForm, send_edit_form
 from tests.support.pages.page_text import words
 from tests.support.product import Product
 from tests.support.web import Browser
@@ -19,12 +18,10 @@ NEXT_WEEK = TODAY + dt.timedelta(days=7)
 COMMITTEE = "demo-th52-committee"
 
 
-def change(browser: Browser, role: str, start: dt.date, seen: int = 0, **may: str) -> str:
-    page = browser.get(f"/substitutes/{role}").text
-    chosen = dict(re.findall(r'<select[^>]*name="(v:\w+)".*?value="(\w+)" selected', page, re.DOTALL))
-    chosen |= {f"v:{other}": how for other, how in may.items()}
-    form = {**chosen, **date_fields("start", start), "v:reason": "ตามหนังสือเวียน", "seen": str(seen)}
-    return browser.post(f"/substitutes/{role}", form).location
+def change(browser: Browser, role: str, start: dt.date, **may: str) -> str:
+    chosen = {f"v:{other}": how for other, how in may.items()}
+    form = {**chosen, **date_fields("start", start), "v:reason": "ตามหนังสือเวียน"}
+    return send_edit_form(browser, f"/substitutes/{role}", form).location
 
 
 def delegate(two: Product, start: dt.date) -> int:
@@ -67,9 +64,8 @@ def test_an_older_page_does_not_replace_a_rule_that_begins_later(two: Product) -
 
     incomplete = older.send({"v:province_strategy": "above"})
     refused = OpenForm(first, incomplete, "v:reason").send({"v:reason": "ตามคำสั่ง"})
-    of_older_client = older.send({name: None for name in older.values if "version:" in name} | {"v:reason": "ตามคำสั่ง"})
 
-    assert (incomplete.status_code, refused.status_code, of_older_client.status_code) == (422, 409, 409)
+    assert (incomplete.status_code, refused.status_code) == (422, 409)
     again = OpenForm(first, refused, "v:reason")
     assert again["v:province_strategy"] == "above"
     second.post(f"{again.send().location}/approved")

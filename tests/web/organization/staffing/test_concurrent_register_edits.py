@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 from html import unescape
 
@@ -12,6 +11,7 @@ from sqlalchemy import select
 from tests.support.core.task_forms import date_fields
 from tests.support.organization.appointments import AGENCY_PAGE, holders
 from tests.support.organization.demo_people import ADMIN, GOVERNOR, HEAD
+from tests.support.organization.staffing_forms import send_staffing_form, undoing
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.product import Product
 from web.core.text.formatting import bangkok_date
@@ -37,10 +37,10 @@ def term(product: Product, person: str) -> str:
 
 def test_the_last_administrator_cannot_take_back_the_own_position(drafting: Product) -> None:
     browser = drafting.browser(ADMIN)
-    other = browser.post(f"/people/{SECOND_ADMIN}", {"act": "call_off", "which": term(drafting, SECOND_ADMIN)})
+    other = browser.post(*undoing(term(drafting, SECOND_ADMIN)))
     mine = {"which": term(drafting, ADMIN)}
 
-    undone = browser.post(f"/people/{ADMIN}", {"act": "call_off", "why": "บันทึกผิดคน", **mine})
+    undone = browser.post(*undoing(mine["which"]))
     ended = browser.post(
         "/positions/system_admin@TH", {"act": "end", "which": f"holding:{mine['which']}", "v:reason": "ย้าย"}
     )
@@ -90,26 +90,6 @@ def test_of_the_same_field_both_are_shown_and_nothing_is_lost(drafting: Product)
     assert sure.status_code == 303
     assert name_of(drafting, CLERK) == "นางสมศรี ใจดี"
     assert OpenForm(his, page, "v:email")["v:email"] == "new@lampang.example", "the untouched field keeps her value"
-
-
-def test_an_older_client_sends_the_values_that_it_showed(drafting: Product) -> None:
-    page, his, hers = f"/people/{CLERK}", drafting.browser(HEAD), drafting.browser(GOVERNOR)
-    name = name_of(drafting, CLERK)
-    older = {"act": "correct", "shown": json.dumps({"name": name, "email": ""})}
-    closing = {"act": "close", "shown": json.dumps({"closed_at": ""}), "v:reason": "ยุบรวม"}
-    hers.post(page, {**older, "v:name": "นางสมศรี ใจงาม"})
-
-    merged = his.post(page, {**older, "v:name": name, "v:email": "new@lampang.example"})
-    refused = his.post(page, {**older, "v:name": "นางสมศรี ใจดี"})
-    closed = hers.confirm(AGENCY_PAGE, closing)
-    closed_again = his.post(AGENCY_PAGE, closing)
-
-    assert [answer.status_code for answer in (merged, refused, closed, closed_again)] == [303, 409, 303, 409]
-    assert f"{name_of(drafting, GOVERNOR)} แก้ไขข้อมูลนี้เป็น “นางสมศรี ใจงาม”" in refused.text
-    with drafting.engine.reading() as read:
-        person = read.session.get_one(Person, CLERK)
-        assert (person.name, person.email) == ("นางสมศรี ใจงาม", "new@lampang.example")
-        assert read.session.get_one(Unit, "TH-52-AGRI").closed_at is not None
 
 
 def test_a_waiting_correction_keeps_the_values_that_its_form_showed(drafting: Product) -> None:
@@ -208,8 +188,8 @@ def test_a_move_typed_while_somebody_records_the_leaving_stays_on_the_page(draft
 def test_the_history_says_from_what_to_what_and_by_whom(drafting: Product) -> None:
     page, browser, was = f"/people/{CLERK}", drafting.browser(HEAD), name_of(drafting, CLERK)
 
-    browser.post(page, {"act": "correct", "v:name": "นางสมศรี ใจดี", "v:email": "a@lampang.example"})
-    browser.post(AGENCY_PAGE, {"act": "correct", "v:name_th": "สำนักงานเกษตรลำปาง", "v:sector": "none"})
+    send_staffing_form(browser, page, {"act": "correct", "v:name": "นางสมศรี ใจดี", "v:email": "a@lampang.example"})
+    send_staffing_form(browser, AGENCY_PAGE, {"act": "correct", "v:name_th": "สำนักงานเกษตรลำปาง", "v:sector": "none"})
 
     history = browser.get(page).text
     assert f"จาก “{was}” เป็น “นางสมศรี ใจดี”" in history

@@ -12,6 +12,7 @@ from engine import SYSTEM
 from tests.support.core.task_forms import date_fields
 from tests.support.organization.appointments import AGENCY_PAGE, holders, new_person
 from tests.support.organization.demo_people import ADMIN, GOVERNOR, HEAD
+from tests.support.organization.staffing_forms import send_staffing_form, staffing_inputs
 from tests.support.product import Product
 from web.core.pagination import PAGE_SIZE
 from workflows.organization.models import Person, PositionAppointment, Unit
@@ -83,10 +84,12 @@ def test_a_corrected_name_and_a_closed_office_are_seen_everywhere(drafting: Prod
     browser = drafting.browser(HEAD)
     name = "สำนักงานเกษตรลำปาง"
 
-    browser.post(AGENCY_PAGE, {"act": "correct", "v:name_th": name, "v:sector": "none", "v:reason": "พิมพ์ผิด"})
+    send_staffing_form(
+        browser, AGENCY_PAGE, {"act": "correct", "v:name_th": name, "v:sector": "none", "v:reason": "พิมพ์ผิด"}
+    )
     corrected = drafting.browser("demo-th52-agency").get("/positions").text
-    nameless = browser.post(AGENCY_PAGE, {"act": "close", "v:reason": ""})
-    closed = browser.confirm(AGENCY_PAGE, {"act": "close", "v:reason": "ยุบรวม"})
+    nameless = send_staffing_form(browser, AGENCY_PAGE, {"act": "close", "v:reason": ""})
+    closed = browser.confirm(AGENCY_PAGE, staffing_inputs(browser, AGENCY_PAGE, {"act": "close", "v:reason": "ยุบรวม"}))
 
     assert name in corrected
     assert (nameless.status_code, closed.status_code) == (422, 303)
@@ -171,12 +174,14 @@ def test_a_person_is_corrected_moves_and_leaves(drafting: Product) -> None:
         ).one()
     tomorrow = drafting.day(1)
 
-    wrong = browser.post(page, {"act": "correct", "v:name": "นางสมศรี ใจดี", "v:email": "ไม่ใช่อีเมล"})
-    browser.post(page, {"act": "correct", "v:name": "นางสมศรี ใจดี", "v:email": "somsri@lampang.example"})
+    wrong = send_staffing_form(browser, page, {"act": "correct", "v:name": "นางสมศรี ใจดี", "v:email": "ไม่ใช่อีเมล"})
+    send_staffing_form(browser, page, {"act": "correct", "v:name": "นางสมศรี ใจดี", "v:email": "somsri@lampang.example"})
     moves = {"act": "move", "v:holding": str(held), "v:position": "local_government@TH-52-PAO", "v:reason": "ย้าย"}
     elsewhere = browser.post(page, {**moves, "v:position": "agency@TH-51-AGRI", **date_fields("start", tomorrow)})
     moved = browser.post(page, {**moves, **date_fields("start", tomorrow)})
-    leaves = browser.post(page, {"act": "leave", "v:reason": "เกษียณ", **date_fields("end", drafting.day(30))})
+    leaves = send_staffing_form(
+        browser, page, {"act": "leave", "v:reason": "เกษียณ", **date_fields("end", drafting.day(30))}
+    )
 
     assert (wrong.status_code, elsewhere.status_code) == (422, 422)
     assert "ไม่ใช่อีเมล" in wrong.text

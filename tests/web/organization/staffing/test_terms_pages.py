@@ -10,6 +10,7 @@ from engine import SYSTEM
 from tests.support.core.task_forms import date_fields
 from tests.support.organization.appointments import AGENCY_PAGE, holders, new_person
 from tests.support.organization.demo_people import ADMIN, GOVERNOR, HEAD
+from tests.support.organization.staffing_forms import send_staffing_form, staffing_inputs, undoing
 from tests.support.product import Product
 from tests.support.web import Browser
 from workflows.organization.models import Person, PositionAppointment
@@ -42,6 +43,7 @@ def sure(answer: str) -> dict[str, str]:
 
 def confirm(browser: Browser, address: str, form: dict[str, str]) -> tuple[str, int]:
     """Send a form that asks first; return what it asked, and how it answered to the same form once more."""
+    form = staffing_inputs(browser, address, form)
     asked = browser.post(address, form)
     assert asked.status_code == 422
     return asked.text, browser.post(address, {**form, **sure(asked.text)}).status_code
@@ -132,7 +134,7 @@ def test_title_and_days_are_corrected_and_the_old_ones_stay_known(drafting: Prod
     form = browser.get(f"{PAGE}?term={holding.id}").text
     correct = {"act": "term", "which": str(holding.id), "v:title": "นักวิชาการเกษตรชำนาญการ"}
 
-    answer = browser.post(PAGE, {**correct, **date_fields("start", drafting.day(-20))})
+    answer = send_staffing_form(browser, PAGE, {**correct, **date_fields("start", drafting.day(-20))})
 
     assert "ชื่อตำแหน่งตามคำสั่ง" in form
     assert answer.status_code == 303
@@ -177,7 +179,7 @@ def test_a_successor_by_mistake_is_taken_back_and_the_governor_goes_on(drafting:
 
     go_on = {"act": "go_on", "which": str(governor.id)}
     refused = browser.get(browser.post(f"/people/{GOVERNOR}", go_on).location).text
-    browser.post(f"/people/{new.person_id}", {"act": "call_off", "which": str(new.id)})
+    browser.post(*undoing(new.id))
     browser.post(f"/people/{GOVERNOR}", go_on)
 
     assert answered == 303

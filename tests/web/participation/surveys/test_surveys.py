@@ -141,7 +141,6 @@ def test_edits_keep_the_meaning_of_existing_answers(office, planner, citizen):
     for change in ({"options": "หญิง\nชาย"}, {"options": "ชาย\nอื่น\nหญิง"}, {"kind": "text"}, {"remove": "1"}):
         assert submit(planner, f"{url}/7", **change).status_code == 422
     assert submit(planner, f"{url}/7", options="ผู้ชาย\nผู้หญิง\nไม่ระบุ").status_code == 303
-    assert submit(planner, url, revision="1").status_code == 409
     assert submit(planner, url, smallest_group="1").status_code == planner.post("/surveys/1/delete").status_code == 422
     assert [one.key for one in office.rows(Survey)[0].questions] == [7, 1, 2, 3, 4, 6]
     assert "<b>" not in citizen.get(PUBLIC).text

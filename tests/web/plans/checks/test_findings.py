@@ -399,20 +399,23 @@ def test_a_node_that_a_newer_tree_drops_stays_readable_and_is_a_finding(drafting
     imported("south", 2571, "S1", region=("--region", "SOUTH"))
     imported("region", 2571, "R1", "R2", region=("--region", "NORTH"))
     assert fetch_texts(planner, f"{above}&q=เป้าหมาย 1", "//input[@name='node']/@value") == ["region:R1", "nesd:M1"]
-    assert [planner.post(above, {"node": one}).status_code for one in ("nesd:0", "south:S1", "nesd:M1")] == [
+    assert [
+        OpenForm(planner, above, "judgement").send({"node": one}).status_code
+        for one in ("nesd:0", "south:S1", "nesd:M1")
+    ] == [
         422,
         422,
         303,
     ]
     assert found() == ["issue_not_regional"]
     judged = {"node": ["region:R1", "master:ประเด็นที่ 3"], "judgement": "สอดคล้องบางส่วน"}
-    unreasoned = planner.post(above, judged)
+    unreasoned = OpenForm(planner, above, "judgement").send(judged)
     assert (unreasoned.status_code, sorted(html.fromstring(unreasoned.text).xpath("//*[@checked]/@value"))) == (
         422,
         sorted(judged["node"]),
     )
-    assert planner.post(above, judged | {"judgement": "ดี", "reason": "ข้าว"}).status_code == 422
-    planner.post(above, judged | {"reason": "ข้าว"})
+    assert OpenForm(planner, above, "judgement").send(judged | {"judgement": "ดี", "reason": "ข้าว"}).status_code == 422
+    OpenForm(planner, above, "judgement").send(judged | {"reason": "ข้าว"})
     assert fetch_texts(planner, above, "//*[@data-chain]//li[2]/div") == ["R1 เป้าหมาย R1 region · สอดคล้องบางส่วน · ข้าว"]
     assert fetch_texts(planner, f"{FINDINGS}/above", "//*[@data-tree='region']//*[contains(@class, 'chip')]") == [
         "แผนนี้รองรับแล้ว",
@@ -426,7 +429,7 @@ def test_a_node_that_a_newer_tree_drops_stays_readable_and_is_a_finding(drafting
     assert found() == [], "it holds from next year on"
 
     drafting.act(PLAN, "draft", {"edition": 1})
-    planner.post(above, {"remove": "region:R1"})
+    OpenForm(planner, above, "remove").send({"remove": "region:R1"})
     assert "Dropped 1: M1" in imported("nesd", 2571, "M2")
     assert (found(1), found(2)) == ([], ["node_dropped M1 เป้าหมาย M1", "issue_not_regional"])
 

@@ -7,6 +7,7 @@ from contextlib import closing
 import pytest
 from sqlalchemy import update
 
+from tests.support.core.task_forms import date_fields
 from tests.support.pages.crawl import Visitor, traced_statements
 from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.offers import CLUSTER, FIRE, LAMPANG, ROAD, PlanDrafters
@@ -75,7 +76,7 @@ def test_a_return_and_each_disagreement_give_tasks_that_end_with_their_cause(pro
     uid = lampang.write(FIRE, "5208", 65)
     first = lampang.offer(uid)
     assert cluster.answer(first, "returned")[0] == 422
-    returned = {"outcome": "returned", "reason": "ลดวงเงิน", "due": product.day(7).isoformat()}
+    returned = {"outcome": "returned", "reason": "ลดวงเงิน", **date_fields("due", product.day(7), prefix="")}
     assert cluster.send(f"{cluster.offers}/{first}", returned)[0] == 303
     (task,) = tasks(product)
     assert "ลดวงเงิน" in lampang.browser.get(f"/tasks/{task.id}").text
@@ -321,7 +322,12 @@ def test_a_declined_merge_is_funded_until_the_cluster_accepts_its_host_without_i
 
 def test_a_withdrawal_tells_tasks_of_one_name_apart(product, cluster, lampang):
     offer = lampang.offer(lampang.write(FIRE, "5208", 65, "งบกลุ่มจังหวัด"))
-    returned = {"outcome": "returned", "reason": "ลดวงเงิน", "due": product.day(7).isoformat(), "turn": "0"}
+    returned = {
+        "outcome": "returned",
+        "reason": "ลดวงเงิน",
+        **date_fields("due", product.day(7), prefix=""),
+        "turn": "0",
+    }
     assert cluster.send(f"{cluster.offers}/{offer}", returned)[0] == 303
 
     (changes,) = fetch_texts(lampang.browser, f"/take-back/cluster_offer/{offer}", "//*[@data-consequences]")

@@ -167,12 +167,12 @@ def test_a_re_issue_is_taken_back_until_something_has_come_of_it(product: Produc
         address = re.findall(r'href="([^"]+/calendar/withdraw[^"]+)"', browser.get(f"/cycles/{CYCLE}/calendar").text)[0]
         number = unescape(address).split("reissue=")[1]
         page = browser.get(address).text
-        typed = {"v:reissue": number, "v:reason": "ประกาศผิดวัน"}
-        shown = browser.post(address, typed)
-        assert (f'action="/take-back/rescheduling/{number}"' in page) == (shown.status_code == 200)
+        action, typed = f"/take-back/rescheduling/{number}", {"reason": "ประกาศผิดวัน"}
+        shown = browser.post(action, typed)
+        assert (f'action="{action}"' in page) == (shown.status_code == 200)
         if shown.status_code != 200:
             return shown.status_code, shown.text
-        answer = browser.post(address, typed | {"effects": shown_effects(shown.text)}, follow_redirects=True)
+        answer = browser.post(action, typed | {"effects": shown_effects(shown.text)}, follow_redirects=True)
         return answer.status_code, answer.text
 
     re_issue(**{"v:unit": "TH-52"})

@@ -62,7 +62,7 @@ def test_a_remark_with_a_postponement_is_answered_before_the_next_meeting(bodies
     register = unit.get(f"{plan}?tab=observations")
     (form,) = (one for one in html.fromstring(register.text).forms if one.get("action", "").endswith("/close"))
     assert (form.inputs["edition"].value_options, form.inputs["edition"].value) == (["", "1"], "1")
-    assert unit.post(form.get("action"), {"edition": "1", "proof": "งบจากแผนภาค หน้า 12"}).status_code == 303
+    assert unit.post(form.get("action"), {"edition": "1", "answer": "งบจากแผนภาค หน้า 12"}).status_code == 303
 
     assert text_of(bodies.page(meeting).text, "//*[@data-remarks]//li").endswith("งบจากแผนภาค หน้า 12")
     assert "answer_postponement" not in bodies.open("TH-52"), "the last answer finishes the task"

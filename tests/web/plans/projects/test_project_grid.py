@@ -10,7 +10,7 @@ from openpyxl import load_workbook
 
 from tests.support.imports.project_lists import agency, take, upload
 from tests.support.organization.demo_people import PLANNER
-from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.edit_forms import OpenForm, send_edit_form
 from tests.support.pages.page_text import texts_at
 from tests.support.plans.plan_pages import LAMPANG
 from tests.support.plans.writing import form_in
@@ -165,7 +165,7 @@ def test_a_wrong_percentage_keeps_the_selection(planner):
 
 
 def test_an_office_changes_only_its_own_projects(drafting, planner):
-    planner.post(f"{LAMPANG}/project-sets/assign?set=s", DUE)
+    send_edit_form(planner, f"{LAMPANG}/projects?set=s", DUE)
     office, before = drafting.browser(drafting.holder(AGRI).actor.id), state(drafting)
     for cell in ("q:2028", "c:2030", "p:office", "i:2028", "p:99999"):
         refused = office.post(CELLS, {f"cell:{cell}": "1000"})

@@ -15,7 +15,7 @@ from engine import TaskFilter
 from tests.support.imports.list_files import workbook
 from tests.support.imports.project_lists import HEADS, agency, choose_columns, take, upload
 from tests.support.organization.demo_people import PLANNER
-from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.edit_forms import OpenForm, send_edit_form
 from tests.support.pages.page_text import texts_at
 from tests.support.plans.drafting import LAMPANG as PLAN
 from tests.support.plans.plan_pages import LAMPANG
@@ -48,10 +48,10 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     )
     planner, office = drafting.browser(PLANNER), drafting.browser(drafting.holder(AGRI).actor.id)
     assert office.get(PROJECTS).status_code == 403
-    given = [planner.post(f"{LAMPANG}/project-sets/assign?set=s", DUE | more) for more in ({"v:due:day": "0"}, {})]
+    given = [send_edit_form(planner, f"{LAMPANG}/projects?set=s", DUE | more) for more in ({"v:due:day": "0"}, {})]
     assert [one.status_code for one in given] == [422, 303]
     assert name in texts_at(planner.get(given[1].location), "//*[@data-given]")[0]
-    planner.post(f"{LAMPANG}/content/assign", DUE | {"uid": "i"})
+    OpenForm(planner, f"{LAMPANG}/content/i", containing="/assign").send(DUE)
     with drafting.engine.reading() as read:
         tasks = read.tasks.find(TaskFilter(process_id="plan-part"))
     assert html.fromstring(office.get("/tasks").text).xpath("//*[@data-own-projects]/a/@href") == [PROJECTS]
@@ -194,10 +194,13 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
 
     with drafting.engine.reading() as read:
         other = next(one for one in assignable_offices(read.session, "TH-52", read.now) if one != AGRI)
-    passed = DUE | {"uid": "i", "v:position": other}
-    asked = planner.post(f"{LAMPANG}/content/assign", passed)
+    passed = DUE | {"v:position": other}
+    asked = OpenForm(planner, f"{LAMPANG}/content/i", containing="/assign").send(passed)
     assert (asked.status_code, name in texts_at(asked, "//*[@for='instead-of']")[0]) == (422, True)
-    assert planner.post(f"{LAMPANG}/content/assign", passed | {"instead_of": AGRI}).status_code == 303
+    assert (
+        OpenForm(planner, f"{LAMPANG}/content/i", containing="/assign").send(passed | {"instead_of": AGRI}).status_code
+        == 303
+    )
     assert "ไม่ต้องเขียน “น้ำ” แล้ว" in texts_at(office.get("/notifications"), "//main")[0]
 
 

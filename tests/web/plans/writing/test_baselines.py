@@ -32,7 +32,7 @@ def uid(drafting, planner):
         drafting, Indicator(name=f"{NAME}ต่อปี", values=TARGETS), add_content_object(drafting, Issue(name="ท่องเที่ยว"))
     )
     (value,) = fetch_texts(planner, f"{DESK}/{uid}", OFFERED)
-    assert planner.post(PICK, {"uid": uid, "value": value}).status_code == 303
+    assert OpenForm(planner, f"{DESK}/{uid}", containing="/baseline").send({"value": value}).status_code == 303
     return uid
 
 
@@ -47,7 +47,7 @@ def test_staff_follow_a_sealed_number_and_reviewers_read_its_source_as_text(draf
     edition = next(f"/plans/{LAMPANG}/files/{one.id}/content" for one in files_of(drafting) if one.role == "content")
     record(drafting, {"2025": 4567})
     (value,) = fetch_texts(planner, f"{FINDINGS}?kind=baseline_revised", OFFERED)
-    planner.post(PICK, {"uid": uid, "value": value})
+    OpenForm(planner, f"{DESK}/{uid}", containing="/baseline").send({"value": value})
     assert content_of(drafting).items[uid].body.baseline.value == 4567
 
     reviewer = browser_of(drafting, "nesdc@TH")
@@ -75,13 +75,15 @@ def test_typing_over_a_baseline_removes_its_source_from_the_plan_and_the_open_fo
 def test_a_form_opened_before_an_update_keeps_the_new_link(drafting, planner, uid):
     form = form_in(planner.get(f"{DESK}/{uid}"), uid)
     record(drafting, {"2026": 5000})
-    planner.post(PICK, {"uid": uid, "value": fetch_texts(planner, f"{DESK}/{uid}", OFFERED)[0]})
+    OpenForm(planner, f"{DESK}/{uid}", containing="/baseline").send(
+        {"value": fetch_texts(planner, f"{DESK}/{uid}", OFFERED)[0]}
+    )
     planner.post(f"{DESK}/{uid}", form | {"formula": "นับ"})
     body = content_of(drafting).items[uid].body
     assert (body.formula, body.citation.period) == ("นับ", "2026")
     assert "5,000" in planner.get(f"{DESK}/changes").text
     save_object_form(planner, uid, {"source": "สำรวจเอง"})
-    planner.post(PICK, {"uid": uid, "unlink": "1"})
+    OpenForm(planner, f"{DESK}/{uid}", containing="/baseline").send({"unlink": "1"})
     body = content_of(drafting).items[uid].body
     assert (body.source, body.measure, body.baseline) == ("สำรวจเอง", None, Baseline(value=Decimal(5000), year=2026))
 
@@ -126,7 +128,7 @@ def test_the_grand_total_is_offered_listed_and_named_by_an_undo(drafting, planne
     uid = add_content_object(drafting, Indicator(name="จำนวนประชากร", unit="คน"))
     (value,) = fetch_texts(planner, f"{DESK}/{uid}", OFFERED)
     assert fetch_texts(planner, f"{PICK}?uid={uid}", OFFERED) == [value]
-    planner.post(PICK, {"uid": uid, "value": value})
+    OpenForm(planner, f"{DESK}/{uid}", containing="/baseline").send({"value": value})
 
     assert fetch_texts(planner, f"{DESK}?list=indicator", "//a[@data-baseline]") == ["410"]
     assert fetch_texts(planner, f"{url}/undo", "//*[@data-warning]//a/@href") == [f"{DESK}/{uid}"]

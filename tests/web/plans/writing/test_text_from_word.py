@@ -22,7 +22,7 @@ from tests.support.plans.drafting import LAMPANG as PLAN
 from tests.support.plans.plan_pages import LAMPANG
 from tests.support.plans.word_chapter import map_png, thai_chapter
 from tests.support.plans.writing import DESK, add_content_object, chapter, content_of, form_in, save_object_form
-from tests.support.plans.writing_pages import AGRI, DUE
+from tests.support.plans.writing_pages import AGRI, assign_part
 from tests.support.product import Product
 from web.core.composition import EXTENSION
 from workflows.plans.content.imports.paragraphs import text_of
@@ -134,7 +134,7 @@ def test_an_office_brings_text_only_into_its_chapters(drafting: Product) -> None
     planner, office = drafting.browser(PLANNER), drafting.browser(drafting.holder(AGRI).actor.id)
     body = (p("ข้อมูล", style=1), p("ก"), p("เกษตร", style=2), p("ข"), p("ข้าว", style=3), p("ค"), p("ใหม่", style=1))
     assert upload(office, *body).status_code == 403
-    planner.post(f"{DESK}/assign", DUE | {"uid": own})
+    assign_part(planner, own)
 
     address = upload(office, *body).location
     assert "ลับ" not in texts_at(office.get(address), "//main")[0]
@@ -160,7 +160,7 @@ def test_an_office_brings_text_only_into_its_chapters(drafting: Product) -> None
 
     with drafting.engine.reading() as read:
         (task,) = read.tasks.find(TaskFilter(process_id="plan-part"))
-    planner.post(f"{DESK}/assign", DUE | {"uid": add_content_object(drafting, chapter("ป่าไม้"))})
+    assign_part(planner, add_content_object(drafting, chapter("ป่าไม้")))
     tab = form_in(office.get(f"{DESK}/{own}"), own) | {"lines": "สาย"}
     with drafting.engine.unit_of_work(drafting.holder(AGRI).actor) as uow:
         uow.tasks.complete(task.id, {})

@@ -9,6 +9,7 @@ from lxml import html
 from sqlalchemy import select, update
 
 from engine import TaskFilter
+from tests.support.pages.edit_forms import OpenForm
 from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.drafting import LAMPANG, open_drafting
 from tests.support.plans.plan_pages import files_of, send
@@ -253,17 +254,22 @@ def test_an_office_gets_a_task_and_sees_and_changes_only_its_part(drafting: Prod
     office = drafting.browser(drafting.holder(position).actor.id, position)
     assert office.get(DESK).status_code == 403, position
 
-    def give(uid: str, year: str = "2569") -> int:
+    def assignment_form(uid):
+        return OpenForm(planner, f"{DESK}/{uid}", containing="/assign")
+
+    def give(form: OpenForm, year: str = "2569") -> int:
         due = {"v:due:day": "20", "v:due:month": "3", "v:due:year": year}
-        return planner.post(
-            f"{DESK}/assign", {"uid": uid, "v:position": position, "v:note": "ขอสองหน้า", **due}
-        ).status_code
+        return form.send({"v:position": position, "v:note": "ขอสองหน้า", **due}).status_code
 
     def tasks():
         with drafting.engine.reading() as read:
             return read.tasks.find(TaskFilter(process_id="plan-part"))
 
-    assert [give(own, "2560"), give(own), give(own)] == [422, 303, 303]
+    assert [give(assignment_form(own), "2560"), give(assignment_form(own)), give(assignment_form(own))] == [
+        422,
+        303,
+        303,
+    ]
     (task,) = tasks()
     assert (task.candidate_groups, task.due_at.date().isoformat()) == ((position,), "2026-03-20")
     assert "เกษตร" in office.get("/tasks").text
@@ -292,12 +298,12 @@ def test_an_office_gets_a_task_and_sees_and_changes_only_its_part(drafting: Prod
     assert office.post(f"{DESK}/{own}", still_open | {"lines": "สาย"}).status_code == 403
     assert "ข้าวและลำไย" in office.get(f"{DESK}/{own}").text
     assert all(one in planner.get(f"{DESK}/{own}").text for one in ("หน่วยงานส่งแล้ว", "ตัวเลขปี 2568 ยังไม่มา"))
-    assert (give(own), give(need), len(tasks())) == (303, 303, 2)
+    assert (give(assignment_form(own)), give(assignment_form(need)), len(tasks())) == (303, 303, 2)
     planner.post(f"{DESK}/take-back", {"uid": own})
     planner.post(f"{DESK}/remove", {"uid": need, "revision": "1"})
     assert (tasks(), office.get(DESK).status_code, texts_of(drafting, own)) == ([], 403, ["ข้าวและลำไย"])
 
-    give(own)
+    give(assignment_form(own))
     (recalled,) = tasks()
     link = f"/take-back/part_assignment/{recalled.instance_id}"
     assert link in planner.get(f"{DESK}/{own}").text
@@ -308,7 +314,7 @@ def test_an_office_gets_a_task_and_sees_and_changes_only_its_part(drafting: Prod
     refused = office.post(f"{DESK}/{own}", still_open, headers={"Accept": "application/json"})
     assert (refused.status_code, "ถอนการมอบหมายส่วนนี้" in refused.json["title"]) == (403, True)
 
-    give(own)
+    give(assignment_form(own))
     (submitted,) = tasks()
     with drafting.engine.unit_of_work(drafting.holder(position).actor) as uow, uow.reopenings.keeping(submitted.id):
         uow.tasks.complete(submitted.id, {})
@@ -317,11 +323,11 @@ def test_an_office_gets_a_task_and_sees_and_changes_only_its_part(drafting: Prod
         history = reader.get(f"/plans/{LAMPANG}?tab=history").text
         assert ("มอบหมายผิดบท" in history) == ("ส่งเร็วไป" in history) == (reader is planner)
 
-    give(own)
+    give(assignment_form(own))
     with drafting.engine.unit_of_work() as uow:
         uow.instances.cancel(tasks()[0].instance_id, reason="ผิดหน่วยงาน")
     assert "หน่วยงานส่งแล้ว" not in planner.get(f"{DESK}/{own}").text, "a task that was stopped is not handed in"
-    give(own)
+    give(assignment_form(own))
     drafting.engine.run_due()
     assert len(tasks()) == 1
     with drafting.engine.unit_of_work() as uow:
@@ -331,11 +337,12 @@ def test_an_office_gets_a_task_and_sees_and_changes_only_its_part(drafting: Prod
 
     with drafting.engine.unit_of_work() as uow:
         get_document(uow.session, LAMPANG).state = "drafting"
-    assert (give(own), len(tasks())) == (303, 1)
+    assert (give(assignment_form(own)), len(tasks())) == (303, 1)
+    still_shown = assignment_form(own)
     with drafting.engine.unit_of_work() as uow:
         uow.instances.cancel(str(uow.session.scalar(select(Cycle.process_instance_id))), reason="เปิดผิดรอบ")
     drafting.engine.run_due()
-    assert (tasks(), office.get(DESK).status_code, give(own)) == ([], 403, 409), "its run was stopped"
+    assert (tasks(), office.get(DESK).status_code, give(still_shown)) == ([], 403, 409), "its run was stopped"
 
 
 def test_a_setting_keeps_the_working_copy_from_the_governor_until_it_is_sent_on(drafting_template, tmp_path) -> None:

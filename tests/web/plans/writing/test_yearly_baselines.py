@@ -6,7 +6,7 @@ import pytest
 
 from tests.support.data.catalogue import months
 from tests.support.organization.demo_people import browser_of
-from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.edit_forms import OpenForm, send_edit_form
 from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.plan_pages import send, taken
@@ -72,7 +72,7 @@ def test_a_month_raises_a_finding_that_the_yearly_sum_fixes(drafting, planner, s
     uid = indicator(drafting, "รายได้")
     page = f"{PICK}?uid={uid}&measure={series.measure_id}&calculation=published"
     assert fetch_texts(planner, page, "//*[@data-part-year]")
-    planner.post(PICK, {"uid": uid, "value": fetch_texts(planner, page, OFFERED)[0]})
+    send_edit_form(planner, page, {"value": fetch_texts(planner, page, OFFERED)[0]})
 
     assert accept(drafting, planner, uid, f"{FINDINGS}?kind=baseline_part_year").baseline.value == 3300
 
@@ -82,12 +82,12 @@ def test_an_incomplete_year_and_another_provinces_population_are_refused(draftin
     foreign = record(drafting, {"2025": 9}, catalogue="TH-50", name="ประชากร")
     keys = {"2026:1:year.sum.value.0": 409, f"2025:1:year.sum.per_head.{foreign.id}": 404, "2025:1:x": 404}
     for key, status in keys.items():
-        assert planner.post(PICK, {"uid": uid, "value": f"{series.id}:{key}"}).status_code == status
+        assert send_edit_form(planner, f"{PICK}?uid={uid}", {"value": f"{series.id}:{key}"}).status_code == status
 
 
 def test_the_governor_is_told_of_a_month_that_the_planner_kept(drafting, planner, series):
     uid = indicator(drafting, "รายได้")
-    planner.post(PICK, {"uid": uid, "value": f"{series.id}:2026-01:1"})
+    send_edit_form(planner, f"{PICK}?uid={uid}", {"value": f"{series.id}:2026-01:1"})
     content = content_of(drafting)
     with drafting.engine.unit_of_work() as uow:
         for finding in baseline_findings(uow.session, content):
@@ -105,8 +105,7 @@ def test_the_governor_is_told_of_a_month_that_the_planner_kept(drafting, planner
 
 def test_a_yearly_sum_keeps_the_name_of_its_measure(drafting, planner, series):
     uid = indicator(drafting, "")
-    planner.post(
-        PICK, {"uid": uid, "value": fetch_texts(planner, f"{PICK}?uid={uid}&measure={series.measure_id}", OFFERED)[0]}
-    )
+    page = f"{PICK}?uid={uid}&measure={series.measure_id}"
+    send_edit_form(planner, page, {"value": fetch_texts(planner, page, OFFERED)[0]})
     body = content_of(drafting).items[uid].body
     assert (body.name, body.baseline.value) == (REVENUE["name"], 3300)

@@ -12,7 +12,7 @@ import pytest
 from werkzeug.test import TestResponse
 
 from engine import SYSTEM, DiagramSteps, form_ids
-from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
+from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value, send_edit_form
 from tests.support.web import Browser, Office
 from web.processes.editor.forms.answer_references import rename_in_conditions
 from web.processes.editor.forms.document import FormDocument
@@ -312,8 +312,8 @@ def test_a_condition_is_chosen_as_a_sentence(admin: Browser, office: Office, dra
 
 def test_steps_follow_the_name_of_a_form_and_one_in_use_stays(admin: Browser, office: Office, draft: str) -> None:
     kept = admin.post(f"{draft}/form/remove", {"form": "draft"})
-    renamed = admin.post(
-        f"{draft}/form/about", {"form": "draft", "v:name": "ยกร่าง", "v:submit": "ส่งร่าง", "v:confirm": ""}
+    renamed = send_edit_form(
+        admin, f"{draft}/form?form=draft", {"v:name": "ยกร่าง", "v:submit": "ส่งร่าง", "v:confirm": ""}
     )
     admin.post(f"{draft}/forms", {"v:name": "เกินมา"})
     gone = admin.post(f"{draft}/form/remove", {"form": "เกินมา"})
@@ -351,8 +351,7 @@ def test_a_new_form_never_takes_the_file_of_another(admin: Browser, office: Offi
         uow.drafts.save(kept.id, {"approve.form": content}, revision=kept.revision)
 
     assert admin.post(f"{draft}/forms", {"v:name": "approve"}).status_code == 303
-    about = {"form": "decide", "v:name": "Approve"}
-    assert admin.post(f"{draft}/form/about", about).status_code == 303
+    assert send_edit_form(admin, f"{draft}/form?form=decide", {"v:name": "Approve"}).status_code == 303
 
     assert _files(office)["approve.form"] == content
     assert {"Form_0x1", "approve", "Approve"} <= set(form_ids(_files(office)))
@@ -365,7 +364,7 @@ def test_older_form_settings_keep_a_colleagues_button_label(admin: Browser, draf
 def test_a_form_that_a_colleague_has_changed_is_not_removed_unseen(admin: Browser, office: Office, draft: str) -> None:
     admin.post(f"{draft}/forms", {"v:name": "spare"})
     older = OpenForm(admin, f"{draft}/forms", "form", containing="remove")
-    admin.post(f"{draft}/form/about", {"form": "spare", "v:name": "spare", "v:submit": "ส่ง"})
+    send_edit_form(admin, f"{draft}/form?form=spare", {"v:submit": "ส่ง"})
 
     refused = older.send({"form": "spare"})
 

@@ -9,7 +9,7 @@ import pytest
 
 from engine import SYSTEM, DiagramSteps, DraftState, validate
 from tests.support.engine.bpmn import process
-from tests.support.pages.edit_forms import assert_keeps_a_colleagues_value
+from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
 from tests.support.product import Product
 from tests.support.web import DECIDE_FILE, GOVERNOR, Browser, Office
 from web.processes.text.expressions.known_values import KnownValue
@@ -124,8 +124,9 @@ def test_a_renamed_role_is_called_so_at_positions_tasks_and_lanes(drafting: Prod
     planner = drafting.browser(drafting.holder(group).actor.id)
     assert "ยกร่างแผน" in admin.get(address).text
 
-    taken = admin.post(address, {**sent, "v:name_th": "ผู้ว่าราชการจังหวัด"})
-    done, late = admin.post(address, sent), admin.post(address, {**sent, "v:name_th": "กองอื่น"})
+    form = OpenForm(admin, address)
+    taken = form.send({**sent, "v:name_th": "ผู้ว่าราชการจังหวัด"})
+    done, late = form.send(sent), form.send({**sent, "v:name_th": "กองอื่น"})
 
     assert (taken.status_code, done.status_code, late.status_code) == (422, 303, 409)
     assert "กองแผนงาน จังหวัดลำปาง" in planner.get(f"/tasks/{task.id}").text

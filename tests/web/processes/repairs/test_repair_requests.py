@@ -7,7 +7,7 @@ import re
 from sqlalchemy import text
 
 from engine import InstanceState, Task
-from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.edit_forms import OpenForm, send_edit_form
 from tests.support.processes.repairs import (
     WHY,
     hidden_preview_fields,
@@ -129,7 +129,7 @@ def test_what_is_stuck_is_repaired_with_a_second_person_too(
 
 
 def test_the_rule_needs_a_reason_and_keeps_what_was_before(office: Office, admin: Browser) -> None:
-    refused = admin.post("/processes/repairs/rule", {"act": ["cancel"], "reason": ""})
+    refused = send_edit_form(admin, "/processes/repairs", {"act": ["cancel"], "reason": ""})
     require_two_person_approval(admin, "cancel")
     require_two_person_approval(admin, "repair", "cancel")
 

@@ -32,8 +32,7 @@ from workflows.plans.content.objects.rule_facts import Facts, Works
 from workflows.plans.content.objects.tree import Content
 from workflows.processes.decision_tables.contracts import PROJECT_INPUTS
 
-_OTHER_PROJECTS = 2
-_PARTS = {1: _l("Part 1: key projects"), _OTHER_PROJECTS: _l("Part 2: other necessary projects")}
+_PARTS = {1: _l("Part 1: key projects"), 2: _l("Part 2: other necessary projects")}
 
 
 class EvidenceFields(NamedTuple):
@@ -108,12 +107,12 @@ class ProposalForm(Form):
 
     @override
     def submission(self) -> Submission:
-        """Put a request that names no part among the other projects, and take over what the page showed."""
+        """Take over what the page showed."""
         try:
             self.shown = from_plain(Request, orjson.loads(self.seen))
         except (orjson.JSONDecodeError, ContentRefused):
             self.problems.append(_("Check the entries and save again."))
-        return {"part": [str(_OTHER_PROJECTS)], **super().submission()}
+        return super().submission()
 
     def save(self, uow: UnitOfWork, plan_key: str, uid: str) -> None:
         """Save the request and its evidence."""

@@ -18,7 +18,6 @@ from typing_extensions import override
 from engine import UnitOfWork
 from web.budget.monitoring.spending import page
 from web.core.record_forms import EditForm, FormField, Text
-from web.core.record_forms.versions import VERSION_PREFIX
 from web.core.task_forms import Field
 from web.core.task_forms.values import Wrong
 from web.core.text.formatting import long_date
@@ -72,17 +71,7 @@ class TargetsForm(EditForm[SpendingTargets]):
     def changed(self, uow: UnitOfWork) -> dict[TargetSlot, Decimal | None]:
         """Return the targets that differ from the stored ones."""
         stored = self.values_of(self.lock(uow))
-        sent = {name: texts[0] for name, texts in self.submission().items()}
-        percents = {slot: self.values[slot.name] for slot in SLOTS if _may_be_edited(slot.name, sent)}
-        return {slot: percent for slot, percent in percents.items() if percent != stored[slot.name]}
-
-
-def _may_be_edited(name: str, sent: Mapping[str, str]) -> bool:
-    """Return whether the user may have edited a cell.
-
-    An older client sends the text that each cell showed instead of a version.
-    """
-    return f"{VERSION_PREFIX}{name}" in sent or sent.get(name, "") != sent.get(f"was_{name}", "")
+        return {slot: self.values[slot.name] for slot in SLOTS if self.values[slot.name] != stored[slot.name]}
 
 
 def _read_percent(text: str) -> Decimal:

@@ -216,7 +216,7 @@ def targets() -> str:
 
 @blueprint.post("/spending/targets")
 @requires_role(*_RECORDING_ROLES)
-@describe_route(_l("Save the targets"), expect.SPENDING_RECORDERS)
+@describe_route(_l("Save the targets"), expect.SPENDING_RECORDERS.checked)
 def save_targets() -> Response | tuple[str, int]:
     """Save the targets that the user has changed."""
     with reading() as read:

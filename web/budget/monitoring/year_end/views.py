@@ -32,7 +32,6 @@ from web.core.task_forms import FormError
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.core.text.value_messages import INVALID_AMOUNT
-from web.core.withdrawals.views import take_back
 from workflows.budget.ledger.balances import YearPosition
 from workflows.budget.ledger.breakdown import budget_breakdown
 from workflows.budget.ledger.command_support import checked_text
@@ -174,14 +173,6 @@ def extend(year_id: int) -> ResponseReturnValue:
         _("Extend the carry-over"),
         _("This covers the whole year. Afterwards, enter 0 in the list for any activity that was not extended."),
     )
-
-
-@blueprint.route("/year-end/reversal", methods=["GET", "POST"])
-@signed_in
-@describe_route(_l("Withdraw the year end"), expect.UNIT_PLANNERS, post=expect.UNIT_PLANNERS.checked)
-def reopen(year_id: int) -> ResponseReturnValue:
-    """Reverse all carry-overs and lapses."""
-    return take_back("year-end", year_id, input_name="v:reason")
 
 
 @blueprint.route("/projects/<int:project_id>/leftover", methods=["GET", "POST"])

@@ -6,6 +6,7 @@ import json
 from collections.abc import Mapping
 from typing import Any, Final
 
+from flask_babel import gettext as _
 from typing_extensions import override
 from werkzeug.datastructures import MultiDict
 
@@ -21,10 +22,8 @@ from web.organization.staffing.staff_import.store import choice_of
 from web.organization.staffing.staff_import.views import typed_reason
 from web.organization.staffing.staff_members.corrections import (
     CORRECT,
-    UNDO_APPOINTMENT,
     UNDO_DEPARTURE,
     UNDO_END,
-    undo_appointment_command,
 )
 from web.organization.staffing.staff_members.forms import TermForm
 from web.organization.staffing.staff_members.new_member import MemberForm, fillable_positions
@@ -44,9 +43,10 @@ from workflows.organization.positions.appointments import get_person
 from workflows.organization.staffing.people import UndoDeparture
 from workflows.organization.staffing.preview import StaffingCommand
 from workflows.organization.staffing.rules import StaffingRules
-from workflows.organization.staffing.term_commands import CloseOffice, UndoEnd
+from workflows.organization.staffing.term_commands import CloseOffice, UndoAppointment, UndoEnd
 
-_CORRECTION_ACTIONS: Final = frozenset({CORRECT, UNDO_END, UNDO_APPOINTMENT, UNDO_DEPARTURE})
+_UNDO_APPOINTMENT: Final = "call_off"
+_CORRECTION_ACTIONS: Final = frozenset({CORRECT, UNDO_END, _UNDO_APPOINTMENT, UNDO_DEPARTURE})
 
 
 class _StoredAction(StaffingAction):
@@ -102,8 +102,9 @@ def _stored_correction(read: Reading, stored_form: StoredForm) -> StaffingComman
         raise RequestOutdated
     if stored_form.first("act") == UNDO_END:
         return UndoEnd(appointment.id)
-    if stored_form.first("act") == UNDO_APPOINTMENT:
-        return undo_appointment_command(appointment.id, stored_form.first("why"))
+    if stored_form.first("act") == _UNDO_APPOINTMENT:
+        reason = " ".join(stored_form.first("why").split())
+        return UndoAppointment(appointment.id, reason or str(_("entered by mistake")))
     form = fill_from_stored(read, TermForm(read, appointment), stored_form.form)
     form.shown = _shown_values(stored_form)
     return form.command()

@@ -2,20 +2,16 @@
 
 from __future__ import annotations
 
-from flask_babel import gettext as _
-
 from web.core.composition import Reading
 from web.core.inputs import Code, Query
 from web.organization.staffing.inputs import StaffingAction
 from web.organization.staffing.permissions import rules_for_current_user
 from web.organization.staffing.views import ID_DIGIT_LIMIT
 from workflows.organization.models import Person, PositionAppointment
-from workflows.organization.staffing.term_commands import UndoAppointment
 
 # The values of the form's `act` field.
 CORRECT = "term"
 UNDO_END = "go_on"
-UNDO_APPOINTMENT = "call_off"
 UNDO_DEPARTURE = "return"
 
 
@@ -23,11 +19,6 @@ class TermQuery(Query):
     """The appointment that is opened for correction."""
 
     term = Code()
-
-
-def undo_appointment_command(appointment_id: int, reason: str) -> UndoAppointment:
-    """Return the command that undoes an appointment. The page asks for a reason, but older clients send none."""
-    return UndoAppointment(appointment_id, " ".join(reason.split()) or str(_("entered by mistake")))
 
 
 def selected_appointment(read: Reading, person: Person) -> PositionAppointment | None:

@@ -20,7 +20,6 @@ from web.core.forms.change_commands import submit_change
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
-from web.core.withdrawals.views import take_back
 from web.organization.staffing.confirmations import submit_and_confirm
 from web.organization.staffing.forms import StaffingForm, staffing_field_error
 from web.organization.staffing.inputs import StaffingAction
@@ -28,7 +27,6 @@ from web.organization.staffing.permissions import describe_appointers, rules_for
 from web.organization.staffing.staff_members.account_help import account_help
 from web.organization.staffing.staff_members.corrections import (
     CORRECT,
-    UNDO_APPOINTMENT,
     UNDO_DEPARTURE,
     UNDO_END,
     selected_appointment,
@@ -54,7 +52,6 @@ from workflows.organization.staffing.people import (
 from workflows.organization.staffing.preview import StaffingCommand
 from workflows.organization.staffing.rules import POLICY, StaffingRules
 from workflows.organization.staffing.term_commands import (
-    APPOINTMENT_ENTRY,
     UndoEnd,
     why_not_undo_appointment,
     why_not_undo_end,
@@ -82,10 +79,6 @@ def change_person(person_id: str) -> str | tuple[str, int] | Response:
     action = sent.act
     if action in {UNDO_DEPARTURE, UNDO_END}:
         return _undo(person_id, action)
-    if action == UNDO_APPOINTMENT:
-        with reading() as read:
-            appointment = selected_appointment(read, _get_permitted_person(read, person_id)) or abort(403)
-        return take_back(APPOINTMENT_ENTRY, appointment.id, needs_reason=False, input_name="why")
     if action == AT_ONCE:
         return _leave_at_once(person_id)
     with reading() as read:

@@ -16,7 +16,7 @@ from workflows.core.personal_data.masking import NAME_PLACEHOLDER, SCREENING
 from workflows.core.personal_data.patterns import NAME, THREAT
 from workflows.imports.readers.values.opinion_hashes import digest_of
 from workflows.participation.opinions.answers.groups import regroup
-from workflows.participation.opinions.errors import ManualEntryRefused, OpinionChanged, OpinionRefused, RoundNotOpen
+from workflows.participation.opinions.errors import ManualEntryRefused, OpinionRefused, RoundNotOpen
 from workflows.participation.opinions.intake import receipts
 from workflows.participation.opinions.intake.subjects import SubjectMatcher
 from workflows.participation.opinions.register import MAX_OPINION_LENGTH, NewOpinion, add_opinions
@@ -163,21 +163,16 @@ def get_staff_entered(session: Session, round_: Round, opinion_id: int) -> Opini
     return opinion
 
 
-def correct(uow: UnitOfWork, round_: Round, opinion_id: int, entry: EnteredOpinion, *, seen: str | None) -> None:
+def correct(uow: UnitOfWork, round_: Round, opinion_id: int, entry: EnteredOpinion) -> None:
     """Correct an entry. If the text changes, the opinion loses its group, its answer and its public text.
 
     The errors of `enter_manually` can also be raised.
-
-    Raises:
-        OpinionChanged: The stored entry's `content_hash` is no longer `seen`.
     """
     lock_round_for_entry(uow, round_)
     opinion = get_staff_entered(uow.session, round_, opinion_id)
     if entry == (before := EnteredOpinion.of(opinion)):
         return
     corrected = _validate_entry(uow, round_, entry, before)
-    if seen not in {None, before.content_hash}:
-        raise OpinionChanged
     if corrected.text != opinion.text:
         regroup(uow.session, round_, None, Opinion.id == opinion.id)
         opinion.text = corrected.text

@@ -28,7 +28,6 @@ from workflows.plans.content.baselines.catalogue import (
     current_values,
     formula_of,
 )
-from workflows.plans.content.commands import StaleRevision, version_digest
 from workflows.plans.content.objects.citations import baseline_from, without_reasons, without_source
 from workflows.plans.content.objects.kinds import Indicator
 from workflows.plans.content.objects.tree import Content, Item
@@ -51,33 +50,21 @@ class LatestValue(NamedTuple):
     series_id: int | None
 
 
-def baseline_version(indicator: Indicator) -> str:
-    """Return the version of an indicator's baseline."""
-    return version_digest(indicator.baseline)
-
-
 def lock_baseline(uow: UnitOfWork, plan_key: str, uid: str) -> Baseline | None:
     """Lock a plan, and return the present baseline of one of its indicators."""
     with edit_working_copy_or_share(uow, plan_key) as copy:
         return _indicator(copy, uid).baseline
 
 
-def set_baseline_from_catalogue(
-    uow: UnitOfWork, plan_key: str, uid: str, value_key: str, *, seen_version: str | None = None
-) -> None:
+def set_baseline_from_catalogue(uow: UnitOfWork, plan_key: str, uid: str, value_key: str) -> None:
     """Give an indicator the baseline, year, unit, area and source of the value with a `CatalogueValue.key`.
 
     Raises:
         MeasureNotFound: The value is not in a catalogue that both the plan and the actor may use.
         DataChanged: The value was revised or withdrawn after the writer saw it.
-        StaleRevision: The baseline that it would replace no longer has `seen_version`.
     """
     with edit_working_copy_or_share(uow, plan_key) as copy:
-        present = _indicator(copy, uid)
-        linked = _link_to_key(uow, copy, present, value_key)
-        if seen_version and baseline_version(present) not in {seen_version, baseline_version(linked)}:
-            raise StaleRevision(uid, theirs=copy.find(uid), yours=linked)
-        copy.change(uid, linked)
+        copy.change(uid, _link_to_key(uow, copy, _indicator(copy, uid), value_key))
 
 
 def add_indicator(uow: UnitOfWork, plan_key: str, uid: str, value_key: str, *, parent: str | None = None) -> None:

@@ -9,7 +9,6 @@ A dismissal does not carry over to another year's plan, unless it concerns dupli
 
 from __future__ import annotations
 
-from collections.abc import Collection
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -21,7 +20,7 @@ from workflows.plans.content.checks.findings import ContentFinding, all_findings
 from workflows.plans.content.checks.funding_findings import funding_findings
 from workflows.plans.content.checks.lesson_findings import lesson_findings
 from workflows.plans.content.checks.live_findings import live_findings
-from workflows.plans.content.commands import StaleRevision, version_digest
+from workflows.plans.content.commands import version_digest
 from workflows.plans.content.objects.kinds import Body
 from workflows.plans.content.objects.values import Alignment, Answer, Likeness
 from workflows.plans.content.offers.merged import find_stray_offer_parts
@@ -112,20 +111,12 @@ def lock_alignments(uow: UnitOfWork, plan_key: str, uid: str) -> tuple[Alignment
         return item.body.alignments if item else ()
 
 
-def align(
-    uow: UnitOfWork,
-    plan_key: str,
-    uid: str,
-    *alignments: Alignment,
-    serves: bool,
-    seen_versions: Collection[str] | None = None,
-) -> None:
+def align(uow: UnitOfWork, plan_key: str, uid: str, *alignments: Alignment, serves: bool) -> None:
     """Link an object to nodes of higher-level plans, or remove those links if `serves` is false.
 
     Raises:
         NodeRefused: A node cannot be selected, or a judgement (a rating of the link) is unknown.
         ReasonRequired: A judgement has no reason.
-        StaleRevision: A link would be replaced or removed, but its version is not in `seen_versions`.
     """
     with edit_working_copy(uow, plan_key) as copy:
         alignments_by_key = {(alignment.tree, alignment.node): alignment for alignment in alignments}
@@ -145,9 +136,6 @@ def align(
         added = (
             [replace(alignment, name=nodes[key].name) for key, alignment in alignments_by_key.items()] if serves else []
         )
-        replaced = set(body.alignments).difference(others, added)
-        if seen_versions is not None and any(version_digest(link) not in seen_versions for link in replaced):
-            raise StaleRevision(uid, theirs=copy.find(uid), yours=None)
         copy.change(uid, replace(body, alignments=(*others, *added)))
 
 

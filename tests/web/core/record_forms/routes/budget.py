@@ -77,7 +77,6 @@ _MONITORING = {
     "visits.review": OwnVersion("seen", "test_an_older_page_does_not_replace_a_colleagues_caption"),
     "year_end.settle": OwnVersion("seen", "test_an_older_year_end_list_is_not_recorded"),
     "year_end.extend": Versioned(ExtensionForm, "test_an_older_extension_form_shows_a_colleagues_last_day"),
-    "year_end.reopen": NoOverwrite("It reverses the whole year end on request, and the history keeps every entry."),
     "year_end.release": Versioned(LeftoverForm, "test_an_older_form_shows_both_totals_before_it_changes_a_release"),
     "delivery_releases.release": OwnVersion(
         "previewed", "test_only_the_previewed_snapshot_is_public_until_it_is_withdrawn"

@@ -16,7 +16,6 @@ ROUTES = {
     "data_editing.choose_sources": OwnVersion(
         "last_batch", "test_one_source_can_be_chosen_for_all_pages_but_not_for_later_reports"
     ),
-    "data_editing.withdraw": NoOverwrite("It withdraws a whole series on request, and the history keeps its values."),
     "data_imports.upload": ADDS,
     "data_imports.apply": PREVIEWED,
     "data_imports.apply_files": OwnVersion(

@@ -15,9 +15,6 @@ ROUTES = {
     "cycles.join": ADDS,
     "cycles.open_intake": CHANGES_STATE,
     "cycles.reissue_submit": OwnVersion("effects", "test_what_is_confirmed_is_what_was_seen"),
-    "cycles.withdraw_submit": NoOverwrite(
-        "It undoes one numbered change after a preview, and refuses if another has followed it."
-    ),
     "enclosures.save": OwnVersion("was:", "test_an_older_page_does_not_replace_a_colleagues_rule"),
     "findings.align": Versioned(AlignmentForm, "test_an_older_page_keeps_a_colleagues_reason_for_a_link"),
     "findings.answer": OwnVersion("seen", "test_an_older_page_does_not_withdraw_a_colleagues_explanation"),
