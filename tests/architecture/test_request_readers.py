@@ -11,7 +11,6 @@ REASONS = {
     "web/api/common/oauth.py": "OAuth 2.0 prescribes the token request and its errors.",
     "web/api/v2/bodies.py": "It refuses query arguments that an API operation does not know.",
     "web/api/v2/deployments.py": "It receives the files of a deployment.",
-    "web/benchmarks/baselines/flask_app.py": "It is the plain Flask application with which the product is compared.",
     "web/budget/action_plans/screening/views.py": "The screening grid has inputs for each activity.",
     "web/budget/ledger/entry_form.py": "The statement grid has an amount for each budget line.",
     "web/budget/monitoring/reports/views.py": "The progress grid is a task form's widget.",
@@ -21,7 +20,6 @@ REASONS = {
     "web/core/forms/confirm_effects.py": "A confirmation page carries every entry of any form.",
     "web/core/forms/confirm_questions.py": "It asks the plausibility questions of any form.",
     "web/core/forms/repair_fields.py": "It is the editor of a process instance's variables.",
-    "web/core/http/moved_pages.py": "It passes the filters of a former page on to its successor.",
     "web/core/http/post_redirect_get.py": "It keeps all arguments in the URL of a stored page.",
     "web/core/http/submitted_forms.py": "It keeps every entry of a refused form.",
     "web/core/http/uploads.py": "It receives uploaded files.",
@@ -33,13 +31,13 @@ REASONS = {
     "web/core/record_forms/parameters.py": "It implements the hidden fields of declared forms.",
     "web/core/record_forms/uploads.py": "It implements the file fields of declared forms.",
     "web/deadlines/holidays/imports.py": "It receives an upload and the ticked rows of its preview.",
+    "web/conversions/steps/step_007_stored_forms/staffing_forms.py": "It reads a stored form in place of the request.",
     "web/imports/flow.py": "It receives the uploaded files of every import.",
     "web/imports/importer.py": "It passes the options of an upload to the importer's reader.",
     "web/imports/views.py": "It receives the grid in which the user corrects how a sheet is read.",
     "web/organization/accounts/reauthentication.py": (
         "It carries any submitted form through the identity confirmation page."
     ),
-    "web/organization/approvals/stored_forms.py": "It reads a stored form in place of the request.",
     "web/organization/staffing/staff_import/views.py": (
         "It receives the answers for each row of an uploaded staff list."
     ),

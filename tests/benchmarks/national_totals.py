@@ -26,11 +26,11 @@ from lxml import etree, html
 
 from tests.benchmarks.measuring import as_in_production, database_and_folder
 from tests.benchmarks.monitoring_data import ALL_UNITS
+from tests.benchmarks.rows import Measurement
+from tests.benchmarks.run import BenchmarkRun
+from tests.benchmarks.workloads.content_plans import random_project_name
 from tests.support.plans.submitted_content import submit_content
 from tests.support.product import NESDC, Product
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.workloads.content_plans import random_project_name
 from web.cli.serve.processes import tune_collector
 from workflows.organization.geography import cluster_of
 from workflows.plans.content.objects.kinds import Activity, Body, Issue, Project
@@ -181,13 +181,10 @@ def _sum_workbook(workbook: bytes) -> tuple[Counter[str], int]:
 def _read_rows(workbook: bytes) -> Iterator[dict[str, str]]:
     """Yield each row's texts by column letter. A spreadsheet library would take minutes."""
     with ZipFile(io.BytesIO(workbook)) as package:
-        entries = etree.iterparse(package.open("xl/sharedStrings.xml"), tag="{*}si", resolve_entities=False)
-        texts = [entry[0].text or "" for _event, entry in entries]
         for _event, row in etree.iterparse(
             package.open("xl/worksheets/sheet1.xml"), tag="{*}row", resolve_entities=False
         ):
-            values = ((cell.get("r", "")[0], cell.get("t"), cell[0].text or "") for cell in row)
-            yield {letter: texts[int(value)] if kind == "s" else value for letter, kind, value in values}
+            yield {cell.get("r", "")[0]: "".join(cell.itertext()) for cell in row}
             row.clear()
 
 

@@ -111,6 +111,7 @@ def _ensure_demo_data(settings: Settings, *, fresh: bool) -> None:
     if read_schema_revision(settings.database_url) is None:
         DataFolder(settings.data_dir).adopt(DatabaseIdentity(DEMO_IDENTITY))
     if path is None or path.exists():
+        _upgrade(settings)
         _load(settings, settings.database_url)
         return
     # Load into a temporary file and rename it, so that an interrupted load leaves no incomplete database.
@@ -119,6 +120,15 @@ def _ensure_demo_data(settings: Settings, *, fresh: bool) -> None:
     if not _restore(settings, loading, only_todays=fresh):
         _load(settings, f"sqlite:///{loading}")
     loading.replace(path)
+
+
+def _upgrade(settings: Settings) -> None:
+    """Upgrade a demo that an earlier version loaded."""
+    from engine import ProcessEngine
+    from web.cli.data_upgrade import upgrade_data
+
+    ProcessEngine.open(settings.database_url, migrate=True, engine_only=False).close()
+    upgrade_data(settings)
 
 
 def _ensure_office_key(settings: Settings) -> None:
@@ -200,8 +210,8 @@ def _load(settings: Settings, url: str) -> None:
 
 
 def _delete_demo_database(settings: Settings, path: Path | None) -> None:
+    from engine import ProcessEngine
     from web.administration.backups.data_folder import DEMO_IDENTITY, DataFolder, belong_together
-    from workflows.install import open_engine
     from workflows.simulation.demo.marker import DemoRefused, is_demo
 
     if path is None:
@@ -210,7 +220,7 @@ def _delete_demo_database(settings: Settings, path: Path | None) -> None:
         )
     if not path.exists():
         return
-    engine = open_engine(settings.database_url, migrate=True)
+    engine = ProcessEngine.open(settings.database_url, migrate=True, engine_only=False)
     try:
         if not is_demo(engine):
             raise DemoRefused

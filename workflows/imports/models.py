@@ -50,7 +50,7 @@ class StoredImport(Base):
     )
 
     id: Mapped[Key]
-    former_id: Mapped[int | None] = mapped_column(BIG)  # its id in the tables and URLs of an earlier release
+    former_id: Mapped[int | None] = mapped_column(BIG)  # its id in an earlier table, which only a downgrade reads
     kind: Mapped[Txt]
     table_kind: Mapped[Txt]  # what its table was read as, such as projects or indicators
     # What the file is imported into. `ImportKind` lists the meaning for each kind.
@@ -91,7 +91,5 @@ class RememberedChoice(Base):
     heading: Mapped[Txt] = mapped_column(primary_key=True)  # a hash of the column's heading; empty for the table
     value: Mapped[Txt]
     import_id: Mapped[int | None] = mapped_column(BIG)  # the import in which it was made, whose undo deletes it
-    former_heading: Mapped[Txt | None]  # With `former_field`, an older release's mapping, which a downgrade restores.
-    former_field: Mapped[Txt | None]
     magnitude: Mapped[int | None]  # the power of ten of the average amount in baht
     changed_at: Mapped[Moment]

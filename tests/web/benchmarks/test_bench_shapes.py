@@ -1,4 +1,4 @@
-"""The processes of `saanphaen bench instances` have the stated numbers of steps, branches, items and calls."""
+"""The processes of `make bench BENCH=instances` have the stated numbers of steps, branches, items and calls."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import pytest
 from SpiffWorkflow.bpmn.parser import BpmnParser
 
 from engine import ProcessEngine, validate
-from web.benchmarks.workloads.automatic import (
+from tests.benchmarks.workloads.automatic import (
     ENGINE_DIALECT,
     SHAPES,
     SPIFFWORKFLOW_DIALECT,

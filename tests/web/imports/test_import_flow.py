@@ -16,14 +16,14 @@ from tests.support.imports.import_pages import correct, count, every_kind, impor
 from tests.support.imports.list_files import workbook
 from tests.support.imports.undo import dependencies
 from tests.support.organization.demo_people import PLANNER
+from tests.support.pages.edit_forms import send_edit_form
 from tests.support.participation.opinions import uid_of
 from tests.support.plans.plan_pages import LAMPANG
 from tests.support.plans.writing import add_content_object, content_of
 from tests.support.plans.writing_pages import AGRI, DUE
 from web.administration.privacy.exports import export
 from web.administration.privacy.person import find_subject
-from web.administration.privacy.sections import with_aliases
-from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.models import StoredImport
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.organization.models import PositionAppointment
 from workflows.organization.positions.appointments import ProposedAppointment, appoint_all
@@ -53,6 +53,17 @@ def test_a_clean_file_is_imported_from_its_preview_once(product, case):
     with product.engine.reading() as read:
         stored = read.session.get_one(StoredImport, 1)
         assert (stored.state, stored.source, stored.interpretation) == ("applied", None, None)
+
+
+@every_kind
+def test_garbled_headings_are_plain_to_see(product, case):
+    heading = "ชื่อ".encode().decode("cp874", "ignore")
+
+    page = upload(product.browser(case.person), case, f"{heading},{heading}\nกขค,งจฉ\n".encode())
+
+    # A list of holidays needs no headings, so its preview shows each row instead.
+    shown = heading if case is CASES["holidays"] else f"“{heading}”, “{heading}”"
+    assert shown in html.fromstring(page.text).text_content()
 
 
 @every_kind
@@ -102,7 +113,7 @@ def statuses(browser, number=1):
 
 
 def assign_set(product, uid, position=AGRI):
-    answer = product.browser(PLANNER).post(f"{LAMPANG}/project-sets/assign?set={uid}", DUE | {"v:position": position})
+    answer = send_edit_form(product.browser(PLANNER), f"{LAMPANG}/projects?set={uid}", DUE | {"v:position": position})
     assert answer.status_code == 303
 
 
@@ -172,7 +183,7 @@ def test_a_command_reuses_the_mapped_columns_but_needs_their_year(product, sqlit
     assert content_of(product).money(uid_of(product, "ซ่อมถนน")) == {2029: 80_000_000}
 
 
-def test_privacy_reports_list_imports_as_staff_lists_and_content_lists(product, sqlite_url, tmp_path):
+def test_privacy_reports_list_imports_of_every_kind(product, sqlite_url, tmp_path):
     for case in CASES.values():
         upload(product.browser(case.person), case, case.file())
     with product.engine.unit_of_work() as uow:
@@ -183,18 +194,14 @@ def test_privacy_reports_list_imports_as_staff_lists_and_content_lists(product, 
             for one in (ADMIN, PLANNER)
         )
         uow.session.execute(update(StoredImport).values(changed_at=uow.now.replace(year=2000)))
-    assert [(row["province"], row["taken_at"]) for row in admin["web_staff_list"]["rows"]] == [("TH-52", None)]
-    projects, opinions = planner["web_content_list"]["rows"]
-    assert projects["document_id"] == opinions["document_id"] == int(projects["scope"])
+    assert [(row["kind"], row["scope"]) for row in admin["import_file"]["rows"]] == [
+        ("staff", "TH-52"),
+        ("holidays", ""),
+    ]
+    assert len(planner["import_file"]["rows"]) == 2
 
     report = Command(sqlite_url, tmp_path)("privacy", "sweep").stdout
-    assert re.findall(r"web_(\w+)_list\W+(\d+)", report) == [("content", "3"), ("staff", "1")]
-
-
-@pytest.mark.parametrize("scope", ["TH-52", "TH-52/2570", ""])
-def test_an_import_that_belongs_to_no_plan_is_exported_without_one(scope):
-    for kind in set(ImportKind) - {ImportKind.STAFF}:
-        assert with_aliases(None, StoredImport.__tablename__, {"kind": kind, "scope": scope})["document_id"] is None
+    assert re.findall(r"import_file\W+(\d+)", report) == ["4"]
 
 
 @pytest.mark.parametrize("kind", ["staff", "holidays"])
@@ -204,13 +211,12 @@ def test_a_correction_outdates_a_request_that_waits_for_approval(product, kind):
     page = upload(first, case, case.file())
     old = send(first, case, page).location
     assert send(first, case, page).location == old
-    seen = html.fromstring(second.get(old).text).xpath("//*[@name='seen']/@value")[0]
 
     new = send(first, case, correct(first, {"column:A": "ignore"})).location
-    second.post(f"{old}/approved", {"seen": seen})
+    second.post(f"{old}/approved")
     assert states(product) == ["preview"]
 
-    second.post(f"{new}/approved", {"seen": html.fromstring(second.get(new).text).xpath("//*[@name='seen']/@value")[0]})
+    second.post(f"{new}/approved")
     assert states(product) == ["applied"]
 
 

@@ -12,6 +12,8 @@ from types import SimpleNamespace
 import pytest
 from lxml import html
 
+from tests.benchmarks.application.public import first_view, publish_sample_plans
+from tests.benchmarks.workloads.content_office import ContentOffice
 from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.participation.opinions import (
     CHAPTER,
@@ -28,8 +30,6 @@ from tests.support.plans.publication import release_files
 from tests.support.plans.writing import WRITERS, add_content_object
 from tests.support.security.permissions import PDF
 from web import create_app
-from web.benchmarks.application.public import first_view, publish_sample_plans
-from web.benchmarks.workloads.content_office import ContentOffice
 from web.core.config.settings import Settings
 from web.core.display.people_directory import OrganizationDirectory
 from web.public import posters
@@ -241,7 +241,7 @@ def test_drafters_say_who_may_come_and_overwrite_no_colleague(hearing):
 def test_posters_are_one_page_and_nobody_makes_the_server_set_many(hearing, monkeypatch):
     monkeypatch.setattr(posters, "MAX_RENDERS_PER_MINUTE", 3)
     with round_transaction(hearing) as (uow, round_):
-        forums.save_notes(uow, round_, dict.fromkeys(forums.FIELDS, "รถรับส่ง " * 54 + "#panic()"), revision=0)
+        forums.save_notes(uow, round_, dict.fromkeys(forums.FIELDS, "รถรับส่ง " * 54 + "#panic()"))
     (picture,) = read(hearing, HOME, "//meta[@property='og:image']/@content")
 
     assert picture == f"{SITE}{HOME}/share/preview.png?year=FY2571-NEW"

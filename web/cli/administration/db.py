@@ -1,9 +1,9 @@
-"""`saanphaen db`: show, upgrade or downgrade the schema revision."""
+"""`saanphaen db`: show, upgrade or downgrade the database."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import closing, contextmanager
+from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
 import click
@@ -13,18 +13,21 @@ from web.cli.output import print_line
 if TYPE_CHECKING:
     from sqlalchemy import Engine
 
+    from web.core.config.settings import Settings
+
 
 @click.group("db")
 def command() -> None:
     """Show, upgrade or downgrade the database schema."""
 
 
-@command.command(short_help="Upgrade the schema to this version.")
+@command.command(short_help="Upgrade the database to this version.")
 @click.option("--revision", default="head", show_default=True, help="The schema revision to upgrade to.")
 def upgrade(revision: str) -> None:
-    """Upgrade the database schema to this version of Saanphaen. In an empty database, create the tables.
+    """Upgrade the schema to this version of Saanphaen, then convert the data that earlier versions stored.
 
-    This also finishes the restore of an older backup, or one that was interrupted.
+    In an empty database, create the tables. If the command is interrupted, run it again, and it continues. It also
+    finishes the restore of an older backup, or one that was interrupted.
     """
     from engine import current_revision, has_only_engine_tables, head_revision
     from engine import upgrade as upgrade_schema
@@ -38,21 +41,26 @@ def upgrade(revision: str) -> None:
         before = None if embedded else current_revision(database)
         upgrade_schema(database, revision, engine_only=False)
         after = current_revision(database)
-    if before is not None and after == head_revision():
-        from web.cli.administration.restore_report import finish_and_report
-        from web.cli.sign_in_upgrade import upgrade_sign_in
-
-        upgrade_sign_in(read_settings(), from_revision=before)
-        finish_and_report(url, read_settings())
-        if _add_shipped_positions(url):
-            _check_published_files()
-    if (settings := read_settings()).data_dir.is_dir():
-        adopt_data_folder(settings)
-    if before == after:
-        print_line(f"Nothing to do: the database is at {after}.")
-    else:
+    if before != after:
         without_revision = "engine tables only" if embedded else "empty"
         print_line(f"Upgraded: {before or without_revision} → {after}.")
+    converted = []
+    if before is not None and after == head_revision():
+        from web.cli.administration.restore_report import finish_and_report
+        from web.cli.data_upgrade import upgrade_data
+        from web.cli.sign_in_upgrade import upgrade_sign_in
+
+        settings = read_settings()
+        upgrade_sign_in(settings, from_revision=before)
+        converted = upgrade_data(settings)
+        finish_and_report(url, settings)
+        _check_published_files(settings)
+    if (settings := read_settings()).data_dir.is_dir():
+        adopt_data_folder(settings)
+    if converted:
+        print_line("Converted the data of earlier versions.")
+    elif before == after:
+        print_line(f"Nothing to do: the database is at {after}.")
 
 
 @command.command(short_help="Downgrade the schema to a revision.")
@@ -81,15 +89,24 @@ def downgrade(revision: str) -> None:
 @command.command(short_help="Show the current and required revisions.")
 @click.pass_context
 def current(ctx: click.Context) -> None:
-    """Show the database's schema revision and the one this version needs. Exit with status 1 if they differ."""
+    """Show the database's schema revision and the one this version needs.
+
+    Exit with status 1 if they differ, or if a conversion of old data is pending.
+    """
     from engine import head_revision
+    from web.conversions.pending import read_pending_conversions
     from web.core.config.databases import read_schema_revision
 
-    installed = read_schema_revision(_database_url())
+    url = _database_url()
+    installed = read_schema_revision(url)
     required = head_revision()
     print_line(f"database {installed or 'empty'}")
     print_line(f"product  {required}")
-    ctx.exit(0 if installed == required else 1)
+    if installed != required:
+        ctx.exit(1)
+    if pending := read_pending_conversions(url):
+        print_line(f"pending  conversions {', '.join(map(str, pending))}: run `saanphaen db upgrade`")
+        ctx.exit(1)
 
 
 def _database_url() -> str:
@@ -111,27 +128,18 @@ def _connect(url: str) -> Iterator[Engine]:
         database.dispose()
 
 
-def _add_shipped_positions(url: str) -> bool:
-    """Create the positions of newer roles, unless the installation is unused. Return whether it is in use."""
-    from engine import ProcessEngine
-    from workflows.install import is_prepared, prepare
-
-    with closing(ProcessEngine.open(url)) as engine:
-        if is_used := is_prepared(engine):
-            prepare(engine)
-        return is_used
-
-
-def _check_published_files() -> None:
+def _check_published_files(settings: Settings) -> None:
     """Search the books that are already public, and name the plans whose files stay private."""
-    from web.cli.context import open_installation, read_settings
+    from engine import ProcessEngine
+    from web.cli.context import open_installation
     from web.cli.output import progress
     from web.core.composition import file_store
+    from workflows.install import is_prepared
     from workflows.plans.content.publication.upgrade import check_published_files
 
-    settings = read_settings()
-    if not settings.public_site:
-        return
+    with ProcessEngine.open(settings.database_url) as engine:
+        if not settings.public_site or not is_prepared(engine):
+            return
     with open_installation(on_open=lambda _url: None) as engine, progress("Checking public files") as report:
         plan_keys = check_published_files(engine, file_store(settings), report)
     for key in plan_keys:

@@ -177,6 +177,7 @@ def _print_missing(hashes: Sequence[str]) -> None:
 
 
 def _print_result(restored: RestoreResult, settings: Settings) -> None:
+
     audit = restored.manifest.audit
     rows = sum(restored.manifest.counts.values())
     print_line(f"Restored as of {restored.manifest.made_at}: {rows:,} rows, {restored.files} uploaded files added.")

@@ -47,6 +47,7 @@ from web.cli.doctor.report_email import addresses_of_administrators
 from web.cli.doctor.stored_data.anchors import anchors
 from web.cli.doctor.stored_data.encrypted_secrets import stored_secrets
 from web.cli.doctor.stored_data.uploads import uploads
+from web.conversions.pending import pending_conversions
 from web.core.config.databases import is_read_only, read_schema_revision
 from web.core.config.settings import Settings
 from web.core.text.notifications import describe_delivery_failure
@@ -107,6 +108,12 @@ def _check_open_database(settings: Settings, database: Engine) -> Iterator[Docto
             message = _l(
                 "A later version of Saanphaen created the database (%(found)s): start that version.", **placeholders
             )
+        yield failing("migrations", message, database=revision, product=head)
+        return
+    with Session(database) as session:
+        has_old_data = bool(pending_conversions(session))
+    if has_old_data:
+        message = _l("The data of an earlier version is not converted yet: run `saanphaen db upgrade`.")
         yield failing("migrations", message, database=revision, product=head)
         return
     yield good("migrations", _l("The database schema is up to date."), database=revision, product=head)

@@ -6,7 +6,6 @@ import datetime as dt
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
-from http import HTTPStatus
 from typing import Final
 
 from flask import Blueprint, abort, flash, redirect, render_template, url_for
@@ -23,17 +22,13 @@ from web.core.forms.date_ranges import limit_years_from_today
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
-from web.core.record_forms import Choice, Day, EditForm, LegacyRevision, LongText
+from web.core.record_forms import Choice, Day, EditForm, LongText
 from web.core.text.escalation import current_role_names, role_display_name
 from web.core.text.formatting import bangkok_date, long_date
-from web.organization.approvals.stored_forms import fill_from_stored
-from workflows.core.errors import DomainError
 from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.models import SubstituteRule
 from workflows.organization.positions.substitute_rules import (
     Substitutes,
-    SubstitutesChanged,
     possible_substitute_roles,
     read_rule,
     rules_starting_after,
@@ -110,7 +105,6 @@ class RuleForm(EditForm[SubstitutionRuleView]):
         stored=False,
     )
     reason = LongText(_l("Reason"), limit=MAX_REASON_LENGTH, stored=False)
-    seen = LegacyRevision()
 
     def __init__(self, read: Reading, role: str) -> None:
         self.others = possible_substitute_roles(role, current_role_names())
@@ -121,13 +115,12 @@ class RuleForm(EditForm[SubstitutionRuleView]):
             self.add(other_role, Choice(role_display_name(other_role), _ELIGIBILITY_LABELS))
         self.fields |= declared
 
-    def command(self, seen: int | None) -> ChangeSubstitutes:
-        """Return the command for a valid form. Without `seen`, the form's own version check covers the newest rule."""
+    def command(self, newest: int) -> ChangeSubstitutes:
+        """Return the command for a valid form. `newest` is the ID of the rule that it replaces."""
         office, above = (
             tuple(other_role for other_role in self.others if self.values[other_role] == eligibility)
             for eligibility in (Eligibility.OFFICE, Eligibility.ABOVE)
         )
-        newest = self.record.newest if seen is None else seen
         return ChangeSubstitutes(self.record.role, Substitutes(office, above), self.start, newest, self.reason)
 
     @override
@@ -142,15 +135,6 @@ class RuleForm(EditForm[SubstitutionRuleView]):
     def lock(self, uow: UnitOfWork) -> SubstitutionRuleView:
         lock_administration(uow.session)
         return _rule(uow, self.record.role)
-
-    @override
-    def show_refusal(self, error: DomainError) -> None:
-        if isinstance(error, SubstitutesChanged):
-            self.problems.append(
-                _("Somebody has changed this in the meantime: see below. What you have chosen still appears here.")
-            )
-        else:
-            super().show_refusal(error)
 
 
 @blueprint.get("")
@@ -187,23 +171,15 @@ def change(role: str) -> Response | tuple[str, int]:
     _require_known_role(role)
     with reading() as read:
         form = RuleForm(read, role)
-    saved = form.submit_change(lambda: form.command(form.seen))
+    saved = form.submit_change(lambda: form.command(form.record.newest))
     if not saved:
-        is_outdated = isinstance(form.refusal, SubstitutesChanged)
         with reading() as read:
-            return _page(read, form), HTTPStatus.CONFLICT if is_outdated else form.status
+            return _page(read, form), form.status
     flash(
         _("Saved. It applies to orders and absences that start on %(date)s or later.", date=long_date(saved.result)),
         "done",
     )
     return redirect(url_for("substitutes.show", role=role), code=303)
-
-
-@converts("substitutes.change")
-def _from_stored_form(read: Reading, stored_form: StoredForm) -> ChangeSubstitutes:
-    return fill_from_stored(read, RuleForm(read, stored_form.arguments["role"]), stored_form.form).command(
-        stored_form.number("seen")
-    )
 
 
 def _rule(read: Reading, role: str) -> SubstitutionRuleView:

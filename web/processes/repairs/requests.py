@@ -22,7 +22,6 @@ from web.core.composition import Reading, composition, directory, reading, trans
 from web.core.display.instance_labels import element_names
 from web.core.forms.change_commands import ACTION_LABELS, register_change_command, register_value_kind
 from web.core.forms.repair_fields import reason_problem
-from web.core.inputs import Parameter
 from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -41,7 +40,6 @@ from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.organization.approvals.lifecycle import RequestAnswered
 from workflows.organization.approvals.models import RequestState
 from workflows.organization.approvals.rule_command import ChangeApprovalRule
-from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.safeguards.last_administrator import is_only_administrator, lock_administration
 from workflows.organization.safeguards.two_person_rule import (
@@ -115,9 +113,7 @@ class ApprovalRuleForm(EditForm[frozenset[str]]):
 
 
 class RejectionForm(ReasonForm):
-    """Rejects a request. A client may also send a note with a withdrawal, which needs none."""
-
-    note = Parameter(str.strip, default="")
+    """Rejects a request."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -151,12 +147,6 @@ def save_repair_rule() -> Response | tuple[str, int]:
     return redirect(url_for("processes.repair_requests"), code=303)
 
 
-@converts("processes.save_repair_rule")
-def _from_stored_form(_read: Reading, stored_form: StoredForm) -> ChangeApprovalRule:
-    """Convert an approval request that was stored as raw form data into its command."""
-    return ChangeApprovalRule(tuple(stored_form.form.get("act", ())), stored_form.first("reason").strip())
-
-
 @blueprint.get("/processes/repairs/<int:request_id>")
 @requires_admin_or_auditor
 @describe_route(_l("Repair request"), expect.RECORD_ADMINS_AND_AUDITORS)
@@ -177,7 +167,7 @@ def answer_repair_request(request_id: int, answer: str) -> Response | tuple[str,
         may_approve = may_approve_repair(read, requested_repair.asked_by)
     if state is RequestState.REFUSED and not form.validate():
         return _render_request(requested_repair, form=form), form.status
-    note = form.reason if state is RequestState.REFUSED else form.note
+    note = form.reason if state is RequestState.REFUSED else ""
     if state is RequestState.APPROVED and not may_approve:
         return _render_request(
             requested_repair, problem=_("You cannot approve your own request. Another administrator must approve it.")

@@ -5,14 +5,13 @@ from __future__ import annotations
 import json
 import re
 import subprocess
-import sys
 from collections.abc import Iterator
 from dataclasses import dataclass
-from importlib.util import find_spec
 from pathlib import Path
 from typing import IO, Final, NamedTuple
 
 from workflows.core.files.kinds import DOCX, ODT, PDF, PPTX
+from workflows.core.files.limited_process import LimitedScript
 from workflows.core.personal_data.citizen_numbers import find_citizen_numbers
 from workflows.core.personal_data.masking import DOCUMENT
 from workflows.core.personal_data.numbers import PersonalNumberKind
@@ -78,18 +77,8 @@ def _extract(file: IO[bytes], timeout: float | None) -> tuple[list[Part], bool]:
 
     A child process with CPU and memory limits parses the file, because a damaged file can make a parser hang.
     """
-    spec = find_spec("pypdf")
-    packages = Path(spec.origin).parents[1] if spec and spec.origin else ""
-    script = Path(__file__).with_name("text_process.py")
-    process = subprocess.run(  # noqa: S603 (our own script; the file goes to its standard input)
-        [sys.executable, "-IS", script, str(_CPU_SECONDS), str(_MAX_MEMORY_BYTES), str(_MAX_CHARACTERS), packages],
-        stdin=file,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.DEVNULL,
-        env={},
-        check=False,
-        timeout=timeout,
-    )
+    script = LimitedScript(Path(__file__).with_name("text_process.py"), "pypdf", _CPU_SECONDS, _MAX_MEMORY_BYTES)
+    process = script.run(file, _MAX_CHARACTERS, timeout=timeout)
     return [Part(*json.loads(line)) for line in process.stdout.split(b"\n")[:-1]], process.returncode == 0
 
 

@@ -10,6 +10,7 @@ from sqlalchemy import select, update
 
 from engine import SYSTEM
 from tests.support.administration.audit import search
+from tests.support.core.conversions import run_conversion
 from tests.support.core.task_forms import date_fields
 from tests.support.organization.appointments import (
     DAY,
@@ -27,13 +28,12 @@ from tests.support.organization.appointments import (
     without_orders,
 )
 from tests.support.organization.demo_people import AUDITOR, DEPUTY, GOVERNOR, HEAD
+from tests.support.organization.staffing_forms import send_staffing_form, staffing_inputs
 from tests.support.pages.page_text import words
 from tests.support.product import Product
-from workflows.notifications.acting_orders import notify_of_moved_end
 from workflows.notifications.models import Delivery, Notification
 from workflows.organization.approvals.models import ChangeRequest
 from workflows.organization.delegation.absences import substitutes_of_absent
-from workflows.organization.delegation.legacy_terms import shorten_overlong_terms
 from workflows.organization.models import ActingOrder, Person, PositionAppointment, RegisterCorrection
 from workflows.organization.positions.appointments import appoint, end_appointment
 from workflows.organization.positions.capacities import capacities_of
@@ -80,7 +80,7 @@ def shorten(product: Product, person: str, position: str, days: int | None) -> N
     )
     last = date_fields("end", TODAY + (days or 0) * DAY)
     sent = dict(form.form_values()) | (dict.fromkeys(last, "") if days is None else last)
-    assert governor.post(f"/people/{person}", sent).status_code == 303
+    assert send_staffing_form(governor, f"/people/{person}", sent).status_code == 303
 
 
 def test_an_order_ends_with_a_shortened_term_without_any_worker_and_comes_back_with_it(two) -> None:
@@ -124,8 +124,8 @@ def test_an_order_that_an_earlier_release_left_longer_than_its_term_is_cut_at_th
         uow.session.execute(term.values(valid_to=end, settled_at=end if end < now else None))
     assert acts_for_governor(two, max(end, now)) == [DEPUTY]
 
-    for _start in range(2):
-        shorten_overlong_terms(two.engine, notify_of_moved_end)
+    for _upgrade in range(2):
+        run_conversion(two.engine, "overlong_terms")
 
     assert (acts_for_governor(two, end - DAY), acts_for_governor(two, end)) == ([DEPUTY], [])
     assert kept(two, select(ActingOrder.acted_until).filter_by(person_id=DEPUTY)) == [now if end < now else None]
@@ -218,6 +218,7 @@ def test_who_is_said_to_have_left_hears_of_it_and_of_its_undoing(two, second) ->
         uow.session.get_one(Person, person).email = "officer@example.go.th"
     assert "มีผลเมื่อผู้ดูแลระบบอนุมัติแล้ว" in head.get(f"/people/{person}").text
     form = {"act": "leave", "v:reason": "ลาออก", **date_fields("end", TODAY - DAY)}
+    form = staffing_inputs(head, f"/people/{person}", form)
     (sure,) = html.fromstring(head.post(f"/people/{person}", form).text).xpath('//input[@name="sure"]')
     mails = select(Delivery.id).where(Delivery.person_id == person)
     assert head.post(f"/people/{person}", form | {sure.name: sure.get("value")}).status_code == 303

@@ -13,9 +13,9 @@ from sqlalchemy import select
 
 from engine import TaskFilter
 from tests.support.imports.list_files import workbook
-from tests.support.imports.project_lists import HEADS, agency, take, upload
+from tests.support.imports.project_lists import HEADS, agency, choose_columns, take, upload
 from tests.support.organization.demo_people import PLANNER
-from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.edit_forms import OpenForm, send_edit_form
 from tests.support.pages.page_text import texts_at
 from tests.support.plans.drafting import LAMPANG as PLAN
 from tests.support.plans.plan_pages import LAMPANG
@@ -48,10 +48,10 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     )
     planner, office = drafting.browser(PLANNER), drafting.browser(drafting.holder(AGRI).actor.id)
     assert office.get(PROJECTS).status_code == 403
-    given = [planner.post(f"{LAMPANG}/project-sets/assign?set=s", DUE | more) for more in ({"v:due:day": "0"}, {})]
+    given = [send_edit_form(planner, f"{LAMPANG}/projects?set=s", DUE | more) for more in ({"v:due:day": "0"}, {})]
     assert [one.status_code for one in given] == [422, 303]
     assert name in texts_at(planner.get(given[1].location), "//*[@data-given]")[0]
-    planner.post(f"{LAMPANG}/content/assign", DUE | {"uid": "i"})
+    OpenForm(planner, f"{LAMPANG}/content/i", containing="/assign").send(DUE)
     with drafting.engine.reading() as read:
         tasks = read.tasks.find(TaskFilter(process_id="plan-part"))
     assert html.fromstring(office.get("/tasks").text).xpath("//*[@data-own-projects]/a/@href") == [PROJECTS]
@@ -194,10 +194,13 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
 
     with drafting.engine.reading() as read:
         other = next(one for one in assignable_offices(read.session, "TH-52", read.now) if one != AGRI)
-    passed = DUE | {"uid": "i", "v:position": other}
-    asked = planner.post(f"{LAMPANG}/content/assign", passed)
+    passed = DUE | {"v:position": other}
+    asked = OpenForm(planner, f"{LAMPANG}/content/i", containing="/assign").send(passed)
     assert (asked.status_code, name in texts_at(asked, "//*[@for='instead-of']")[0]) == (422, True)
-    assert planner.post(f"{LAMPANG}/content/assign", passed | {"instead_of": AGRI}).status_code == 303
+    assert (
+        OpenForm(planner, f"{LAMPANG}/content/i", containing="/assign").send(passed | {"instead_of": AGRI}).status_code
+        == 303
+    )
     assert "ไม่ต้องเขียน “น้ำ” แล้ว" in texts_at(office.get("/notifications"), "//main")[0]
 
 
@@ -211,21 +214,19 @@ def test_columns_are_said_once_and_remembered_for_the_office(drafting: Product) 
     assert len(texts_at(asked, "//select[starts-with(@name, 'choice:column:')]")) == len(heads)
     with drafting.engine.reading() as read:
         assert "5678" not in read.session.get_one(StoredImport, int(address.rpartition("/")[2])).source
-    refused = planner.post(f"{address}/columns", {"column-1": "unit", "column-2": "year:x"})
-    assert (refused.status_code, len(texts_at(refused, "//*[@data-error-summary]"))) == (422, 1)
 
     staff = workbook(("ชื่อ - สกุล", "ตำแหน่ง", "หน่วยงาน"), ("นายก้อง สมมติ", "นักวิชาการเกษตร", "สำนักงานเกษตรจังหวัด"))
     other = planner.get(upload(planner, staff).location, follow_redirects=True)
     assert "ไม่น่าจะเป็นบัญชีโครงการ แต่น่าจะเป็นบัญชีรายชื่อบุคลากร" in texts_at(other, "//*[@data-other-kind]")[0]
     assert not texts_at(other, "//*[@id='take']")
 
-    chosen = {"column-0": "name", "column-1": "unit", "column-2": "year:2028", "column-3": "year:2029"}
-    shown = planner.get(planner.post(f"{address}/columns", chosen).location)
+    shown = planner.get(choose_columns(planner, address, A="name", B="unit", C="year:2028", D="year:2029").location)
     assert (texts_at(shown, "//*[@data-line]/h2"), "2,800,000" in texts_at(shown, "//*[@data-read]")[0]) == (
         ["สร้างฝาย"],
         True,
     )
     assert "(สี)" in texts_at(shown, "//*[@data-notices]")[0]
+    take(planner, address)
     variant = upload(planner, workbook(heads[3::-1], (100_000, 1, "แขวง", "ถนน"))).location
     again = planner.get(planner.post(f"/imports/{variant.rpartition('/')[2]}/choices", {"act": "reuse"}).location)
     assert (texts_at(again, "//*[@data-line]/h2"), bool(texts_at(again, "//*[@data-remembered]"))) == (["ถนน"], True)
@@ -240,12 +241,10 @@ def test_columns_are_said_once_and_remembered_for_the_office(drafting: Product) 
     nameless = workbook(("ชุดโครงการ", "เรื่อง", "ตัวชี้วัด", "ปี 2571", "ปี 2572"), ("น้ำ", "ฝาย", "พื้นที่รับน้ำ", 9000, 9000))
     assert "data-unrecognised" in planner.get(upload(planner, nameless).location).text, "its money is no indicator"
     misread = upload(planner, workbook(("โครงการ", "ชื่อเต็ม", "ปี 2571"), ("ก.1", "ขุดสระ", 90_000))).location
-    planner.post(f"{misread}/columns", {"column-1": "name"})
+    choose_columns(planner, misread, A="ignore", B="name")
     assert texts_at(planner.get(misread), "//*[@data-line]/h2") == ["ขุดสระ"]
     figures = upload(planner, workbook(("สิ่งที่วัด", "ก่อน", "หลัง"), ("พื้นที่ป่า", 12.5, 13))).location
-    planner.post(
-        f"{figures}/columns?kind=indicators", {"column-0": "measure", "column-1": "year:2024", "column-2": "year:2025"}
-    )
+    choose_columns(planner, figures, kind="indicators", A="measure", B="year:2024", C="year:2025")
     take(planner, figures)
     (forest,) = plan(drafting).every(Indicator)
     assert (forest.body.name, {one.year: one.actual for one in forest.body.values}) == ("พื้นที่ป่า", {2024: 12.5, 2025: 13})

@@ -15,9 +15,6 @@ ROUTES = {
     "cycles.join": ADDS,
     "cycles.open_intake": CHANGES_STATE,
     "cycles.reissue_submit": OwnVersion("effects", "test_what_is_confirmed_is_what_was_seen"),
-    "cycles.withdraw_submit": NoOverwrite(
-        "It undoes one numbered change after a preview, and refuses if another has followed it."
-    ),
     "enclosures.save": OwnVersion("was:", "test_an_older_page_does_not_replace_a_colleagues_rule"),
     "findings.align": Versioned(AlignmentForm, "test_an_older_page_keeps_a_colleagues_reason_for_a_link"),
     "findings.answer": OwnVersion("seen", "test_an_older_page_does_not_withdraw_a_colleagues_explanation"),
@@ -68,7 +65,6 @@ ROUTES = {
     "projects.end_call": NoOverwrite("It ends the offices' tasks, and keeps their drafts and proposals."),
     "projects.explain_disagreement": ADDS,
     "projects.invite_offices": NoOverwrite("It starts new tasks, and a replaced task stays in the history."),
-    "projects.list_map": NoOverwrite("It changes how a preview reads its file, and nothing in the plan."),
     "projects.list_submit": READS,
     "projects.list_take": OwnVersion(
         "seen", "test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_again"
