@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from engine import events
-from engine.audit.anchors import Anchor, ChainHead, SignedAnchor
-from engine.audit.keys import PublicKey, SigningKey
-from engine.bpmn.differences import Change, ChangeKind, differences
-from engine.bpmn.links import link_targets
-from engine.bpmn.model import (
+from saanphaen.engine import events
+from saanphaen.engine.audit.anchors import Anchor, ChainHead, SignedAnchor
+from saanphaen.engine.audit.keys import PublicKey, SigningKey
+from saanphaen.engine.bpmn.differences import Change, ChangeKind, differences
+from saanphaen.engine.bpmn.links import link_targets
+from saanphaen.engine.bpmn.model import (
     Definitions,
     Element,
     ElementKind,
@@ -20,14 +20,14 @@ from engine.bpmn.model import (
     Process,
     SequenceFlow,
 )
-from engine.bpmn.starts import begins_alone
-from engine.bpmn.walks import walk_from
-from engine.cache import Cache
-from engine.clock import SystemClock
-from engine.codec import dumps as write_variables
-from engine.codec import loads as read_variables
-from engine.config import EngineConfig
-from engine.errors import (
+from saanphaen.engine.bpmn.starts import begins_alone
+from saanphaen.engine.bpmn.walks import walk_from
+from saanphaen.engine.cache import Cache
+from saanphaen.engine.clock import SystemClock
+from saanphaen.engine.codec import dumps as write_variables
+from saanphaen.engine.codec import loads as read_variables
+from saanphaen.engine.config import EngineConfig
+from saanphaen.engine.errors import (
     ChangeRefused,
     ConcurrentUpdate,
     DatabaseUnavailable,
@@ -59,8 +59,8 @@ from engine.errors import (
     TaskNotFound,
     VersionGetsStuck,
 )
-from engine.lazy_exports import MODULES as _LATE
-from engine.migration.plan import (
+from saanphaen.engine.lazy_exports import MODULES as _LATE
+from saanphaen.engine.migration.plan import (
     MigrationItem,
     MigrationPlan,
     MigrationPromise,
@@ -72,8 +72,8 @@ from engine.migration.plan import (
     TimeChoice,
     TimeMove,
 )
-from engine.name_patterns import ONE_WORD, THAI_MARKS
-from engine.ports import (
+from saanphaen.engine.name_patterns import ONE_WORD, THAI_MARKS
+from saanphaen.engine.ports import (
     SYSTEM,
     Actor,
     AsksAhead,
@@ -101,11 +101,19 @@ from engine.ports import (
     VersionRule,
     WorkingCalendar,
 )
-from engine.problems import PathAnswer, PathProblem, PathStep, Problem, Rule, Severity, StuckProblem
-from engine.repair.plan import RepairAct, RepairPlan, RepairRefused, RepairStep, RepairVerdict, Waiting
-from engine.search_text import fold, mended, sought_words
-from engine.states import DraftState, IncidentState, InstanceState, JobKind, JobState, MigrationState, TaskState
-from engine.views import (
+from saanphaen.engine.problems import PathAnswer, PathProblem, PathStep, Problem, Rule, Severity, StuckProblem
+from saanphaen.engine.repair.plan import RepairAct, RepairPlan, RepairRefused, RepairStep, RepairVerdict, Waiting
+from saanphaen.engine.search_text import fold, mended, sought_words
+from saanphaen.engine.states import (
+    DraftState,
+    IncidentState,
+    InstanceState,
+    JobKind,
+    JobState,
+    MigrationState,
+    TaskState,
+)
+from saanphaen.engine.views import (
     AdHocChoice,
     AnchorFinding,
     Approval,
@@ -133,12 +141,12 @@ from engine.views import (
 )
 
 if TYPE_CHECKING:
-    from engine.audit.anchor_series import AnchorSeries, file_name, read_anchors
-    from engine.audit.chain_rows import verify_chains_of
-    from engine.bpmn.layout import in_utf_8, with_layout
-    from engine.bpmn.merging import Merged, Touch, merge_diagrams, touched_parts
-    from engine.bpmn.steps import DiagramSteps, Step, Way
-    from engine.decisions import (
+    from saanphaen.engine.audit.anchor_series import AnchorSeries, file_name, read_anchors
+    from saanphaen.engine.audit.chain_rows import verify_chains_of
+    from saanphaen.engine.bpmn.layout import in_utf_8, with_layout
+    from saanphaen.engine.bpmn.merging import Merged, Touch, merge_diagrams, touched_parts
+    from saanphaen.engine.bpmn.steps import DiagramSteps, Step, Way
+    from saanphaen.engine.decisions import (
         UNREADABLE_TEXTS,
         DecisionGrids,
         Grid,
@@ -154,13 +162,13 @@ if TYPE_CHECKING:
         read_decisions,
         written_decisions,
     )
-    from engine.execution.calendar import IsoCalendar
-    from engine.execution.excluded_users import excluded_users, set_excluded_users
-    from engine.execution.host_session import attest, before_commit, element_of, make_final, process_of
-    from engine.execution.subjects import describe_subjects
-    from engine.execution.task_keywords import find_task_by
-    from engine.execution.text_replacement import distinct_replacement
-    from engine.feel import (
+    from saanphaen.engine.execution.calendar import IsoCalendar
+    from saanphaen.engine.execution.excluded_users import excluded_users, set_excluded_users
+    from saanphaen.engine.execution.host_session import attest, before_commit, element_of, make_final, process_of
+    from saanphaen.engine.execution.subjects import describe_subjects
+    from saanphaen.engine.execution.task_keywords import find_task_by
+    from saanphaen.engine.execution.text_replacement import distinct_replacement
+    from saanphaen.engine.feel import (
         ADD_WORKING_DAYS,
         FEEL_FUNCTIONS,
         WORKING_DAYS_BETWEEN,
@@ -169,28 +177,33 @@ if TYPE_CHECKING:
         compile_expression,
         compile_unary_tests,
     )
-    from engine.job_executor import Worker
-    from engine.migration.renamed_fields import field_identity, rename_answers, renamed_fields, renamed_variables
-    from engine.process_engine import ProcessEngine
-    from engine.process_engine.duties import ApprovedDrafts, BatchedMigrations
-    from engine.rehearsal import Rehearsal
-    from engine.services.bundles import Bundle, BundleFile, form_ids
-    from engine.services.checked_variables import PreparedVariables
-    from engine.services.example_paths import ExamplePaths
-    from engine.services.history_search import HistoryFilter
-    from engine.services.inbox import COUNT_LIMIT, PART_LIMIT, InboxFilter, TaskList, TaskPage, Withheld
-    from engine.services.inbox_lists import CameLate
-    from engine.services.queries import Hit, QueryResult
-    from engine.services.query_pages import Condition, Query
-    from engine.services.search import Named, find_subjects, words_are_indexed
-    from engine.services.search_parts import in_parts
-    from engine.services.targets import CommandTarget, TargetPolicy
-    from engine.services.task_lists import TaskFilter
-    from engine.store.base import Base, UtcDateTime
-    from engine.store.database import open_database
-    from engine.store.element_ids import element_instance_id
-    from engine.store.prepared import Prepared, PreparedOfSome
-    from engine.store.schema import (
+    from saanphaen.engine.job_executor import Worker
+    from saanphaen.engine.migration.renamed_fields import (
+        field_identity,
+        rename_answers,
+        renamed_fields,
+        renamed_variables,
+    )
+    from saanphaen.engine.process_engine import ProcessEngine
+    from saanphaen.engine.process_engine.duties import ApprovedDrafts, BatchedMigrations
+    from saanphaen.engine.rehearsal import Rehearsal
+    from saanphaen.engine.services.bundles import Bundle, BundleFile, form_ids
+    from saanphaen.engine.services.checked_variables import PreparedVariables
+    from saanphaen.engine.services.example_paths import ExamplePaths
+    from saanphaen.engine.services.history_search import HistoryFilter
+    from saanphaen.engine.services.inbox import COUNT_LIMIT, PART_LIMIT, InboxFilter, TaskList, TaskPage, Withheld
+    from saanphaen.engine.services.inbox_lists import CameLate
+    from saanphaen.engine.services.queries import Hit, QueryResult
+    from saanphaen.engine.services.query_pages import Condition, Query
+    from saanphaen.engine.services.search import Named, find_subjects, words_are_indexed
+    from saanphaen.engine.services.search_parts import in_parts
+    from saanphaen.engine.services.targets import CommandTarget, TargetPolicy
+    from saanphaen.engine.services.task_lists import TaskFilter
+    from saanphaen.engine.store.base import Base, UtcDateTime
+    from saanphaen.engine.store.database import open_database
+    from saanphaen.engine.store.element_ids import element_instance_id
+    from saanphaen.engine.store.prepared import Prepared, PreparedOfSome
+    from saanphaen.engine.store.schema import (
         current_revision,
         downgrade,
         has_only_engine_tables,
@@ -199,21 +212,21 @@ if TYPE_CHECKING:
         upgrade,
         upgrade_within,
     )
-    from engine.store.sqlite import sqlite3
-    from engine.store.tables import EngineTables
-    from engine.unit_of_work import UnitOfWork
-    from engine.validation import GATE_RULES, GateResult, Limits, is_variable_path, validate, validate_each
-    from engine.validation.causes import ProblemGroup, group_by_cause
-    from engine.validation.expressions import expressions_in
+    from saanphaen.engine.store.sqlite import sqlite3
+    from saanphaen.engine.store.tables import EngineTables
+    from saanphaen.engine.unit_of_work import UnitOfWork
+    from saanphaen.engine.validation import GATE_RULES, GateResult, Limits, is_variable_path, validate, validate_each
+    from saanphaen.engine.validation.causes import ProblemGroup, group_by_cause
+    from saanphaen.engine.validation.expressions import expressions_in
 
 
 def __getattr__(name: str) -> Any:
     """Import a lazily exported name on first use, and cache it in the module's globals."""
     if name not in _LATE:
-        raise AttributeError(f"module 'engine' has no attribute {name!r}")
+        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
     import importlib
 
-    exported = globals()[name] = getattr(importlib.import_module(_LATE[name].removeprefix("engine"), __name__), name)
+    exported = globals()[name] = getattr(importlib.import_module(_LATE[name]), name)
     return exported
 
 

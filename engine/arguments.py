@@ -11,7 +11,7 @@ from pathlib import Path
 from types import NoneType, UnionType
 from typing import Any, Final, TypeVar, get_args, get_origin, get_type_hints
 
-from engine.errors import InvalidArgument
+from saanphaen.engine.errors import InvalidArgument
 
 C = TypeVar("C", bound=type)
 

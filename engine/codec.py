@@ -21,7 +21,7 @@ from zoneinfo import ZoneInfo
 
 import orjson
 
-from engine.errors import InvalidVariables
+from saanphaen.engine.errors import InvalidVariables
 
 _MAX_DEPTH: Final = 200
 _INT64: Final = 2**63

@@ -11,7 +11,7 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING, ClassVar
 
 if TYPE_CHECKING:
-    from engine.problems import Problem
+    from saanphaen.engine.problems import Problem
 
 _MAX_LISTED_PROBLEMS = 10  # The limit for one error message.
 

@@ -7,14 +7,14 @@ from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Protocol, runtime_checkable
 
-from engine.arguments import group_names
+from saanphaen.engine.arguments import group_names
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
 
-    from engine.bpmn.model import Definitions, Process
-    from engine.problems import Problem
-    from engine.views import Instance, Task
+    from saanphaen.engine.bpmn.model import Definitions, Process
+    from saanphaen.engine.problems import Problem
+    from saanphaen.engine.views import Instance, Task
 
 Variables = Mapping[str, object]
 """A mapping from process variable names to values."""

@@ -13,12 +13,12 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Final, Self
 
-from engine.config import EngineConfig
-from engine.errors import NotFound
-from engine.ports import BpmnError, Ports
-from engine.process_engine import ProcessEngine
-from engine.states import InstanceState, JobKind, JobState
-from engine.views import Deployment, Instance, Job, Task
+from saanphaen.engine.config import EngineConfig
+from saanphaen.engine.errors import NotFound
+from saanphaen.engine.ports import BpmnError, Ports
+from saanphaen.engine.process_engine import ProcessEngine
+from saanphaen.engine.states import InstanceState, JobKind, JobState
+from saanphaen.engine.views import Deployment, Instance, Job, Task
 
 Variables = Mapping[str, object]
 PreparedResult = Variables | BpmnError | Callable[[Variables], Variables]
@@ -45,8 +45,6 @@ class Rehearsal:
 
     Each action runs the process as far as it can go and returns the rehearsal, so calls can be chained.
     """
-
-    _engine_class = ProcessEngine
 
     def __init__(
         self,
@@ -82,7 +80,7 @@ class Rehearsal:
         self._instance: Instance | None = None
         # The rehearsal itself acts as the external worker, so the checks for missing workers are disabled.
         config = replace(config or EngineConfig(), unserved_after=None, lapsed_leases=None)
-        self.engine = self._engine_class.open(url, clock=self._clock, ports=ports, config=config)
+        self.engine = ProcessEngine.open(url, clock=self._clock, ports=ports, config=config)
         try:
             for called in beside:
                 self.engine.deploy(called)

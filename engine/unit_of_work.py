@@ -14,43 +14,43 @@ from sqlalchemy.exc import TimeoutError as PoolTimeout
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine.config import EngineConfig
-from engine.errors import DatabaseUnavailable, InvalidArgument, LimitExceeded
-from engine.events import Event
-from engine.execution.model_cache import ModelCache
-from engine.execution.transaction import Transaction
-from engine.ports import SYSTEM, Actor, Ports
-from engine.services.ad_hoc_work import OptionalWork
-from engine.services.anchors import Anchors
-from engine.services.deployed_decisions import Decisions
-from engine.services.deployments import Deployments
-from engine.services.erasure import Erasure
-from engine.services.history import History
-from engine.services.idempotency import Commands
-from engine.services.inbox import Inbox
-from engine.services.incidents import Incidents
-from engine.services.instance_counts import InstanceCounts
-from engine.services.instances import Instances
-from engine.services.jobs import Jobs
-from engine.services.messages import Messages
-from engine.services.outbox import Outbox
-from engine.services.queries import Queries
-from engine.services.task_reopening import Reopenings
-from engine.services.task_repetition import Repetitions
-from engine.services.tasks import Tasks
-from engine.services.unclaimed_jobs import UnclaimedJobs
-from engine.store.database import begin, is_in_memory
-from engine.store.errors import translate
-from engine.store.forks import ForkListener, register_fork_listener
-from engine.store.open_connections import OpenConnections
-from engine.store.prepared import prepare_reads
+from saanphaen.engine.config import EngineConfig
+from saanphaen.engine.errors import DatabaseUnavailable, InvalidArgument, LimitExceeded
+from saanphaen.engine.events import Event
+from saanphaen.engine.execution.model_cache import ModelCache
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.ports import SYSTEM, Actor, Ports
+from saanphaen.engine.services.ad_hoc_work import OptionalWork
+from saanphaen.engine.services.anchors import Anchors
+from saanphaen.engine.services.deployed_decisions import Decisions
+from saanphaen.engine.services.deployments import Deployments
+from saanphaen.engine.services.erasure import Erasure
+from saanphaen.engine.services.history import History
+from saanphaen.engine.services.idempotency import Commands
+from saanphaen.engine.services.inbox import Inbox
+from saanphaen.engine.services.incidents import Incidents
+from saanphaen.engine.services.instance_counts import InstanceCounts
+from saanphaen.engine.services.instances import Instances
+from saanphaen.engine.services.jobs import Jobs
+from saanphaen.engine.services.messages import Messages
+from saanphaen.engine.services.outbox import Outbox
+from saanphaen.engine.services.queries import Queries
+from saanphaen.engine.services.task_reopening import Reopenings
+from saanphaen.engine.services.task_repetition import Repetitions
+from saanphaen.engine.services.tasks import Tasks
+from saanphaen.engine.services.unclaimed_jobs import UnclaimedJobs
+from saanphaen.engine.store.database import begin, is_in_memory
+from saanphaen.engine.store.errors import translate
+from saanphaen.engine.store.forks import ForkListener, register_fork_listener
+from saanphaen.engine.store.open_connections import OpenConnections
+from saanphaen.engine.store.prepared import prepare_reads
 
 if TYPE_CHECKING:
-    from engine.drafts.proposals import Proposals
-    from engine.drafts.service import Drafts
-    from engine.migration.batches import MigrationBatches
-    from engine.migration.service import Migrations
-    from engine.repair.service import Repairs
+    from saanphaen.engine.drafts.proposals import Proposals
+    from saanphaen.engine.drafts.service import Drafts
+    from saanphaen.engine.migration.batches import MigrationBatches
+    from saanphaen.engine.migration.service import Migrations
+    from saanphaen.engine.repair.service import Repairs
 
 S = TypeVar("S")
 _MAX_FOLLOW_UP_ROUNDS: Final = 100
@@ -119,31 +119,31 @@ class _Service(Generic[S]):
 
 
 def _migrations(tx: Transaction, _commands: Commands, _unit: UnitOfWork) -> Migrations:
-    from engine.migration.service import Migrations
+    from saanphaen.engine.migration.service import Migrations
 
     return Migrations(tx)
 
 
 def _migration_batches(tx: Transaction, commands: Commands, unit: UnitOfWork) -> MigrationBatches:
-    from engine.migration.batches import MigrationBatches
+    from saanphaen.engine.migration.batches import MigrationBatches
 
     return MigrationBatches(tx, commands, unit.migrations)
 
 
 def _repairs(tx: Transaction, _commands: Commands, unit: UnitOfWork) -> Repairs:
-    from engine.repair.service import Repairs
+    from saanphaen.engine.repair.service import Repairs
 
     return Repairs(tx, unit.instances, unit.incidents)
 
 
 def _drafts(tx: Transaction, _commands: Commands, unit: UnitOfWork) -> Drafts:
-    from engine.drafts.service import Drafts
+    from saanphaen.engine.drafts.service import Drafts
 
     return Drafts(tx, unit.deployments)
 
 
 def _proposals(tx: Transaction, commands: Commands, unit: UnitOfWork) -> Proposals:
-    from engine.drafts.proposals import Proposals
+    from saanphaen.engine.drafts.proposals import Proposals
 
     return Proposals(tx, commands, unit.deployments, unit.drafts)
 

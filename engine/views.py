@@ -11,8 +11,8 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from engine.problems import Problem
-from engine.states import DraftState, IncidentState, InstanceState, JobKind, JobState, TaskState
+from saanphaen.engine.problems import Problem
+from saanphaen.engine.states import DraftState, IncidentState, InstanceState, JobKind, JobState, TaskState
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,16 +6,15 @@ It imports the models only when Alembic may need to compare them with the databa
 from __future__ import annotations
 
 import os
-from pathlib import Path
 
 from alembic import context
-from alembic.util import load_python_file
 from sqlalchemy import Connection
+
+from saanphaen.migrations import models
 
 
 def _run(connection: Connection) -> None:
     needs_models = bool(context.config.attributes.get("compare")) or bool(getattr(context.config.cmd_opts, "cmd", None))
-    models = load_python_file(Path(__file__).parent, "models.py")  # this folder is installed under another name
     context.configure(
         connection=connection,
         target_metadata=models.metadata_of_all_rooms() if needs_models else None,
@@ -30,7 +29,7 @@ def _run(connection: Connection) -> None:
 
 
 def _run_by_command_line() -> None:
-    from engine import open_database
+    from saanphaen.engine import open_database
 
     engine = open_database(os.environ.get("DATABASE_URL", "sqlite:///saanphaen.db"))
     with engine.begin() as connection:

@@ -13,9 +13,9 @@ def is_modelled(name: str | None, kind: str, _parent: object) -> bool:
 
     Full-text search tables and indexes have no model, because they exist only if the database supports them.
     """
-    from engine.store.subject import WORDS_INDEX, WORDS_TABLE
-    from workflows.core.search.models import FTS_TABLE, TRIGRAM_INDEX_PREFIX
-    from workflows.organization.people_search import POSTGRESQL_INDEX, SQLITE_INDEX
+    from saanphaen.engine.store.subject import WORDS_INDEX, WORDS_TABLE
+    from saanphaen.workflows.core.search.models import FTS_TABLE, TRIGRAM_INDEX_PREFIX
+    from saanphaen.workflows.organization.people_search import POSTGRESQL_INDEX, SQLITE_INDEX
 
     indexes = (WORDS_INDEX, POSTGRESQL_INDEX, TRIGRAM_INDEX_PREFIX)
     search_prefixes = (WORDS_TABLE, SQLITE_INDEX, FTS_TABLE) if kind == "table" else indexes
@@ -24,9 +24,9 @@ def is_modelled(name: str | None, kind: str, _parent: object) -> bool:
 
 def metadata_of_all_rooms() -> MetaData:
     """Import all model modules and return their shared metadata."""
-    from engine import Base
+    from saanphaen.engine import Base
 
-    for name in ("workflows", "web"):
+    for name in ("saanphaen.workflows", "saanphaen.web"):
         package = importlib.import_module(name)
         for module in pkgutil.walk_packages(package.__path__, f"{name}."):
             if module.name.rpartition(".")[2] == "models" or ".models." in module.name:

@@ -16,7 +16,9 @@ import structlog
 from hypothesis import settings
 from hypothesis.internal.conjecture import providers
 
-from engine import open_database, upgrade
+from saanphaen.engine import open_database, upgrade
+from saanphaen.web.organization.accounts.credentials import password_hashing
+from saanphaen.workflows.plans.documents import print_data
 from tests.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 from tests.support.environment.programs import skip_without
 from tests.support.environment.settings_isolation import hide_machine_settings
@@ -26,8 +28,6 @@ from tests.support.speedups.large_pages import LARGE_PAGES, gather_in_large_page
 from tests.support.speedups.quick_storage import UNSYNCED, SingleConnectionPostgres, keep_temporary_files_in_memory
 from tests.support.speedups.sampling import IN_FULL
 from tests.support.speedups.warm_starts import ForkServerClient, starter
-from web.organization.accounts.credentials import password_hashing
-from workflows.plans.documents import print_data
 
 if TYPE_CHECKING:
     from tests.support.engine.driver import Driver
@@ -159,7 +159,7 @@ def sqlite_template(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A SQLite file with all tables, which knows the country."""
     path = tmp_path_factory.mktemp("template") / "template.db"
     engine = open_database(f"sqlite:///{path}")
-    upgrade(engine)
+    upgrade(engine, engine_only=False)
     engine.dispose()
     _know_the_country(f"sqlite:///{path}")
     return path
@@ -250,6 +250,6 @@ def _prepared(url: str) -> Iterator[Postgres]:
 
 def _know_the_country(url: str) -> None:
     """Write what a new installation knows, once for thousands of tests."""
-    from workflows.install import open_engine
+    from saanphaen.workflows.install import open_engine
 
     open_engine(url).close()

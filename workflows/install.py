@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
-from engine import (
+from saanphaen.engine import (
     SYSTEM,
     Actor,
     AuthorityPolicy,
@@ -30,65 +30,69 @@ from engine import (
     Ports,
     TaskHandler,
 )
-from web.conversions.pending import pending_conversions, record_all_as_finished, require_converted
-from workflows.administration.area import AREA as ADMINISTRATION
-from workflows.administration.service_accounts.policy import TENANCY, ServiceAuthority
-from workflows.budget.area import AREA as BUDGET
-from workflows.budget.project_changes.queries import is_paper_decision
-from workflows.core.calendar import BANGKOK, DueDates, UnitCalendar, WorkingDaysBetween, seed_holidays
-from workflows.core.job_types import RESERVED_PREFIX, is_built_in
-from workflows.core.ordering import Ordered, in_order
-from workflows.core.process_ids import SHIPPED
-from workflows.core.search.indexing import Indexer
-from workflows.core.search.terms import Translate
-from workflows.data.area import AREA as DATA
-from workflows.deadlines.area import AREA as DEADLINES
-from workflows.deadlines.area import calendar_recalculation_job
-from workflows.deadlines.recalculation import Recounting
-from workflows.notifications.area import AREA as NOTIFICATIONS
-from workflows.organization.approvals.commands import register
-from workflows.organization.approvals.undo import UndoImport
-from workflows.organization.area import AREA as ORGANIZATION
-from workflows.organization.declarations import AreaDeclarations
-from workflows.organization.geography import NATION, areas_or_nation
-from workflows.organization.models import Unit
-from workflows.organization.positions.capacities import Directory
-from workflows.organization.roles import ROLES
-from workflows.organization.safeguards.last_administrator import lock_administration
-from workflows.organization.structure.calendar_areas import areas_of
-from workflows.organization.units import seed_units
-from workflows.participation.area import AREA as PARTICIPATION
-from workflows.plans.access.masked_variables import masked_history
-from workflows.plans.area import AREA as PLANS
-from workflows.plans.consultation.organization_parties import KnownParties
-from workflows.plans.consultation.parties import Parties
-from workflows.plans.content.queries import changed_by
-from workflows.plans.declarations import HandlerTable, PlanningArea
-from workflows.plans.rules.paper_source import is_from_paper
-from workflows.plans.schedule.cycles import UnitOfCycle, unit_of_cycle
-from workflows.plans.schedule.due_dates import CycleDueDates
-from workflows.plans.signing.authorship import is_author_of_task_plan
-from workflows.plans.signing.decision_steps import ReservedDecisionSteps
-from workflows.plans.states import PLANS_AT_ONCE
-from workflows.plans.tracking.progress import WorkingDays
-from workflows.processes.area import AREA as PROCESSES
-from workflows.processes.bindings.listener import action_listener
-from workflows.processes.contracts import Contract
-from workflows.processes.definitions import bundle, messages
-from workflows.processes.deploy_rules.added_roles import added_roles
-from workflows.processes.deploy_rules.added_steps import find_bypassed_steps
-from workflows.processes.deploy_rules.default_outcomes import default_outcomes
-from workflows.processes.deploy_rules.exempting_answers import exempting_answers
-from workflows.processes.deploy_rules.failed_actions import with_missing_step_errors
-from workflows.processes.deploy_rules.lost_results import lost_results
-from workflows.processes.deploy_rules.playable.findings import playable_findings
-from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS, legally_protected_steps, required_steps
-from workflows.processes.deploy_rules.table_contracts import DECISION_MISTAKES
-from workflows.processes.deploy_rules.validation import NOT_APPROVED, definition_rules, known_offices
-from workflows.processes.shipped.commands import deploy_if_missing, upgrade_all
+from saanphaen.web.conversions.pending import pending_conversions, record_all_as_finished, require_converted
+from saanphaen.workflows.administration.area import AREA as ADMINISTRATION
+from saanphaen.workflows.administration.service_accounts.policy import TENANCY, ServiceAuthority
+from saanphaen.workflows.budget.area import AREA as BUDGET
+from saanphaen.workflows.budget.project_changes.queries import is_paper_decision
+from saanphaen.workflows.core.calendar import BANGKOK, DueDates, UnitCalendar, WorkingDaysBetween, seed_holidays
+from saanphaen.workflows.core.job_types import RESERVED_PREFIX, is_built_in
+from saanphaen.workflows.core.ordering import Ordered, in_order
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.core.search.indexing import Indexer
+from saanphaen.workflows.core.search.terms import Translate
+from saanphaen.workflows.data.area import AREA as DATA
+from saanphaen.workflows.deadlines.area import AREA as DEADLINES
+from saanphaen.workflows.deadlines.area import calendar_recalculation_job
+from saanphaen.workflows.deadlines.recalculation import Recounting
+from saanphaen.workflows.notifications.area import AREA as NOTIFICATIONS
+from saanphaen.workflows.organization.approvals.commands import register
+from saanphaen.workflows.organization.approvals.undo import UndoImport
+from saanphaen.workflows.organization.area import AREA as ORGANIZATION
+from saanphaen.workflows.organization.declarations import AreaDeclarations
+from saanphaen.workflows.organization.geography import NATION, areas_or_nation
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.positions.capacities import Directory
+from saanphaen.workflows.organization.roles import ROLES
+from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.organization.units import seed_units
+from saanphaen.workflows.participation.area import AREA as PARTICIPATION
+from saanphaen.workflows.plans.access.masked_variables import masked_history
+from saanphaen.workflows.plans.area import AREA as PLANS
+from saanphaen.workflows.plans.consultation.organization_parties import KnownParties
+from saanphaen.workflows.plans.consultation.parties import Parties
+from saanphaen.workflows.plans.content.queries import changed_by
+from saanphaen.workflows.plans.declarations import HandlerTable, PlanningArea
+from saanphaen.workflows.plans.rules.paper_source import is_from_paper
+from saanphaen.workflows.plans.schedule.cycles import UnitOfCycle, unit_of_cycle
+from saanphaen.workflows.plans.schedule.due_dates import CycleDueDates
+from saanphaen.workflows.plans.signing.authorship import is_author_of_task_plan
+from saanphaen.workflows.plans.signing.decision_steps import ReservedDecisionSteps
+from saanphaen.workflows.plans.states import PLANS_AT_ONCE
+from saanphaen.workflows.plans.tracking.progress import WorkingDays
+from saanphaen.workflows.processes.area import AREA as PROCESSES
+from saanphaen.workflows.processes.bindings.listener import action_listener
+from saanphaen.workflows.processes.contracts import Contract
+from saanphaen.workflows.processes.definitions import bundle, messages
+from saanphaen.workflows.processes.deploy_rules.added_roles import added_roles
+from saanphaen.workflows.processes.deploy_rules.added_steps import find_bypassed_steps
+from saanphaen.workflows.processes.deploy_rules.default_outcomes import default_outcomes
+from saanphaen.workflows.processes.deploy_rules.exempting_answers import exempting_answers
+from saanphaen.workflows.processes.deploy_rules.failed_actions import with_missing_step_errors
+from saanphaen.workflows.processes.deploy_rules.lost_results import lost_results
+from saanphaen.workflows.processes.deploy_rules.playable.findings import playable_findings
+from saanphaen.workflows.processes.deploy_rules.required_steps import (
+    NEED_GROUNDS,
+    legally_protected_steps,
+    required_steps,
+)
+from saanphaen.workflows.processes.deploy_rules.table_contracts import DECISION_MISTAKES
+from saanphaen.workflows.processes.deploy_rules.validation import NOT_APPROVED, definition_rules, known_offices
+from saanphaen.workflows.processes.shipped.commands import deploy_if_missing, upgrade_all
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 AREAS: Final[tuple[AreaDeclarations, ...]] = (
     ORGANIZATION,
@@ -217,7 +221,7 @@ def _convert_old_data(engine: ProcessEngine, url: str, clock: Clock | None) -> N
     with engine.reading() as read:
         has_old_data = bool(pending_conversions(read.session))
     if has_old_data:
-        from web.conversions.runner import convert_old_data
+        from saanphaen.web.conversions.runner import convert_old_data
 
         with closing(assemble_engine(url, clock=clock)) as converting_engine:
             convert_old_data(converting_engine)
@@ -273,7 +277,7 @@ def open_with(
     patience: dt.timedelta | None = None,
 ) -> ProcessEngine:
     """Open an engine with the planning processes and only the given components, to test a part alone."""
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
     for subscribe in in_order(listener for area in AREAS for listener in area.session_listeners):
         subscribe()

@@ -16,9 +16,9 @@ import click
 from sphinx.application import Sphinx
 from sphinx.pycode import ModuleAnalyzer
 
-import engine
-from web.cli import cli
-from web.release.reference.pages import LONG_TABLES, long_table
+from saanphaen import engine
+from saanphaen.web.cli import cli
+from saanphaen.web.release.reference.pages import LONG_TABLES, long_table
 
 _MARKER = re.compile(r"^<!-- generated: ([\w-]+) -->$", re.MULTILINE)
 _MODULES_OF_PAGE = {
@@ -49,7 +49,7 @@ def _is_error(value: object) -> bool:
 def _page_of(value: object) -> str:
     if _is_error(value):
         return "errors"
-    package = getattr(value, "__module__", "").removeprefix("engine.").partition(".")[0]
+    package = getattr(value, "__module__", "").removeprefix("saanphaen.engine.").partition(".")[0]
     return next((page for page, packages in _MODULES_OF_PAGE.items() if package in packages), "utilities")
 
 
@@ -60,7 +60,7 @@ def _class(path: str, value: type) -> str:
         return f".. autoclass:: {path}()\n   :class-doc-from: class\n"
     if issubclass(value, Enum):
         return f".. autoclass:: {path}()\n   :members:\n   :undoc-members:\n"
-    foreign = ", ".join(base.__name__ for base in value.__mro__ if not base.__module__.startswith("engine."))
+    foreign = ", ".join(base.__name__ for base in value.__mro__ if not base.__module__.startswith("saanphaen.engine."))
     call = "   :special-members: __call__\n" if "__call__" in vars(value) else ""
     return f".. autoclass:: {path}\n   :members:\n{call}   :inherited-members: {foreign}\n"
 
@@ -69,11 +69,13 @@ def _constant(name: str) -> str:
     """Document a constant under its public name; autodoc finds its docstring only in the module that defines it."""
     value = getattr(engine, name)
     for path, module in sorted(sys.modules.items()):
-        aliases = [key for key, held in vars(module).items() if held is value] if path.startswith("engine.") else []
+        if not path.startswith("saanphaen.engine."):
+            continue
+        aliases = [key for key, held in vars(module).items() if held is value]
         for alias in [name] if name in aliases else aliases:
             if lines := ModuleAnalyzer.for_module(path).find_attr_docs().get(("", alias)):
-                return "\n   ".join([f".. py:data:: {name}", ":module: engine", "", *lines]) + "\n"
-    raise LookupError(f"engine.{name} is public but has no docstring; add one below its assignment.")
+                return "\n   ".join([f".. py:data:: {name}", ":module: saanphaen.engine", "", *lines]) + "\n"
+    raise LookupError(f"saanphaen.engine.{name} is public but has no docstring; add one below its assignment.")
 
 
 def _public_names(page: str) -> Iterator[str]:
@@ -82,9 +84,9 @@ def _public_names(page: str) -> Iterator[str]:
         if inspect.ismodule(value) or _page_of(value) != page:
             continue
         if inspect.isclass(value):
-            yield _class(f"engine.{name}", value)
+            yield _class(f"saanphaen.engine.{name}", value)
         elif inspect.isfunction(inspect.unwrap(value)):
-            yield f".. autofunction:: engine.{name}\n"
+            yield f".. autofunction:: saanphaen.engine.{name}\n"
         else:
             yield _constant(name)
 
@@ -115,9 +117,9 @@ def _content(app: Sphinx, page: str) -> str:
     if page == "commands":
         return "\n".join(_commands(cli, "saanphaen"))
     if page == "events":
-        return _rst(".. automodule:: engine.events\n   :members:\n   :show-inheritance:")
+        return _rst(".. automodule:: saanphaen.engine.events\n   :members:\n   :show-inheritance:")
     if page == "unit-of-work":
-        return "\n".join([_rst(".. autoclass:: engine.UnitOfWork()\n   :members:"), *_services()])
+        return "\n".join([_rst(".. autoclass:: saanphaen.engine.UnitOfWork()\n   :members:"), *_services()])
     return _rst("\n".join(_public_names(page)))
 
 

@@ -13,7 +13,7 @@ from sphinx.application import Sphinx
 from sphinx.search.en import SearchEnglish
 from typing_extensions import override
 
-from engine import THAI_MARKS
+from saanphaen.engine import THAI_MARKS
 
 _WORD = re.compile(rf"[\w{THAI_MARKS}]+")
 _stem = cache(SearchEnglish({}).stem)  # Sphinx caches stems only within one page

@@ -13,12 +13,12 @@ from pathlib import Path
 from types import TracebackType
 from typing import Final, Self
 
-from engine.audit.anchors import NO_PREVIOUS_HASH, Anchor, SignedAnchor, format_audit_timestamp
-from engine.audit.keys import PublicKey
-from engine.audit.verification import Mark, Marks
-from engine.errors import InvalidArgument
-from engine.store.sqlite import sqlite3
-from engine.views import AnchorFinding
+from saanphaen.engine.audit.anchors import NO_PREVIOUS_HASH, Anchor, SignedAnchor, format_audit_timestamp
+from saanphaen.engine.audit.keys import PublicKey
+from saanphaen.engine.audit.verification import Mark, Marks
+from saanphaen.engine.errors import InvalidArgument
+from saanphaen.engine.store.sqlite import sqlite3
+from saanphaen.engine.views import AnchorFinding
 
 GRACE: Final = dt.timedelta(days=1)
 """How much older than an anchor an audit entry may be without being covered by that anchor.

@@ -17,8 +17,8 @@ import re
 from dataclasses import dataclass
 from typing import Any, Final, Self
 
-from engine.audit.keys import PublicKey, SigningKey
-from engine.errors import InvalidArgument
+from saanphaen.engine.audit.keys import PublicKey, SigningKey
+from saanphaen.engine.errors import InvalidArgument
 
 FORMAT: Final = "saanphaen-audit-anchor/1"
 NO_PREVIOUS_HASH: Final = "0" * 64

@@ -13,9 +13,9 @@ from typing import Any, BinaryIO, Final
 import orjson
 from sqlalchemy import Connection, text
 
-from engine.audit.verification import AuditEntryRow, Marks, Progress, Seen, StoredChainHead, verify_chains
-from engine.store.sqlite import sqlite3
-from engine.views import AuditFinding
+from saanphaen.engine.audit.verification import AuditEntryRow, Marks, Progress, Seen, StoredChainHead, verify_chains
+from saanphaen.engine.store.sqlite import sqlite3
+from saanphaen.engine.views import AuditFinding
 
 _BATCH_SIZE: Final = 2_000
 _COUNT_INSTANCES: Final = text("SELECT count(*) FROM bpm_process_instance")

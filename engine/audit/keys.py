@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Self
 
-from engine.errors import InvalidArgument
+from saanphaen.engine.errors import InvalidArgument
 
 if TYPE_CHECKING:  # `cryptography` takes megabytes of memory, so it is imported only when a key is used.
     from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey, Ed25519PublicKey

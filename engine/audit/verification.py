@@ -15,8 +15,8 @@ from typing import Any, Final, Generic, NamedTuple, TypeVar
 
 import orjson
 
-from engine.audit.trail import GENESIS
-from engine.views import AuditFinding
+from saanphaen.engine.audit.trail import GENESIS
+from saanphaen.engine.views import AuditFinding
 
 AuditEntryRow = tuple[Any, ...]
 """A raw audit entry, whose values can have any type if the row was forged.

@@ -9,10 +9,10 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator
 
-from engine.bpmn.links import link_targets
-from engine.bpmn.model import ElementKind, Process
-from engine.bpmn.starts import begins_alone
-from engine.bpmn.walks import walk_from
+from saanphaen.engine.bpmn.links import link_targets
+from saanphaen.engine.bpmn.model import ElementKind, Process
+from saanphaen.engine.bpmn.starts import begins_alone
+from saanphaen.engine.bpmn.walks import walk_from
 
 
 class Bypasses:

@@ -9,11 +9,11 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn import rules
-from engine.bpmn.correlation import KEY
-from engine.bpmn.model import ElementKind
-from engine.bpmn.parse_context import ParseContext
-from engine.bpmn.vocabulary import GATEWAYS, MESSAGE_FLOW, NODE_KINDS, PROCESS, bpmn, reference
+from saanphaen.engine.bpmn import rules
+from saanphaen.engine.bpmn.correlation import KEY
+from saanphaen.engine.bpmn.model import ElementKind
+from saanphaen.engine.bpmn.parse_context import ParseContext
+from saanphaen.engine.bpmn.vocabulary import GATEWAYS, MESSAGE_FLOW, NODE_KINDS, PROCESS, bpmn, reference
 
 _PARTICIPANT = bpmn("participant")
 # The kinds of element that cannot be the source or the target of a message flow (table 7.5).

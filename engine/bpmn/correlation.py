@@ -15,11 +15,11 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn import rules
-from engine.bpmn.data_items import variable_name
-from engine.bpmn.model import Element, ElementKind, Expression, Mapping_, Message
-from engine.bpmn.parse_context import ParseContext, expression, text_of
-from engine.bpmn.vocabulary import bpmn, local, reference
+from saanphaen.engine.bpmn import rules
+from saanphaen.engine.bpmn.data_items import variable_name
+from saanphaen.engine.bpmn.model import Element, ElementKind, Expression, Mapping_, Message
+from saanphaen.engine.bpmn.parse_context import ParseContext, expression, text_of
+from saanphaen.engine.bpmn.vocabulary import bpmn, local, reference
 
 PROPERTY: Final = bpmn("correlationProperty")
 KEY: Final = bpmn("correlationKey")

@@ -14,12 +14,12 @@ from dataclasses import replace
 
 from lxml import etree
 
-from engine.bpmn import rules, vocabulary
-from engine.bpmn.data_items import Association, DataItems, LoopData
-from engine.bpmn.model import Element, Expression, Mapping_, MultiInstance
-from engine.bpmn.parse_context import ParseContext, expression, text_of
-from engine.bpmn.roots import read_data_expression
-from engine.bpmn.vocabulary import bpmn, reference
+from saanphaen.engine.bpmn import rules, vocabulary
+from saanphaen.engine.bpmn.data_items import Association, DataItems, LoopData
+from saanphaen.engine.bpmn.model import Element, Expression, Mapping_, MultiInstance
+from saanphaen.engine.bpmn.parse_context import ParseContext, expression, text_of
+from saanphaen.engine.bpmn.roots import read_data_expression
+from saanphaen.engine.bpmn.vocabulary import bpmn, reference
 
 _INPUT = bpmn("dataInputAssociation")
 _OUTPUT = bpmn("dataOutputAssociation")

@@ -7,9 +7,9 @@ from dataclasses import dataclass, field
 
 from lxml import etree
 
-from engine.bpmn.model import Expression
-from engine.bpmn.vocabulary import FEEL_KEYWORDS
-from engine.name_patterns import ONE_WORD
+from saanphaen.engine.bpmn.model import Expression
+from saanphaen.engine.bpmn.vocabulary import FEEL_KEYWORDS
+from saanphaen.engine.name_patterns import ONE_WORD
 
 _WORD = re.compile(ONE_WORD)
 _PLACEHOLDER = "__targetRef_placeholder"  # modelers add it when an association needs a target

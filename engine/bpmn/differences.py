@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from enum import Enum, StrEnum
 from typing import Any, Final
 
-from engine.bpmn.model import Element, Expression, Mapping_, Process, SequenceFlow
+from saanphaen.engine.bpmn.model import Element, Expression, Mapping_, Process, SequenceFlow
 
 # These fields only locate an element in its file, or are derived from flows and keys, which are compared separately.
 _IGNORED_FIELDS: Final = frozenset(

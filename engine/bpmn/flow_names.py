@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from lxml import etree
 
-from engine.bpmn.model import Definitions
-from engine.bpmn.vocabulary import SEQUENCE_FLOW
+from saanphaen.engine.bpmn.model import Definitions
+from saanphaen.engine.bpmn.vocabulary import SEQUENCE_FLOW
 
 
 def write_generated_flow_ids(root: etree._Element, definitions: Definitions) -> None:

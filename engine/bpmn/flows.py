@@ -6,12 +6,12 @@ from collections.abc import Mapping, Sequence
 
 from lxml import etree
 
-from engine.bpmn import rules, vocabulary
-from engine.bpmn.model import Expression, SequenceFlow
-from engine.bpmn.nodes import ParsedNode
-from engine.bpmn.parse_context import Attributes, ParseContext
-from engine.bpmn.roots import read_formal_expression
-from engine.bpmn.settings import Settings, read_extensions, read_saanphaen_attributes
+from saanphaen.engine.bpmn import rules, vocabulary
+from saanphaen.engine.bpmn.model import Expression, SequenceFlow
+from saanphaen.engine.bpmn.nodes import ParsedNode
+from saanphaen.engine.bpmn.parse_context import Attributes, ParseContext
+from saanphaen.engine.bpmn.roots import read_formal_expression
+from saanphaen.engine.bpmn.settings import Settings, read_extensions, read_saanphaen_attributes
 
 
 def move_flows_to_their_process(processes: Sequence[etree._Element], context: ParseContext) -> None:

@@ -8,11 +8,11 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.model import ElementKind, Process
-from engine.bpmn.nodes import read_node
-from engine.bpmn.parse_context import ParseContext
-from engine.bpmn.roots import Roots
-from engine.bpmn.vocabulary import bpmn
+from saanphaen.engine.bpmn.model import ElementKind, Process
+from saanphaen.engine.bpmn.nodes import read_node
+from saanphaen.engine.bpmn.parse_context import ParseContext
+from saanphaen.engine.bpmn.roots import Roots
+from saanphaen.engine.bpmn.vocabulary import bpmn
 
 GLOBAL_TASKS: Final = {
     bpmn("globalTask"): ElementKind.TASK,

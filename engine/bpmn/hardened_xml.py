@@ -9,11 +9,11 @@ from typing import Any
 
 from lxml import etree
 
-from engine.bpmn import rules
-from engine.bpmn.limits import Limits
-from engine.bpmn.rules import UnreadableXml
-from engine.bpmn.vocabulary import BPMN, BPMNDI, DEFINITIONS, NODE_KINDS, local
-from engine.problems import Problem, Rule
+from saanphaen.engine.bpmn import rules
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.bpmn.rules import UnreadableXml
+from saanphaen.engine.bpmn.vocabulary import BPMN, BPMNDI, DEFINITIONS, NODE_KINDS, local
+from saanphaen.engine.problems import Problem, Rule
 
 _DECLARED_ENCODING = re.compile(r"""<\?xml\b[^>]*?\bencoding\s*=\s*["']([^"']*)["']""")
 _ANY_DECLARATION = re.compile(r"\A\s*(<\?xml(?=[\s?]).*?\?>)", re.DOTALL)

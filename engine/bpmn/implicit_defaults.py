@@ -12,12 +12,12 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn import rules
-from engine.bpmn.flows import FlowReader
-from engine.bpmn.model import Element, ElementKind, EventKind, Expression, Message, WorkSettings
-from engine.bpmn.nodes import ParsedNode
-from engine.bpmn.parse_context import ParseContext
-from engine.bpmn.vocabulary import bpmn
+from saanphaen.engine.bpmn import rules
+from saanphaen.engine.bpmn.flows import FlowReader
+from saanphaen.engine.bpmn.model import Element, ElementKind, EventKind, Expression, Message, WorkSettings
+from saanphaen.engine.bpmn.nodes import ParsedNode
+from saanphaen.engine.bpmn.parse_context import ParseContext
+from saanphaen.engine.bpmn.vocabulary import bpmn
 
 _WORK_TASK_KINDS: Final = frozenset({ElementKind.SERVICE_TASK, ElementKind.SEND_TASK, ElementKind.BUSINESS_RULE_TASK})
 

@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from functools import lru_cache
 from typing import Final
 
-from engine.bpmn.vocabulary import FEEL_KEYWORDS
+from saanphaen.engine.bpmn.vocabulary import FEEL_KEYWORDS
 
 _OPENING: Final = re.compile(r"\\?[$#]\{")
 _TOKEN: Final = re.compile(

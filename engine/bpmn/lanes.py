@@ -6,8 +6,8 @@ from collections.abc import Iterable, Mapping
 
 from lxml import etree
 
-from engine.bpmn import rules, vocabulary
-from engine.bpmn.parse_context import Attributes, ParseContext
+from saanphaen.engine.bpmn import rules, vocabulary
+from saanphaen.engine.bpmn.parse_context import Attributes, ParseContext
 
 
 def read_lanes(

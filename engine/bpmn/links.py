@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, Process
+from saanphaen.engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, Process
 
 _LINK_EVENT_KINDS = frozenset({ElementKind.INTERMEDIATE_CATCH_EVENT, ElementKind.INTERMEDIATE_THROW_EVENT})
 

@@ -11,12 +11,12 @@ from collections.abc import Iterator
 
 from lxml import etree
 
-from engine.bpmn import vocabulary
-from engine.bpmn.data_items import DataItems, LoopData
-from engine.bpmn.model import EventDefinition, Expression, MultiInstance, StandardLoop
-from engine.bpmn.parse_context import Attributes, ParseContext, text_of
-from engine.bpmn.roots import Roots, find_event, read_event, read_formal_expression
-from engine.bpmn.vocabulary import reference, zeebe
+from saanphaen.engine.bpmn import vocabulary
+from saanphaen.engine.bpmn.data_items import DataItems, LoopData
+from saanphaen.engine.bpmn.model import EventDefinition, Expression, MultiInstance, StandardLoop
+from saanphaen.engine.bpmn.parse_context import Attributes, ParseContext, text_of
+from saanphaen.engine.bpmn.roots import Roots, find_event, read_event, read_formal_expression
+from saanphaen.engine.bpmn.vocabulary import reference, zeebe
 
 _LOOP_DATA_TAGS = frozenset(
     vocabulary.bpmn(name) for name in ("loopDataInputRef", "loopDataOutputRef", "inputDataItem", "outputDataItem")

@@ -8,9 +8,9 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn import vocabulary
-from engine.bpmn.model import ElementKind, Expression, Message
-from engine.bpmn.vocabulary import reference
+from saanphaen.engine.bpmn import vocabulary
+from saanphaen.engine.bpmn.model import ElementKind, Expression, Message
+from saanphaen.engine.bpmn.vocabulary import reference
 
 _TASKS: Final = frozenset({ElementKind.SEND_TASK, ElementKind.RECEIVE_TASK})
 _MESSAGE_EVENT: Final = vocabulary.bpmn("messageEventDefinition")

@@ -7,10 +7,10 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn import rules
-from engine.bpmn.model import Process
-from engine.bpmn.parse_context import ParseContext
-from engine.bpmn.vocabulary import BPMNDI
+from saanphaen.engine.bpmn import rules
+from saanphaen.engine.bpmn.model import Process
+from saanphaen.engine.bpmn.parse_context import ParseContext
+from saanphaen.engine.bpmn.vocabulary import BPMNDI
 
 _DRAWN: Final = etree.XPath("//di:BPMNShape/@bpmnElement | //di:BPMNEdge/@bpmnElement", namespaces={"di": BPMNDI})
 _COLLAPSED: Final = etree.XPath("//di:BPMNShape[@isExpanded = 'false']/@bpmnElement", namespaces={"di": BPMNDI})

@@ -15,7 +15,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
 
-from engine.problems import Problem
+from saanphaen.engine.problems import Problem
 
 
 class ElementKind(StrEnum):

@@ -12,11 +12,11 @@ from dataclasses import dataclass, field, replace
 
 from lxml import etree
 
-from engine.bpmn import rules, vocabulary
-from engine.bpmn.data import read_data
-from engine.bpmn.juel import is_juel
-from engine.bpmn.loop_characteristics import read_loop, read_multi_instance
-from engine.bpmn.model import (
+from saanphaen.engine.bpmn import rules, vocabulary
+from saanphaen.engine.bpmn.data import read_data
+from saanphaen.engine.bpmn.juel import is_juel
+from saanphaen.engine.bpmn.loop_characteristics import read_loop, read_multi_instance
+from saanphaen.engine.bpmn.model import (
     AdHoc,
     CallSettings,
     Element,
@@ -28,10 +28,10 @@ from engine.bpmn.model import (
     MultiInstance,
     StandardLoop,
 )
-from engine.bpmn.parse_context import Attributes, ParseContext, expression, has_feel_prefix
-from engine.bpmn.roots import Roots, find_event, find_message, read_event, read_formal_expression
-from engine.bpmn.settings import Settings, read_extensions, read_saanphaen_attributes
-from engine.bpmn.vocabulary import namespace
+from saanphaen.engine.bpmn.parse_context import Attributes, ParseContext, expression, has_feel_prefix
+from saanphaen.engine.bpmn.roots import Roots, find_event, find_message, read_event, read_formal_expression
+from saanphaen.engine.bpmn.settings import Settings, read_extensions, read_saanphaen_attributes
+from saanphaen.engine.bpmn.vocabulary import namespace
 
 _KINDS_WITH_MESSAGE = frozenset({ElementKind.SEND_TASK, ElementKind.RECEIVE_TASK})
 _KINDS_WITH_OPERATION = _KINDS_WITH_MESSAGE | {ElementKind.SERVICE_TASK}

@@ -13,12 +13,12 @@ from typing import Any, overload
 
 from lxml import etree
 
-from engine.bpmn import rules
-from engine.bpmn.juel import Untranslatable, is_juel, to_feel
-from engine.bpmn.limits import Limits
-from engine.bpmn.model import Expression, Unread
-from engine.bpmn.vocabulary import EXTENSION_ELEMENTS, NODE_KINDS, SEQUENCE_FLOW, local, reference
-from engine.problems import Problem, Rule
+from saanphaen.engine.bpmn import rules
+from saanphaen.engine.bpmn.juel import Untranslatable, is_juel, to_feel
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.bpmn.model import Expression, Unread
+from saanphaen.engine.bpmn.vocabulary import EXTENSION_ELEMENTS, NODE_KINDS, SEQUENCE_FLOW, local, reference
+from saanphaen.engine.problems import Problem, Rule
 
 # The name characters of XML 1.0, without the colon. The first character has no extra restriction, because some modelers
 # start IDs with a digit.

@@ -14,27 +14,27 @@ from dataclasses import replace
 
 from lxml import etree
 
-from engine.bpmn import rules, vocabulary
-from engine.bpmn.collaboration import read_collaboration
-from engine.bpmn.correlation import PROPERTY, SUBSCRIPTION, Correlation
-from engine.bpmn.data import apply_data, data_objects_by_scope, read_data
-from engine.bpmn.dialects import translate
-from engine.bpmn.flows import FlowReader, move_flows_to_their_process
-from engine.bpmn.global_tasks import GLOBAL_TASKS, mark_called_global_tasks, read_global_task
-from engine.bpmn.hardened_xml import parse
-from engine.bpmn.implicit_defaults import assume_conditions, assume_names, drop_default_flow_conditions
-from engine.bpmn.lanes import read_lanes
-from engine.bpmn.limits import Limits
-from engine.bpmn.message_flows import infer_messages_from_flows
-from engine.bpmn.missing_shapes import report_undrawn
-from engine.bpmn.model import Definitions, Element, ElementKind, EventKind, Process
-from engine.bpmn.nodes import ParsedNode, read_node
-from engine.bpmn.parse_context import Attributes, ParseContext
-from engine.bpmn.references import check_references
-from engine.bpmn.roots import Roots, read_root
-from engine.bpmn.rules import UnreadableXml
-from engine.bpmn.settings import Settings, read_extensions, read_saanphaen_attributes
-from engine.bpmn.vocabulary import reference
+from saanphaen.engine.bpmn import rules, vocabulary
+from saanphaen.engine.bpmn.collaboration import read_collaboration
+from saanphaen.engine.bpmn.correlation import PROPERTY, SUBSCRIPTION, Correlation
+from saanphaen.engine.bpmn.data import apply_data, data_objects_by_scope, read_data
+from saanphaen.engine.bpmn.dialects import translate
+from saanphaen.engine.bpmn.flows import FlowReader, move_flows_to_their_process
+from saanphaen.engine.bpmn.global_tasks import GLOBAL_TASKS, mark_called_global_tasks, read_global_task
+from saanphaen.engine.bpmn.hardened_xml import parse
+from saanphaen.engine.bpmn.implicit_defaults import assume_conditions, assume_names, drop_default_flow_conditions
+from saanphaen.engine.bpmn.lanes import read_lanes
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.bpmn.message_flows import infer_messages_from_flows
+from saanphaen.engine.bpmn.missing_shapes import report_undrawn
+from saanphaen.engine.bpmn.model import Definitions, Element, ElementKind, EventKind, Process
+from saanphaen.engine.bpmn.nodes import ParsedNode, read_node
+from saanphaen.engine.bpmn.parse_context import Attributes, ParseContext
+from saanphaen.engine.bpmn.references import check_references
+from saanphaen.engine.bpmn.roots import Roots, read_root
+from saanphaen.engine.bpmn.rules import UnreadableXml
+from saanphaen.engine.bpmn.settings import Settings, read_extensions, read_saanphaen_attributes
+from saanphaen.engine.bpmn.vocabulary import reference
 
 __all__ = ["Limits", "UnreadableXml", "read"]
 

@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from typing import Final
 
-from engine.bpmn.limits import Limits
-from engine.bpmn.model import Definitions
-from engine.bpmn.reader import read
-from engine.cache import Cache
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.bpmn.model import Definitions
+from saanphaen.engine.bpmn.reader import read
+from saanphaen.engine.cache import Cache
 
 _RECENT: Final[Cache[tuple[bytes, str, Limits], Definitions]] = Cache(4)  # two files each for two proposals at once
 _MAX_CACHED_BYTES: Final = 1_000_000

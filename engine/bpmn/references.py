@@ -12,9 +12,9 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.message_flows import elements_without_named_message, message_flow_ends
-from engine.bpmn.parse_context import ParseContext, text_of
-from engine.bpmn.vocabulary import MESSAGE_FLOW, NODE_KINDS, bpmn, local, reference
+from saanphaen.engine.bpmn.message_flows import elements_without_named_message, message_flow_ends
+from saanphaen.engine.bpmn.parse_context import ParseContext, text_of
+from saanphaen.engine.bpmn.vocabulary import MESSAGE_FLOW, NODE_KINDS, bpmn, local, reference
 
 _REFERENCE_ATTRIBUTES: Final[Mapping[str, tuple[str, ...]]] = {
     bpmn("association"): ("sourceRef", "targetRef"),

@@ -11,14 +11,14 @@ from dataclasses import dataclass, field, replace
 
 from lxml import etree
 
-from engine.bpmn import rules, vocabulary
-from engine.bpmn.data_items import DataItems
-from engine.bpmn.juel import is_juel
-from engine.bpmn.model import EventDefinition, EventKind, Expression, Message, Timer, TimerKind
-from engine.bpmn.parse_context import Attributes, ParseContext, expression, has_feel_prefix, text_of
-from engine.bpmn.unmarked_conditions import is_comparison, is_computed_time, is_prose, unmarked_to_feel
-from engine.bpmn.vocabulary import zeebe
-from engine.bpmn.xpath import xpath_to_feel
+from saanphaen.engine.bpmn import rules, vocabulary
+from saanphaen.engine.bpmn.data_items import DataItems
+from saanphaen.engine.bpmn.juel import is_juel
+from saanphaen.engine.bpmn.model import EventDefinition, EventKind, Expression, Message, Timer, TimerKind
+from saanphaen.engine.bpmn.parse_context import Attributes, ParseContext, expression, has_feel_prefix, text_of
+from saanphaen.engine.bpmn.unmarked_conditions import is_comparison, is_computed_time, is_prose, unmarked_to_feel
+from saanphaen.engine.bpmn.vocabulary import zeebe
+from saanphaen.engine.bpmn.xpath import xpath_to_feel
 
 # Substrings that identify FEEL and JUEL, including the URLs that Java tools write for JUEL.
 _KNOWN_LANGUAGES = ("feel", "juel", "java.sun.com/products/jsp", "java.com/products/jsp")

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from engine.errors import DeploymentRejected
-from engine.problems import Problem, Rule, Severity
+from saanphaen.engine.errors import DeploymentRejected
+from saanphaen.engine.problems import Problem, Rule, Severity
 
 
 class UnreadableXml(DeploymentRejected):

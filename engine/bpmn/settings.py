@@ -11,8 +11,8 @@ from dataclasses import dataclass, field
 
 from lxml import etree
 
-from engine.bpmn import rules
-from engine.bpmn.model import (
+from saanphaen.engine.bpmn import rules
+from saanphaen.engine.bpmn.model import (
     CallSettings,
     DecisionSettings,
     ElementKind,
@@ -22,8 +22,8 @@ from engine.bpmn.model import (
     UserTaskSettings,
     WorkSettings,
 )
-from engine.bpmn.parse_context import Attributes, ParseContext
-from engine.bpmn.vocabulary import ACTIVITIES, EVENTS, SAANPHAEN, local, namespace, saanphaen, zeebe
+from saanphaen.engine.bpmn.parse_context import Attributes, ParseContext
+from saanphaen.engine.bpmn.vocabulary import ACTIVITIES, EVENTS, SAANPHAEN, local, namespace, saanphaen, zeebe
 
 _KINDS_WITH_WORKER = frozenset(
     {

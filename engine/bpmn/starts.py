@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from engine.bpmn.links import link_definition
-from engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, Process
+from saanphaen.engine.bpmn.links import link_definition
+from saanphaen.engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, Process
 
 
 def triggered_starts(process: Process) -> Iterator[Element]:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from engine.bpmn.juel import Untranslatable, feel_string, to_feel
+from saanphaen.engine.bpmn.juel import Untranslatable, feel_string, to_feel
 
 # Operators and quotes that FEEL lacks, or would read as part of a name.
 _NON_FEEL_SYNTAX: Final = re.compile(r"==|&&|\|\||!(?!=)|'|\b(?:eq|ne|lt|gt|le|ge)\b|\bnot\s+(?!\()")

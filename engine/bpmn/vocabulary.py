@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.bpmn.model import ElementKind, EventKind
+from saanphaen.engine.bpmn.model import ElementKind, EventKind
 
 BPMN = "http://www.omg.org/spec/BPMN/20100524/MODEL"
 BPMNDI = "http://www.omg.org/spec/BPMN/20100524/DI"

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from engine.bpmn.juel import feel_string
+from saanphaen.engine.bpmn.juel import feel_string
 
 _TOKEN: Final = re.compile(
     r"\s*(?:(?:[A-Za-z][\w.-]*:)?(?:getDataObject|getDataInput|getDataOutput|getProcessProperty)"

@@ -7,13 +7,13 @@
 unexpected nulls, which come from a violated hit policy or from a value that has the wrong type or is not allowed.
 """
 
-from engine.decisions.display import WrittenDecision, WrittenTable, written_decisions
-from engine.decisions.evaluation import Outcome, decide
-from engine.decisions.grid import DecisionGrids, Grid, GridColumn, GridRule, new_decision
-from engine.decisions.model import Decision, DecisionFile, Service
-from engine.decisions.reader import NO_DECISIONS, DecisionFiles, needed_with, read_decisions
-from engine.decisions.rules import DECISION_RULES, UNREADABLE_TEXTS
-from engine.decisions.trace import Failure, MatchedRule, TableRecord, shown
+from saanphaen.engine.decisions.display import WrittenDecision, WrittenTable, written_decisions
+from saanphaen.engine.decisions.evaluation import Outcome, decide
+from saanphaen.engine.decisions.grid import DecisionGrids, Grid, GridColumn, GridRule, new_decision
+from saanphaen.engine.decisions.model import Decision, DecisionFile, Service
+from saanphaen.engine.decisions.reader import NO_DECISIONS, DecisionFiles, needed_with, read_decisions
+from saanphaen.engine.decisions.rules import DECISION_RULES, UNREADABLE_TEXTS
+from saanphaen.engine.decisions.trace import Failure, MatchedRule, TableRecord, shown
 
 __all__ = [
     "DECISION_RULES",

@@ -11,14 +11,14 @@ from dataclasses import fields, replace
 from functools import cache, lru_cache, reduce
 from typing import Any, Final
 
-from engine.feel.calls import Build
-from engine.feel.environment import Closure, Scope
-from engine.feel.errors import FeelSyntaxError
-from engine.feel.free_names import SPECIAL_FORMS
-from engine.feel.names import NAME_SYMBOLS
-from engine.feel.parser import Vocabulary, parse
-from engine.feel.tokens import tokenize
-from engine.feel.tree import (
+from saanphaen.engine.feel.calls import Build
+from saanphaen.engine.feel.environment import Closure, Scope
+from saanphaen.engine.feel.errors import FeelSyntaxError
+from saanphaen.engine.feel.free_names import SPECIAL_FORMS
+from saanphaen.engine.feel.names import NAME_SYMBOLS
+from saanphaen.engine.feel.parser import Vocabulary, parse
+from saanphaen.engine.feel.tokens import tokenize
+from saanphaen.engine.feel.tree import (
     Call,
     Context,
     Filter,
@@ -31,7 +31,7 @@ from engine.feel.tree import (
     Quantified,
     walk_nodes,
 )
-from engine.feel.values import Value
+from saanphaen.engine.feel.values import Value
 
 _OPERATORS: Final = NAME_SYMBOLS - {"."}
 _NODES_THAT_DECLARE_NAMES: Final = (Context, Filter, For, FunctionLiteral, Quantified)

@@ -11,21 +11,28 @@ from typing import Any, Final, cast
 
 from lxml import etree
 
-from engine.decisions import rules
-from engine.decisions.ambiguous_names import with_path_and_calculation_fallbacks, with_path_fallbacks
-from engine.decisions.hit_policies import MULTI_HIT_POLICIES
-from engine.decisions.item_types import ItemTypes
-from engine.decisions.parse_context import ParseContext, nearest_element_id
-from engine.decisions.references import UNKNOWN, ValueShape, XmlOrigin
-from engine.decisions.tables import read_table
-from engine.decisions.trace import DecisionEvaluationState, shown
-from engine.decisions.vocabulary import BOXED_EXPRESSION_TAGS, IGNORED_TAGS, child, children, local_name, text_of
-from engine.feel import tree
-from engine.feel.environment import Closure, Scope
-from engine.feel.expression import vocabulary_of
-from engine.feel.signatures import coerce_to_type
-from engine.feel.tree import Node
-from engine.feel.values import FeelType, FeelValueKind, Value
+from saanphaen.engine.decisions import rules
+from saanphaen.engine.decisions.ambiguous_names import with_path_and_calculation_fallbacks, with_path_fallbacks
+from saanphaen.engine.decisions.hit_policies import MULTI_HIT_POLICIES
+from saanphaen.engine.decisions.item_types import ItemTypes
+from saanphaen.engine.decisions.parse_context import ParseContext, nearest_element_id
+from saanphaen.engine.decisions.references import UNKNOWN, ValueShape, XmlOrigin
+from saanphaen.engine.decisions.tables import read_table
+from saanphaen.engine.decisions.trace import DecisionEvaluationState, shown
+from saanphaen.engine.decisions.vocabulary import (
+    BOXED_EXPRESSION_TAGS,
+    IGNORED_TAGS,
+    child,
+    children,
+    local_name,
+    text_of,
+)
+from saanphaen.engine.feel import tree
+from saanphaen.engine.feel.environment import Closure, Scope
+from saanphaen.engine.feel.expression import vocabulary_of
+from saanphaen.engine.feel.signatures import coerce_to_type
+from saanphaen.engine.feel.tree import Node
+from saanphaen.engine.feel.values import FeelType, FeelValueKind, Value
 
 # The key of a context's unnamed result. No FEEL name looks like it.
 _RESULT: Final = "result of the boxed context"

@@ -7,11 +7,11 @@ from dataclasses import dataclass, replace
 
 from lxml import etree
 
-from engine.bpmn.hardened_xml import parse_any_xml
-from engine.bpmn.limits import Limits
-from engine.bpmn.rules import UnreadableXml
-from engine.decisions.reader import DMN_XML_DEPTH
-from engine.decisions.vocabulary import DECISION, KNOWLEDGE, child, children, text_of
+from saanphaen.engine.bpmn.hardened_xml import parse_any_xml
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.bpmn.rules import UnreadableXml
+from saanphaen.engine.decisions.reader import DMN_XML_DEPTH
+from saanphaen.engine.decisions.vocabulary import DECISION, KNOWLEDGE, child, children, text_of
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,16 +11,16 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import cast
 
-from engine.decisions.inputs import convert_to_declared_type
-from engine.decisions.model import Decision, DecisionFile, Element, InputData, Knowledge, Service
-from engine.decisions.trace import DecisionEvaluationState, Failure, TableRecord, shown
-from engine.feel.builtins import BUILTINS
-from engine.feel.environment import Evaluation, HostFunctions, Scope
-from engine.feel.errors import LimitReached
-from engine.feel.expression import check_size
-from engine.feel.signatures import coerce_to_type
-from engine.feel.types import SIMPLE_TYPES
-from engine.feel.values import Function, Value
+from saanphaen.engine.decisions.inputs import convert_to_declared_type
+from saanphaen.engine.decisions.model import Decision, DecisionFile, Element, InputData, Knowledge, Service
+from saanphaen.engine.decisions.trace import DecisionEvaluationState, Failure, TableRecord, shown
+from saanphaen.engine.feel.builtins import BUILTINS
+from saanphaen.engine.feel.environment import Evaluation, HostFunctions, Scope
+from saanphaen.engine.feel.errors import LimitReached
+from saanphaen.engine.feel.expression import check_size
+from saanphaen.engine.feel.signatures import coerce_to_type
+from saanphaen.engine.feel.types import SIMPLE_TYPES
+from saanphaen.engine.feel.values import Function, Value
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,13 +12,13 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.hardened_xml import parse_any_xml
-from engine.bpmn.limits import Limits
-from engine.bpmn.rules import UnreadableXml
-from engine.bpmn.xml_editing import insert_element, remove_element
-from engine.decisions import rules
-from engine.decisions.reader import DMN_XML_DEPTH
-from engine.decisions.vocabulary import (
+from saanphaen.engine.bpmn.hardened_xml import parse_any_xml
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.bpmn.rules import UnreadableXml
+from saanphaen.engine.bpmn.xml_editing import insert_element, remove_element
+from saanphaen.engine.decisions import rules
+from saanphaen.engine.decisions.reader import DMN_XML_DEPTH
+from saanphaen.engine.decisions.vocabulary import (
     DECISION,
     GRAPH_ELEMENT_TAGS,
     VERSIONS,

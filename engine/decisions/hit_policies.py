@@ -7,11 +7,11 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
-from engine.decisions.trace import DecisionEvaluationState, shown
-from engine.feel.builtins import BUILTINS
-from engine.feel.comparison import equal
-from engine.feel.environment import Closure, Evaluation, Scope
-from engine.feel.values import Value
+from saanphaen.engine.decisions.trace import DecisionEvaluationState, shown
+from saanphaen.engine.feel.builtins import BUILTINS
+from saanphaen.engine.feel.comparison import equal
+from saanphaen.engine.feel.environment import Closure, Evaluation, Scope
+from saanphaen.engine.feel.values import Value
 
 
 class HitPolicy(StrEnum):

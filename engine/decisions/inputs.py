@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Final
 
-from engine.feel.moments import read_date, read_date_time, read_duration, read_time
-from engine.feel.values import FeelType, FeelValueKind, Value, YearsMonthsDuration
+from saanphaen.engine.feel.moments import read_date, read_date_time, read_duration, read_time
+from saanphaen.engine.feel.values import FeelType, FeelValueKind, Value, YearsMonthsDuration
 
 
 def _read_years_months_duration(text: str) -> Value:

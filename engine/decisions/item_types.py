@@ -10,18 +10,18 @@ from typing import Final
 
 from lxml import etree
 
-from engine.decisions import rules
-from engine.decisions.model import ANY, Constraint, ItemType
-from engine.decisions.parse_context import ParseContext
-from engine.decisions.vocabulary import child, children, text_of
-from engine.feel.compiler import compile_tree
-from engine.feel.environment import Closure, Evaluation, Scope
-from engine.feel.errors import FeelError
-from engine.feel.expression import vocabulary_of
-from engine.feel.parser import parse_type
-from engine.feel.tree import Node
-from engine.feel.types import SIMPLE_TYPES
-from engine.feel.values import FeelType, FeelValueKind, Value, kind_of
+from saanphaen.engine.decisions import rules
+from saanphaen.engine.decisions.model import ANY, Constraint, ItemType
+from saanphaen.engine.decisions.parse_context import ParseContext
+from saanphaen.engine.decisions.vocabulary import child, children, text_of
+from saanphaen.engine.feel.compiler import compile_tree
+from saanphaen.engine.feel.environment import Closure, Evaluation, Scope
+from saanphaen.engine.feel.errors import FeelError
+from saanphaen.engine.feel.expression import vocabulary_of
+from saanphaen.engine.feel.parser import parse_type
+from saanphaen.engine.feel.tree import Node
+from saanphaen.engine.feel.types import SIMPLE_TYPES
+from saanphaen.engine.feel.values import FeelType, FeelValueKind, Value, kind_of
 
 # The type names that other modelling tools and older files use.
 _TYPE_ALIASES: Final = {

@@ -12,12 +12,21 @@ from typing import Final
 
 from lxml import etree
 
-from engine.decisions import rules
-from engine.decisions.boxed import BoxedReader, collect_declared_names
-from engine.decisions.item_types import ItemTypes
-from engine.decisions.model import Decision, DecisionFile, Element, InputData, ItemType, Knowledge, Requirement, Service
-from engine.decisions.parse_context import ParseContext
-from engine.decisions.references import (
+from saanphaen.engine.decisions import rules
+from saanphaen.engine.decisions.boxed import BoxedReader, collect_declared_names
+from saanphaen.engine.decisions.item_types import ItemTypes
+from saanphaen.engine.decisions.model import (
+    Decision,
+    DecisionFile,
+    Element,
+    InputData,
+    ItemType,
+    Knowledge,
+    Requirement,
+    Service,
+)
+from saanphaen.engine.decisions.parse_context import ParseContext
+from saanphaen.engine.decisions.references import (
     UNKNOWN,
     Logic,
     ValueShape,
@@ -27,7 +36,7 @@ from engine.decisions.references import (
     result_shape,
     type_shape,
 )
-from engine.decisions.vocabulary import (
+from saanphaen.engine.decisions.vocabulary import (
     BOXED_EXPRESSION_TAGS,
     DECISION,
     IGNORED_TAGS,
@@ -38,11 +47,11 @@ from engine.decisions.vocabulary import (
     children,
     local_name,
 )
-from engine.feel.compiler import compile_tree
-from engine.feel.environment import Closure
-from engine.feel.errors import FeelSyntaxError
-from engine.feel.tree import FunctionLiteral, Literal, Node
-from engine.feel.values import FeelValueKind
+from saanphaen.engine.feel.compiler import compile_tree
+from saanphaen.engine.feel.environment import Closure
+from saanphaen.engine.feel.errors import FeelSyntaxError
+from saanphaen.engine.feel.tree import FunctionLiteral, Literal, Node
+from saanphaen.engine.feel.values import FeelValueKind
 
 _ELEMENT_CLASSES: Final[dict[str, type[Element]]] = {
     INPUT: InputData,

@@ -6,9 +6,9 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Final
 
-from engine.feel.environment import Closure, Evaluation
-from engine.feel.types import SIMPLE_TYPES
-from engine.feel.values import FeelType, Value
+from saanphaen.engine.feel.environment import Closure, Evaluation
+from saanphaen.engine.feel.types import SIMPLE_TYPES
+from saanphaen.engine.feel.values import FeelType, Value
 
 Constraint = Callable[[Value, Evaluation], bool]
 

@@ -8,17 +8,17 @@ from typing import Final
 
 from lxml import etree
 
-from engine.decisions import rules
-from engine.decisions.item_types import ItemTypes, make_constraint
-from engine.decisions.parse_context import ParseContext
-from engine.decisions.references import type_shape
-from engine.decisions.vocabulary import DECISION, child, children, local_name, text_of
-from engine.feel.compiler import compile_tree
-from engine.feel.environment import Evaluation
-from engine.feel.errors import FeelError
-from engine.feel.free_names import free_names
-from engine.feel.tree import If, Literal, Negation, Node, Tests
-from engine.feel.values import Value
+from saanphaen.engine.decisions import rules
+from saanphaen.engine.decisions.item_types import ItemTypes, make_constraint
+from saanphaen.engine.decisions.parse_context import ParseContext
+from saanphaen.engine.decisions.references import type_shape
+from saanphaen.engine.decisions.vocabulary import DECISION, child, children, local_name, text_of
+from saanphaen.engine.feel.compiler import compile_tree
+from saanphaen.engine.feel.environment import Evaluation
+from saanphaen.engine.feel.errors import FeelError
+from saanphaen.engine.feel.free_names import free_names
+from saanphaen.engine.feel.tree import If, Literal, Negation, Node, Tests
+from saanphaen.engine.feel.values import Value
 
 Cell = tuple[Node, etree._Element, str]  # noqa: SLF001 - lxml's element type
 """An output cell with its XML element and the place that a finding names."""

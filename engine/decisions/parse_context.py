@@ -6,17 +6,17 @@ from typing import cast
 
 from lxml import etree
 
-from engine.decisions import rules
-from engine.decisions.trace import DecisionEvaluationState
-from engine.decisions.vocabulary import GRAPH_ELEMENT_TAGS, is_feel, local_name
-from engine.feel.environment import Scope
-from engine.feel.errors import FeelSyntaxError
-from engine.feel.expression import Parse
-from engine.feel.parser import Vocabulary, parse, parse_tests
-from engine.feel.tokens import tokenize
-from engine.feel.tree import Foreign, Node
-from engine.feel.values import Value
-from engine.problems import Problem, Rule
+from saanphaen.engine.decisions import rules
+from saanphaen.engine.decisions.trace import DecisionEvaluationState
+from saanphaen.engine.decisions.vocabulary import GRAPH_ELEMENT_TAGS, is_feel, local_name
+from saanphaen.engine.feel.environment import Scope
+from saanphaen.engine.feel.errors import FeelSyntaxError
+from saanphaen.engine.feel.expression import Parse
+from saanphaen.engine.feel.parser import Vocabulary, parse, parse_tests
+from saanphaen.engine.feel.tokens import tokenize
+from saanphaen.engine.feel.tree import Foreign, Node
+from saanphaen.engine.feel.values import Value
+from saanphaen.engine.problems import Problem, Rule
 
 
 class ParseContext:

@@ -8,15 +8,15 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.hardened_xml import parse_any_xml
-from engine.bpmn.limits import Limits
-from engine.bpmn.rules import UnreadableXml
-from engine.decisions import rules
-from engine.decisions.item_types import ItemTypes
-from engine.decisions.linking import Linker
-from engine.decisions.model import DecisionFile
-from engine.decisions.parse_context import ParseContext
-from engine.decisions.vocabulary import (
+from saanphaen.engine.bpmn.hardened_xml import parse_any_xml
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.bpmn.rules import UnreadableXml
+from saanphaen.engine.decisions import rules
+from saanphaen.engine.decisions.item_types import ItemTypes
+from saanphaen.engine.decisions.linking import Linker
+from saanphaen.engine.decisions.model import DecisionFile
+from saanphaen.engine.decisions.parse_context import ParseContext
+from saanphaen.engine.decisions.vocabulary import (
     GRAPH_ELEMENT_TAGS,
     IGNORED_TAGS,
     VERSIONS,
@@ -25,7 +25,7 @@ from engine.decisions.vocabulary import (
     local_name,
     namespace,
 )
-from engine.problems import Problem
+from saanphaen.engine.problems import Problem
 
 _TOP_LEVEL_TAGS: Final = GRAPH_ELEMENT_TAGS | IGNORED_TAGS | {"import", "itemDefinition"}
 DMN_XML_DEPTH: Final = 200  # The XML depth that is always allowed, because boxed expressions nest deeply.

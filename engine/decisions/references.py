@@ -12,16 +12,16 @@ from typing import Final
 
 from lxml import etree
 
-from engine.decisions import rules
-from engine.decisions.parse_context import ParseContext
-from engine.feel import tree
-from engine.feel.arguments import Mismatch, Parameters, call_patterns, mismatches, required_parameters
-from engine.feel.builtins import BUILTIN_PARAMETERS
-from engine.feel.free_names import SPECIAL_FORMS
-from engine.feel.names import NAME_SYMBOLS
-from engine.feel.tree import Node
-from engine.feel.values import FeelType, FeelValueKind
-from engine.problems import Rule
+from saanphaen.engine.decisions import rules
+from saanphaen.engine.decisions.parse_context import ParseContext
+from saanphaen.engine.feel import tree
+from saanphaen.engine.feel.arguments import Mismatch, Parameters, call_patterns, mismatches, required_parameters
+from saanphaen.engine.feel.builtins import BUILTIN_PARAMETERS
+from saanphaen.engine.feel.free_names import SPECIAL_FORMS
+from saanphaen.engine.feel.names import NAME_SYMBOLS
+from saanphaen.engine.feel.tree import Node
+from saanphaen.engine.feel.values import FeelType, FeelValueKind
+from saanphaen.engine.problems import Rule
 
 _MAX_LISTED_NAMES: Final = 100
 _MAX_UNKNOWN_NAMES: Final = 200  # The limit per decision, which bounds the search for similar names.

@@ -14,8 +14,8 @@ from typing import Final, Protocol, cast
 
 from lxml import etree
 
-from engine.decisions import rules
-from engine.decisions.hit_policies import (
+from saanphaen.engine.decisions import rules
+from saanphaen.engine.decisions.hit_policies import (
     AGGREGATIONS,
     MULTI_HIT_POLICIES,
     RANKED_POLICIES,
@@ -24,17 +24,17 @@ from engine.decisions.hit_policies import (
     Rank,
     rank_by,
 )
-from engine.decisions.item_types import ItemTypes, make_constraint
-from engine.decisions.model import Constraint
-from engine.decisions.output_checks import Cell, check_output_names, check_output_values
-from engine.decisions.parse_context import ParseContext, nearest_element_id
-from engine.decisions.trace import DecisionEvaluationState, MatchedRule, TableRecord, shown
-from engine.decisions.vocabulary import child, children, text_of
-from engine.feel.compiler import compile_tree
-from engine.feel.environment import Closure, Scope
-from engine.feel.signatures import coerce_to_type
-from engine.feel.tree import Foreign, Literal, Name, Node, Tests
-from engine.feel.values import FeelType, FeelValueKind, Value
+from saanphaen.engine.decisions.item_types import ItemTypes, make_constraint
+from saanphaen.engine.decisions.model import Constraint
+from saanphaen.engine.decisions.output_checks import Cell, check_output_names, check_output_values
+from saanphaen.engine.decisions.parse_context import ParseContext, nearest_element_id
+from saanphaen.engine.decisions.trace import DecisionEvaluationState, MatchedRule, TableRecord, shown
+from saanphaen.engine.decisions.vocabulary import child, children, text_of
+from saanphaen.engine.feel.compiler import compile_tree
+from saanphaen.engine.feel.environment import Closure, Scope
+from saanphaen.engine.feel.signatures import coerce_to_type
+from saanphaen.engine.feel.tree import Foreign, Literal, Name, Node, Tests
+from saanphaen.engine.feel.values import FeelType, FeelValueKind, Value
 
 _EMPTY_CELLS: Final = frozenset({"", "-"})
 _CAMUNDA_INPUT_VARIABLE: Final = "{http://camunda.org/schema/1.0/dmn}inputVariable"

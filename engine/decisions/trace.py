@@ -7,10 +7,10 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Final
 
-from engine.feel.builtins.conversions import string
-from engine.feel.environment import Evaluation, HostFunctions
-from engine.feel.errors import FeelError
-from engine.feel.values import Value, kind_of
+from saanphaen.engine.feel.builtins.conversions import string
+from saanphaen.engine.feel.environment import Evaluation, HostFunctions
+from saanphaen.engine.feel.errors import FeelError
+from saanphaen.engine.feel.values import Value, kind_of
 
 MAX_RECORDS: Final = 1_000  # The limit per evaluation, because a table may be inside a loop.
 _MAX_SHOWN_CHARACTERS: Final = 200

@@ -15,18 +15,18 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Final
 
-from engine.bpmn.merging import merge_diagrams, touched_parts
-from engine.drafts.form_merge import merge_forms
-from engine.drafts.rows import DraftRows, to_draft
-from engine.drafts.service import Drafts, diagrams_of
-from engine.drafts.updates import load_update_source, store_update_source
-from engine.errors import DeploymentRejected, DraftChanged, InvalidArgument
-from engine.execution.transaction import Transaction
-from engine.services.authority import check_permission
-from engine.services.bundles import form_ids
-from engine.services.deployments import Deployments
-from engine.states import DraftState
-from engine.views import Draft, Overtaken, ProcessDefinition
+from saanphaen.engine.bpmn.merging import merge_diagrams, touched_parts
+from saanphaen.engine.drafts.form_merge import merge_forms
+from saanphaen.engine.drafts.rows import DraftRows, to_draft
+from saanphaen.engine.drafts.service import Drafts, diagrams_of
+from saanphaen.engine.drafts.updates import load_update_source, store_update_source
+from saanphaen.engine.errors import DeploymentRejected, DraftChanged, InvalidArgument
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.services.authority import check_permission
+from saanphaen.engine.services.bundles import form_ids
+from saanphaen.engine.services.deployments import Deployments
+from saanphaen.engine.states import DraftState
+from saanphaen.engine.views import Draft, Overtaken, ProcessDefinition
 
 Files = Mapping[str, bytes]
 _MAX_VERSIONS_SEARCHED: Final = 50

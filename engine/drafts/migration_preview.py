@@ -11,15 +11,15 @@ from typing import Final
 
 from typing_extensions import override
 
-from engine.bpmn.model import Element
-from engine.execution.transaction import Transaction
-from engine.migration.plan import MigrationPlan, MigrationVerdict, Obstacle
-from engine.migration.service import Migrations
-from engine.migration.step_changes import VersionAnalysis
-from engine.services.bundles import Bundle
-from engine.services.starting import find_version
-from engine.services.stuck_versions import StuckVersions
-from engine.views import Instance, ProcessDefinition
+from saanphaen.engine.bpmn.model import Element
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.migration.plan import MigrationPlan, MigrationVerdict, Obstacle
+from saanphaen.engine.migration.service import Migrations
+from saanphaen.engine.migration.step_changes import VersionAnalysis
+from saanphaen.engine.services.bundles import Bundle
+from saanphaen.engine.services.starting import find_version
+from saanphaen.engine.services.stuck_versions import StuckVersions
+from saanphaen.engine.views import Instance, ProcessDefinition
 
 _DRAFT_DEFINITION_ID: Final = 0
 """The placeholder ID of the draft's version, which no deployed version has."""

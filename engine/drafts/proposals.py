@@ -15,19 +15,19 @@ from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import select
 
-from engine.drafts.catching_up import DraftMerger
-from engine.drafts.rows import ADOPTED, DraftRows, to_draft
-from engine.drafts.service import Drafts
-from engine.errors import DeploymentRejected, DraftOvertaken, InvalidArgument, StateConflict
-from engine.execution.transaction import Transaction
-from engine.problems import Problem, Severity
-from engine.services.authority import check_permission, check_self_approval
-from engine.services.deployments import Deployments
-from engine.services.idempotency import Commands
-from engine.services.version_lock import lock_versions
-from engine.states import DraftState
-from engine.store import DraftRow
-from engine.views import Draft, Overtaken, ProcessDefinition
+from saanphaen.engine.drafts.catching_up import DraftMerger
+from saanphaen.engine.drafts.rows import ADOPTED, DraftRows, to_draft
+from saanphaen.engine.drafts.service import Drafts
+from saanphaen.engine.errors import DeploymentRejected, DraftOvertaken, InvalidArgument, StateConflict
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.problems import Problem, Severity
+from saanphaen.engine.services.authority import check_permission, check_self_approval
+from saanphaen.engine.services.deployments import Deployments
+from saanphaen.engine.services.idempotency import Commands
+from saanphaen.engine.services.version_lock import lock_versions
+from saanphaen.engine.states import DraftState
+from saanphaen.engine.store import DraftRow
+from saanphaen.engine.views import Draft, Overtaken, ProcessDefinition
 
 if TYPE_CHECKING:
     from sqlalchemy import Row

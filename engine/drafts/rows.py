@@ -11,13 +11,13 @@ from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import delete, func, insert, select, update
 
-from engine.errors import DraftChanged, DraftNotEditable, DraftNotFound
-from engine.events import DraftMoved
-from engine.execution.transaction import Transaction
-from engine.services.authority import check_permission
-from engine.states import DRAFT_TRANSITIONS, DraftState
-from engine.store import DraftEventRow, DraftFileRow, DraftRow
-from engine.views import Draft
+from saanphaen.engine.errors import DraftChanged, DraftNotEditable, DraftNotFound
+from saanphaen.engine.events import DraftMoved
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.services.authority import check_permission
+from saanphaen.engine.states import DRAFT_TRANSITIONS, DraftState
+from saanphaen.engine.store import DraftEventRow, DraftFileRow, DraftRow
+from saanphaen.engine.views import Draft
 
 if TYPE_CHECKING:
     from sqlalchemy import Row

@@ -11,29 +11,29 @@ from typing import Final
 
 from sqlalchemy import select
 
-from engine.bpmn.hardened_xml import parse
-from engine.bpmn.limits import Limits
-from engine.bpmn.recent_files import read_cached
-from engine.bpmn.rules import UnreadableXml
-from engine.bpmn.vocabulary import PROCESS
-from engine.decisions import Outcome, decide, read_decisions
-from engine.drafts.migration_preview import DraftMigration
-from engine.drafts.rows import EDITED, Changes, DraftRows, to_draft
-from engine.drafts.undo import DraftUndo
-from engine.drafts.updates import UPDATE_SOURCE_EVENT, load_update_source
-from engine.errors import ExpressionError, InvalidArgument, LimitExceeded, StateConflict
-from engine.execution.transaction import Transaction
-from engine.execution.working_days import working_day_functions
-from engine.feel import FeelError
-from engine.problems import Problem
-from engine.services.authority import check_permission
-from engine.services.bundles import Bundle, build_bundle
-from engine.services.deployments import Deployments
-from engine.services.pagination import bounded_page_size
-from engine.states import DraftState
-from engine.store import DraftEventRow, DraftRow
-from engine.validation import executable_processes, forms_inside, is_decision, is_resource
-from engine.views import Approval, Draft, DraftEvent
+from saanphaen.engine.bpmn.hardened_xml import parse
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.bpmn.recent_files import read_cached
+from saanphaen.engine.bpmn.rules import UnreadableXml
+from saanphaen.engine.bpmn.vocabulary import PROCESS
+from saanphaen.engine.decisions import Outcome, decide, read_decisions
+from saanphaen.engine.drafts.migration_preview import DraftMigration
+from saanphaen.engine.drafts.rows import EDITED, Changes, DraftRows, to_draft
+from saanphaen.engine.drafts.undo import DraftUndo
+from saanphaen.engine.drafts.updates import UPDATE_SOURCE_EVENT, load_update_source
+from saanphaen.engine.errors import ExpressionError, InvalidArgument, LimitExceeded, StateConflict
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.execution.working_days import working_day_functions
+from saanphaen.engine.feel import FeelError
+from saanphaen.engine.problems import Problem
+from saanphaen.engine.services.authority import check_permission
+from saanphaen.engine.services.bundles import Bundle, build_bundle
+from saanphaen.engine.services.deployments import Deployments
+from saanphaen.engine.services.pagination import bounded_page_size
+from saanphaen.engine.states import DraftState
+from saanphaen.engine.store import DraftEventRow, DraftRow
+from saanphaen.engine.validation import executable_processes, forms_inside, is_decision, is_resource
+from saanphaen.engine.views import Approval, Draft, DraftEvent
 
 _DRAFT: Final = DraftRow.__table__.c
 _EVENT: Final = DraftEventRow.__table__.c

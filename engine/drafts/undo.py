@@ -8,9 +8,9 @@ from typing import Final
 
 from sqlalchemy import delete, func, insert, select, update
 
-from engine.drafts.rows import Changes
-from engine.execution.transaction import Transaction
-from engine.store import DraftPastRow
+from saanphaen.engine.drafts.rows import Changes
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.store import DraftPastRow
 
 Files = Mapping[str, bytes]
 _PAST: Final = DraftPastRow.__table__.c

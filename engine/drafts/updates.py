@@ -13,10 +13,10 @@ from typing import Final
 import orjson
 from sqlalchemy import insert, select
 
-from engine.execution.transaction import Transaction
-from engine.services.bundles import Files
-from engine.services.decision_versions import store_content
-from engine.store import DraftEventRow, ResourceRow
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.services.bundles import Files
+from saanphaen.engine.services.decision_versions import store_content
+from saanphaen.engine.store import DraftEventRow, ResourceRow
 
 _EVENT: Final = DraftEventRow.__table__.c
 _RESOURCE: Final = ResourceRow.__table__.c

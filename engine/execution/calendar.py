@@ -5,9 +5,9 @@ from __future__ import annotations
 import datetime as dt
 from typing import TYPE_CHECKING, Final
 
-from engine.interpreter.intervals import read_moment
-from engine.interpreter.timers import Duration, parse_duration
-from engine.ports import Variables
+from saanphaen.engine.interpreter.intervals import read_moment
+from saanphaen.engine.interpreter.timers import Duration, parse_duration
+from saanphaen.engine.ports import Variables
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session

@@ -14,11 +14,11 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, delete, insert
 
-from engine.execution.rows import Columns, read_names
-from engine.execution.transaction import Transaction
-from engine.store import TaskCandidateRow
-from engine.store.prepared import Prepared
-from engine.store.task import ANYBODY, NEVER, NO_ASSIGNEE
+from saanphaen.engine.execution.rows import Columns, read_names
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.store import TaskCandidateRow
+from saanphaen.engine.store.prepared import Prepared
+from saanphaen.engine.store.task import ANYBODY, NEVER, NO_ASSIGNEE
 
 _CANDIDATE: Final = TaskCandidateRow.__table__.c
 _FILTER_COLUMNS: Final = ("definition_id", "element_id", "business_key")  # Task lists can be filtered by these.

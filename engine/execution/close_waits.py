@@ -11,19 +11,19 @@ from typing import Final
 
 from sqlalchemy import and_, bindparam, delete, or_, select, update
 
-from engine.events import InstanceEnded, TaskCancelled
-from engine.execution import correlation, element_instances
-from engine.execution.candidates import drop_candidates
-from engine.execution.event_fields import instance_event_fields, task_event_fields
-from engine.execution.incidents import resolve_incidents_of_closed_jobs
-from engine.execution.jobs import close_jobs, insert_immediate_job
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.interpreter.contract import CloseReason, WaitClosed, WaitKind
-from engine.states import InstanceState, JobKind, JobState, TaskState
-from engine.store import InstanceRow, JobRow, StatePartRow, SubscriptionRow, TaskRow
-from engine.store.job import OPEN as OPEN_JOB
-from engine.store.prepared import Prepared
-from engine.store.task import OPEN as OPEN_TASK
+from saanphaen.engine.events import InstanceEnded, TaskCancelled
+from saanphaen.engine.execution import correlation, element_instances
+from saanphaen.engine.execution.candidates import drop_candidates
+from saanphaen.engine.execution.event_fields import instance_event_fields, task_event_fields
+from saanphaen.engine.execution.incidents import resolve_incidents_of_closed_jobs
+from saanphaen.engine.execution.jobs import close_jobs, insert_immediate_job
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.interpreter.contract import CloseReason, WaitClosed, WaitKind
+from saanphaen.engine.states import InstanceState, JobKind, JobState, TaskState
+from saanphaen.engine.store import InstanceRow, JobRow, StatePartRow, SubscriptionRow, TaskRow
+from saanphaen.engine.store.job import OPEN as OPEN_JOB
+from saanphaen.engine.store.prepared import Prepared
+from saanphaen.engine.store.task import OPEN as OPEN_TASK
 
 _TASK: Final = TaskRow.__table__.c
 _JOB: Final = JobRow.__table__.c

@@ -16,16 +16,16 @@ import orjson
 from sqlalchemy import bindparam, delete, select
 from sqlalchemy.dialects import postgresql, sqlite
 
-from engine import codec
-from engine.events import MessagePublished, SignalBroadcast, TaskCompleted, TaskCreated
-from engine.execution.open_rows import OpenRows
-from engine.execution.rows import Columns
-from engine.execution.transaction import LockedInstance, StepWaits, Transaction
-from engine.interpreter.contract import CloseReason, StateChange, WaitKind
-from engine.interpreter.state_codec import HEAD, has_other_parts
-from engine.states import JobKind
-from engine.store import InstanceRow, StatePartRow
-from engine.store.prepared import Prepared
+from saanphaen.engine import codec
+from saanphaen.engine.events import MessagePublished, SignalBroadcast, TaskCompleted, TaskCreated
+from saanphaen.engine.execution.open_rows import OpenRows
+from saanphaen.engine.execution.rows import Columns
+from saanphaen.engine.execution.transaction import LockedInstance, StepWaits, Transaction
+from saanphaen.engine.interpreter.contract import CloseReason, StateChange, WaitKind
+from saanphaen.engine.interpreter.state_codec import HEAD, has_other_parts
+from saanphaen.engine.states import JobKind
+from saanphaen.engine.store import InstanceRow, StatePartRow
+from saanphaen.engine.store.prepared import Prepared
 
 JOURNAL_PART: Final = "before-step"
 RESTORED_COLUMNS: Final = (

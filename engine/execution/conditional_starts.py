@@ -7,13 +7,13 @@ from typing import Final
 
 from sqlalchemy import select
 
-from engine.bpmn.model import Element, EventKind
-from engine.execution.transaction import Transaction
-from engine.execution.working_days import working_day_functions
-from engine.interpreter.contract import StepContext
-from engine.interpreter.expressions import evaluate
-from engine.interpreter.scopes import Scope
-from engine.store import SubscriptionRow
+from saanphaen.engine.bpmn.model import Element, EventKind
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.execution.working_days import working_day_functions
+from saanphaen.engine.interpreter.contract import StepContext
+from saanphaen.engine.interpreter.expressions import evaluate
+from saanphaen.engine.interpreter.scopes import Scope
+from saanphaen.engine.store import SubscriptionRow
 
 _SUBSCRIPTION: Final = SubscriptionRow.__table__.c
 _STARTS: Final = (

@@ -21,15 +21,15 @@ from typing import Any, Final
 
 from sqlalchemy import and_, bindparam, delete, func, insert, or_, select, text, update
 
-from engine import codec
-from engine.events import MessagePublished
-from engine.execution.jobs import insert_immediate_job
-from engine.execution.rows import AnyRow, Columns
-from engine.execution.tenants import PROTECTED_VERSIONS, protected_process_ids, receiving_tenant
-from engine.execution.transaction import Transaction
-from engine.states import InstanceState, JobKind
-from engine.store import InstanceRow, MessageRow, SubscriptionRow
-from engine.store.message import BUFFERED
+from saanphaen.engine import codec
+from saanphaen.engine.events import MessagePublished
+from saanphaen.engine.execution.jobs import insert_immediate_job
+from saanphaen.engine.execution.rows import AnyRow, Columns
+from saanphaen.engine.execution.tenants import PROTECTED_VERSIONS, protected_process_ids, receiving_tenant
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.states import InstanceState, JobKind
+from saanphaen.engine.store import InstanceRow, MessageRow, SubscriptionRow
+from saanphaen.engine.store.message import BUFFERED
 
 _MESSAGE: Final = MessageRow.__table__.c
 _SUBSCRIPTION: Final = SubscriptionRow.__table__.c

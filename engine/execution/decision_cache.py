@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import bindparam, select
 
-from engine.bpmn.limits import Limits
-from engine.cache import Cache
-from engine.decisions import DecisionFiles, read_decisions
-from engine.store import ResourceRow
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.cache import Cache
+from saanphaen.engine.decisions import DecisionFiles, read_decisions
+from saanphaen.engine.store import ResourceRow
 
 if TYPE_CHECKING:
     from sqlalchemy import Connection

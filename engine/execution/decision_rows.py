@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from engine.decisions import Outcome
+from saanphaen.engine.decisions import Outcome
 
 # A list of all rows.
 ROWS: Final = "resultList"

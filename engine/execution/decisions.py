@@ -11,15 +11,15 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, select
 
-from engine import codec
-from engine.decisions import Failure, Outcome, TableRecord, decide, shown
-from engine.execution.decision_cache import Hashes
-from engine.execution.decision_rows import TooManyRows, reshape_result
-from engine.execution.transaction import Transaction
-from engine.execution.working_days import working_day_functions
-from engine.feel import FeelError, as_json
-from engine.interpreter.contract import DecisionCall, StepFailed
-from engine.store import BundleFileRow, DecisionRow
+from saanphaen.engine import codec
+from saanphaen.engine.decisions import Failure, Outcome, TableRecord, decide, shown
+from saanphaen.engine.execution.decision_cache import Hashes
+from saanphaen.engine.execution.decision_rows import TooManyRows, reshape_result
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.execution.working_days import working_day_functions
+from saanphaen.engine.feel import FeelError, as_json
+from saanphaen.engine.interpreter.contract import DecisionCall, StepFailed
+from saanphaen.engine.store import BundleFileRow, DecisionRow
 
 _DECISION: Final = DecisionRow.__table__.c
 _BUNDLE_FILE: Final = BundleFileRow.__table__.c

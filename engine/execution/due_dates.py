@@ -9,10 +9,10 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Mapping
 
-from engine.execution.calendar import IsoCalendar
-from engine.execution.transaction import Transaction
-from engine.interpreter.contract import StepFailed, Wait
-from engine.ports import SpelledDueDates
+from saanphaen.engine.execution.calendar import IsoCalendar
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.interpreter.contract import StepFailed, Wait
+from saanphaen.engine.ports import SpelledDueDates
 
 DueMoments = tuple[dt.datetime | None, dt.datetime | None]
 

@@ -11,19 +11,19 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
-from engine import codec, events
-from engine.errors import InvalidVariables
-from engine.execution import correlation, element_instances
-from engine.execution.close_waits import close_instance, close_waits
-from engine.execution.due_dates import describe_due_date, resolve_due_and_follow_up
-from engine.execution.event_fields import instance_event_fields
-from engine.execution.incidents import open_incident, resolve_incidents_of_closed_jobs
-from engine.execution.jobs import insert_immediate_job
-from engine.execution.open_waits import correlation_pair, open_waits
-from engine.execution.tenants import check_candidates
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.interpreter import contract
-from engine.states import InstanceState, JobKind
+from saanphaen.engine import codec, events
+from saanphaen.engine.errors import InvalidVariables
+from saanphaen.engine.execution import correlation, element_instances
+from saanphaen.engine.execution.close_waits import close_instance, close_waits
+from saanphaen.engine.execution.due_dates import describe_due_date, resolve_due_and_follow_up
+from saanphaen.engine.execution.event_fields import instance_event_fields
+from saanphaen.engine.execution.incidents import open_incident, resolve_incidents_of_closed_jobs
+from saanphaen.engine.execution.jobs import insert_immediate_job
+from saanphaen.engine.execution.open_waits import correlation_pair, open_waits
+from saanphaen.engine.execution.tenants import check_candidates
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.interpreter import contract
+from saanphaen.engine.states import InstanceState, JobKind
 
 # Takes a wait's ID and the name of the state part that stores it, and returns the variables in its scope.
 VisibleVariables = Callable[[str, str], Mapping[str, object]]

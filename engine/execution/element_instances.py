@@ -12,11 +12,11 @@ from typing import Final
 from sqlalchemy import bindparam, select, update
 from sqlalchemy.dialects import postgresql, sqlite
 
-from engine.execution.transaction import LockedInstance
-from engine.interpreter.contract import Effect, ElementEntered, ElementLeft
-from engine.store import ElementInstanceRow
-from engine.store.element_ids import element_instance_id
-from engine.store.prepared import Prepared
+from saanphaen.engine.execution.transaction import LockedInstance
+from saanphaen.engine.interpreter.contract import Effect, ElementEntered, ElementLeft
+from saanphaen.engine.store import ElementInstanceRow
+from saanphaen.engine.store.element_ids import element_instance_id
+from saanphaen.engine.store.prepared import Prepared
 
 _VISIT: Final = ElementInstanceRow.__table__.c
 _IS_ACTIVE: Final = _VISIT.state == "active"

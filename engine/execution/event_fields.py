@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from engine.execution.rows import read_names
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.ports import Actor
+from saanphaen.engine.execution.rows import read_names
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.ports import Actor
 
 
 def instance_event_fields(tx: Transaction, instance: LockedInstance, by: Actor | None = None) -> dict[str, Any]:

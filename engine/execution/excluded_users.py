@@ -8,9 +8,9 @@ from typing import Final
 from sqlalchemy import delete, insert, select
 from sqlalchemy.orm import Session
 
-from engine.store import TaskCandidateRow, TaskRow
-from engine.store.task import EXCLUDED, NEVER
-from engine.views import Task
+from saanphaen.engine.store import TaskCandidateRow, TaskRow
+from saanphaen.engine.store.task import EXCLUDED, NEVER
+from saanphaen.engine.views import Task
 
 _CANDIDATE: Final = TaskCandidateRow.__table__.c
 _TASK: Final = TaskRow.__table__.c

@@ -6,13 +6,13 @@ from collections.abc import Sequence
 from dataclasses import replace
 from functools import cache
 
-from engine.errors import ConcurrentUpdate
-from engine.execution import stepper
-from engine.execution.jobs import read_payload
-from engine.execution.rows import Columns, job_view
-from engine.execution.transaction import Transaction
-from engine.states import JobKind, JobState
-from engine.views import Job
+from saanphaen.engine.errors import ConcurrentUpdate
+from saanphaen.engine.execution import stepper
+from saanphaen.engine.execution.jobs import read_payload
+from saanphaen.engine.execution.rows import Columns, job_view
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.states import JobKind, JobState
+from saanphaen.engine.views import Job
 
 
 def current_job_views(tx: Transaction, rows: Sequence[Columns]) -> list[Job]:

@@ -11,14 +11,14 @@ from typing import Any
 
 from sqlalchemy.exc import DBAPIError
 
-from engine import codec
-from engine.errors import InvalidVariables
-from engine.execution.signal_exits import raised_by_signal_handler
-from engine.execution.transaction import Transaction
-from engine.interpreter.contract import StepFailed, Variables
-from engine.logs import EventLog
-from engine.ports import BpmnError, CallAgain, HandlerContext, TaskHandler
-from engine.store.errors import describe_missing_object
+from saanphaen.engine import codec
+from saanphaen.engine.errors import InvalidVariables
+from saanphaen.engine.execution.signal_exits import raised_by_signal_handler
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.interpreter.contract import StepFailed, Variables
+from saanphaen.engine.logs import EventLog
+from saanphaen.engine.ports import BpmnError, CallAgain, HandlerContext, TaskHandler
+from saanphaen.engine.store.errors import describe_missing_object
 
 log = EventLog(__name__)
 

@@ -12,11 +12,11 @@ from sqlalchemy import Connection
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine.bpmn.model import Element, Process
-from engine.errors import InvalidArgument, ProcessNotFound
-from engine.events import Event, InstanceEvent, TaskEvent
-from engine.ports import Actor
-from engine.views import Task
+from saanphaen.engine.bpmn.model import Element, Process
+from saanphaen.engine.errors import InvalidArgument, ProcessNotFound
+from saanphaen.engine.events import Event, InstanceEvent, TaskEvent
+from saanphaen.engine.ports import Actor
+from saanphaen.engine.views import Task
 
 
 @dataclass(frozen=True, slots=True)

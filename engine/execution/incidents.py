@@ -10,11 +10,11 @@ from typing import Final
 
 from sqlalchemy import bindparam, insert, select, update
 
-from engine.events import IncidentCreated, IncidentResolved
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.states import IncidentState, JobState
-from engine.store import IncidentRow, JobRow
-from engine.store.incident import OPEN
+from saanphaen.engine.events import IncidentCreated, IncidentResolved
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.states import IncidentState, JobState
+from saanphaen.engine.store import IncidentRow, JobRow
+from saanphaen.engine.store.incident import OPEN
 
 _INCIDENT: Final = IncidentRow.__table__.c
 _JOB: Final = JobRow.__table__.c

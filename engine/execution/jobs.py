@@ -12,13 +12,13 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, insert, select, update
 
-from engine import codec
-from engine.execution.incidents import resolve_incidents_of_closed_jobs, resolve_job_incidents
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.states import JobKind, JobState
-from engine.store import JobRow
-from engine.store.job import OPEN
-from engine.store.prepared import Prepared
+from saanphaen.engine import codec
+from saanphaen.engine.execution.incidents import resolve_incidents_of_closed_jobs, resolve_job_incidents
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.states import JobKind, JobState
+from saanphaen.engine.store import JobRow
+from saanphaen.engine.store.job import OPEN
+from saanphaen.engine.store.prepared import Prepared
 
 POSTPONED_PAYLOAD: Final = {"postponed": True}
 """Marks the job of a token that was parked for the worker, and not because it failed."""

@@ -9,15 +9,15 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import bindparam, select
 
-from engine.bpmn.model import Process
-from engine.bpmn.reader import Limits, read
-from engine.cache import Cache
-from engine.errors import ProcessNotFound
-from engine.execution.decision_cache import DecisionCache
-from engine.execution.rows import AnyRow
-from engine.interpreter.process import ProcessModel, build
-from engine.store import BundleFileRow, DefinitionRow, ResourceRow
-from engine.views import ProcessDefinition
+from saanphaen.engine.bpmn.model import Process
+from saanphaen.engine.bpmn.reader import Limits, read
+from saanphaen.engine.cache import Cache
+from saanphaen.engine.errors import ProcessNotFound
+from saanphaen.engine.execution.decision_cache import DecisionCache
+from saanphaen.engine.execution.rows import AnyRow
+from saanphaen.engine.interpreter.process import ProcessModel, build
+from saanphaen.engine.store import BundleFileRow, DefinitionRow, ResourceRow
+from saanphaen.engine.views import ProcessDefinition
 
 if TYPE_CHECKING:
     from sqlalchemy import Connection

@@ -13,13 +13,13 @@ from typing import Final
 
 from sqlalchemy import BindParameter, and_, bindparam, or_, select
 
-from engine.execution.rows import Columns
-from engine.execution.transaction import Transaction
-from engine.states import InstanceState, JobKind, JobState
-from engine.store import IncidentRow, InstanceRow, JobRow, SubscriptionRow, TaskRow
-from engine.store.incident import OPEN as OPEN_INCIDENT
-from engine.store.job import OPEN as OPEN_JOB
-from engine.store.task import OPEN as OPEN_TASK
+from saanphaen.engine.execution.rows import Columns
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.states import InstanceState, JobKind, JobState
+from saanphaen.engine.store import IncidentRow, InstanceRow, JobRow, SubscriptionRow, TaskRow
+from saanphaen.engine.store.incident import OPEN as OPEN_INCIDENT
+from saanphaen.engine.store.job import OPEN as OPEN_JOB
+from saanphaen.engine.store.task import OPEN as OPEN_TASK
 
 _TASK: Final = TaskRow.__table__.c
 _JOB: Final = JobRow.__table__.c

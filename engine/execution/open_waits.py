@@ -11,18 +11,18 @@ import datetime as dt
 from collections.abc import Iterable, Mapping
 from typing import Any, Final
 
-from engine.bpmn.model import Element
-from engine.events import TaskCreated
-from engine.execution import correlation
-from engine.execution.candidates import add_candidates
-from engine.execution.event_fields import instance_event_fields, task_event_fields
-from engine.execution.jobs import insert_immediate_job, insert_jobs, job_values
-from engine.execution.rows import write_names
-from engine.execution.task_ids import insert_tasks
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.interpreter.contract import Wait, WaitKind
-from engine.search_text import task_search_text
-from engine.states import JobKind, TaskState
+from saanphaen.engine.bpmn.model import Element
+from saanphaen.engine.events import TaskCreated
+from saanphaen.engine.execution import correlation
+from saanphaen.engine.execution.candidates import add_candidates
+from saanphaen.engine.execution.event_fields import instance_event_fields, task_event_fields
+from saanphaen.engine.execution.jobs import insert_immediate_job, insert_jobs, job_values
+from saanphaen.engine.execution.rows import write_names
+from saanphaen.engine.execution.task_ids import insert_tasks
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.interpreter.contract import Wait, WaitKind
+from saanphaen.engine.search_text import task_search_text
+from saanphaen.engine.states import JobKind, TaskState
 
 DEFAULT_PRIORITY: Final = 50
 

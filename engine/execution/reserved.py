@@ -9,11 +9,11 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
-from engine.bpmn.bypassed_steps import Bypasses
-from engine.bpmn.model import Process
-from engine.errors import DecidedByOthers
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.ports import Reserved
+from saanphaen.engine.bpmn.bypassed_steps import Bypasses
+from saanphaen.engine.bpmn.model import Process
+from saanphaen.engine.errors import DecidedByOthers
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.ports import Reserved
 
 
 def expect_unprotected_variables(tx: Transaction, process: Process, names: Mapping[str, object]) -> None:

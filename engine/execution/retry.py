@@ -7,7 +7,7 @@ import random
 from dataclasses import dataclass
 from typing import Final
 
-from engine.config import EngineConfig
+from saanphaen.engine.config import EngineConfig
 
 # Retrying cannot fix these errors. They need a repair of the data or the diagram.
 NON_RETRYABLE_CODES: Final = frozenset(

@@ -9,9 +9,9 @@ from typing import Any, Final
 import orjson
 from sqlalchemy import RowMapping
 
-from engine import codec
-from engine.states import IncidentState, InstanceState, JobKind, JobState, TaskState
-from engine.views import ElementInstance, Incident, Instance, Job, ProcessDefinition, Task
+from saanphaen.engine import codec
+from saanphaen.engine.states import IncidentState, InstanceState, JobKind, JobState, TaskState
+from saanphaen.engine.views import ElementInstance, Incident, Instance, Job, ProcessDefinition, Task
 
 Columns = Mapping[str, Any] | RowMapping
 AnyRow = Any  # A result row whose columns depend on the statement.

@@ -7,13 +7,13 @@ from typing import Any, Final
 
 from sqlalchemy import ScalarSelect, Select, bindparam, insert, select
 
-from engine.audit.trail import GENESIS
-from engine.errors import InstanceNotFound
-from engine.execution.rows import Columns
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.states import InstanceState
-from engine.store import InstanceRow
-from engine.store.prepared import BoundQuery, Prepared, first_rows
+from saanphaen.engine.audit.trail import GENESIS
+from saanphaen.engine.errors import InstanceNotFound
+from saanphaen.engine.execution.rows import Columns
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.states import InstanceState
+from saanphaen.engine.store import InstanceRow
+from saanphaen.engine.store.prepared import BoundQuery, Prepared, first_rows
 
 _INSTANCE: Final = InstanceRow.__table__.c
 _BY_ID: Final = select(InstanceRow.__table__).where(_INSTANCE.id == bindparam("key"))

@@ -9,18 +9,18 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, delete, insert, select, update
 
-from engine.bpmn.model import Element, EventDefinition, EventKind, Expression, Process
-from engine.bpmn.starts import awaited_events, triggered_starts
-from engine.execution.jobs import insert_jobs, job_values
-from engine.execution.rows import Columns
-from engine.execution.transaction import Transaction
-from engine.execution.working_days import working_day_functions
-from engine.feel import FeelError, compile_expression
-from engine.interpreter.contract import StepFailed
-from engine.interpreter.timers import Cycle, UnreadableTimer, resolve_timer
-from engine.states import JobKind, JobState
-from engine.store import DefinitionRow, JobRow, SubscriptionRow
-from engine.store.job import OPEN
+from saanphaen.engine.bpmn.model import Element, EventDefinition, EventKind, Expression, Process
+from saanphaen.engine.bpmn.starts import awaited_events, triggered_starts
+from saanphaen.engine.execution.jobs import insert_jobs, job_values
+from saanphaen.engine.execution.rows import Columns
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.execution.working_days import working_day_functions
+from saanphaen.engine.feel import FeelError, compile_expression
+from saanphaen.engine.interpreter.contract import StepFailed
+from saanphaen.engine.interpreter.timers import Cycle, UnreadableTimer, resolve_timer
+from saanphaen.engine.states import JobKind, JobState
+from saanphaen.engine.store import DefinitionRow, JobRow, SubscriptionRow
+from saanphaen.engine.store.job import OPEN
 
 _JOB: Final = JobRow.__table__.c
 _SUBSCRIPTION: Final = SubscriptionRow.__table__.c

@@ -16,15 +16,15 @@ from typing import Final
 
 from sqlalchemy import select
 
-from engine import codec
-from engine.bpmn.hardened_xml import parse_any_xml
-from engine.bpmn.limits import Limits
-from engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, Expression, Process
-from engine.execution.tenants import calling_processes, protected_process_ids
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.feel import compile_expression
-from engine.interpreter.expressions import names_in
-from engine.store import DecisionRow, DefinitionRow, ResourceRow
+from saanphaen.engine import codec
+from saanphaen.engine.bpmn.hardened_xml import parse_any_xml
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, Expression, Process
+from saanphaen.engine.execution.tenants import calling_processes, protected_process_ids
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.feel import compile_expression
+from saanphaen.engine.interpreter.expressions import names_in
+from saanphaen.engine.store import DecisionRow, DefinitionRow, ResourceRow
 
 _LEADING_TEXT: Final = re.compile(r'\s*"([^"\\]*)"\s*(?:\+|\Z)')
 _SENDERS: Final = frozenset({ElementKind.SEND_TASK, ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT})

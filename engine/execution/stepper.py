@@ -21,23 +21,28 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, delete, insert, select, update
 
-from engine import codec
-from engine.execution import element_instances
-from engine.execution.completion_journal import AUTOMATIC_STEP
-from engine.execution.decisions import DecisionCalls
-from engine.execution.effects import EffectWriter
-from engine.execution.handlers import HandlerCalls
-from engine.execution.jobs import close_continuation_job, close_token_retries, continue_later, schedule_token_retries
-from engine.execution.tenants import handler_refusal, jobs_see_scope
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.execution.working_days import working_day_functions
-from engine.interpreter.contract import ProcessState, StateChange, StepContext, StepFailed
-from engine.interpreter.process import LoadedProcess
-from engine.logs import EventLog
-from engine.store import InstanceRow, StatePartRow, TaskRow
-from engine.store.prepared import Prepared
-from engine.store.task import OPEN as OPEN_TASK
-from engine.views import Token
+from saanphaen.engine import codec
+from saanphaen.engine.execution import element_instances
+from saanphaen.engine.execution.completion_journal import AUTOMATIC_STEP
+from saanphaen.engine.execution.decisions import DecisionCalls
+from saanphaen.engine.execution.effects import EffectWriter
+from saanphaen.engine.execution.handlers import HandlerCalls
+from saanphaen.engine.execution.jobs import (
+    close_continuation_job,
+    close_token_retries,
+    continue_later,
+    schedule_token_retries,
+)
+from saanphaen.engine.execution.tenants import handler_refusal, jobs_see_scope
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.execution.working_days import working_day_functions
+from saanphaen.engine.interpreter.contract import ProcessState, StateChange, StepContext, StepFailed
+from saanphaen.engine.interpreter.process import LoadedProcess
+from saanphaen.engine.logs import EventLog
+from saanphaen.engine.store import InstanceRow, StatePartRow, TaskRow
+from saanphaen.engine.store.prepared import Prepared
+from saanphaen.engine.store.task import OPEN as OPEN_TASK
+from saanphaen.engine.views import Token
 
 __all__ = [
     "LoadedProcess",

@@ -12,10 +12,10 @@ from sqlalchemy import bindparam
 from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
-from engine.execution.transaction import Transaction
-from engine.search_text import fold
-from engine.store import SubjectRow
-from engine.store.prepared import Prepared
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.search_text import fold
+from saanphaen.engine.store import SubjectRow
+from saanphaen.engine.store.prepared import Prepared
 
 _NEW: Final[dict[str, Any]] = {"key": bindparam("new_key"), "words": bindparam("new_words")}
 _INSERT_IF_MISSING: Final = {

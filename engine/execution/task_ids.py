@@ -6,9 +6,9 @@ from typing import Any, Final
 
 from sqlalchemy import Integer, Label, Text, bindparam, func, insert, literal_column, select
 
-from engine.execution.transaction import Transaction
-from engine.store import TaskRow
-from engine.store.prepared import BoundQuery, Prepared
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.store import TaskRow
+from saanphaen.engine.store.prepared import BoundQuery, Prepared
 
 _NEXTVAL: Final[Label[int]] = literal_column("nextval('bpm_task_id_seq')").label("id")
 # The name is a parameter because the connection prepares only statements that have parameters.

@@ -5,8 +5,8 @@ from __future__ import annotations
 from sqlalchemy import func, update
 from sqlalchemy.orm import Session
 
-from engine.search_text import fold
-from engine.store import TaskRow
+from saanphaen.engine.search_text import fold
+from saanphaen.engine.store import TaskRow
 
 
 def find_task_by(session: Session, task_id: str, text: str) -> None:

@@ -13,22 +13,22 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, select, update
 
-from engine import codec
-from engine.errors import TaskFollowed
-from engine.events import TaskReopened
-from engine.execution import correlation
-from engine.execution.candidates import add_candidates
-from engine.execution.close_waits import close_waits
-from engine.execution.completion_journal import KEPT_AFTER_END, RESTORED_COLUMNS, read_journal
-from engine.execution.event_fields import instance_event_fields, task_event_fields
-from engine.execution.incidents import resolve_incidents_of_closed_jobs
-from engine.execution.run_locks import lock_instance
-from engine.execution.stepper import refresh_element_instances, save_state
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.interpreter.contract import CloseReason, StateChange, WaitClosed, WaitKind
-from engine.ports import SYSTEM, HandlerContext
-from engine.states import InstanceState, JobState
-from engine.store import HistoryRow, InstanceRow, JobRow, TaskRow
+from saanphaen.engine import codec
+from saanphaen.engine.errors import TaskFollowed
+from saanphaen.engine.events import TaskReopened
+from saanphaen.engine.execution import correlation
+from saanphaen.engine.execution.candidates import add_candidates
+from saanphaen.engine.execution.close_waits import close_waits
+from saanphaen.engine.execution.completion_journal import KEPT_AFTER_END, RESTORED_COLUMNS, read_journal
+from saanphaen.engine.execution.event_fields import instance_event_fields, task_event_fields
+from saanphaen.engine.execution.incidents import resolve_incidents_of_closed_jobs
+from saanphaen.engine.execution.run_locks import lock_instance
+from saanphaen.engine.execution.stepper import refresh_element_instances, save_state
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.interpreter.contract import CloseReason, StateChange, WaitClosed, WaitKind
+from saanphaen.engine.ports import SYSTEM, HandlerContext
+from saanphaen.engine.states import InstanceState, JobState
+from saanphaen.engine.store import HistoryRow, InstanceRow, JobRow, TaskRow
 
 _INSTANCE: Final = InstanceRow.__table__.c
 _TASK: Final = TaskRow.__table__.c

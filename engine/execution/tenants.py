@@ -12,12 +12,12 @@ from typing import Final
 
 from sqlalchemy import ColumnElement, ScalarSelect, bindparam, select
 
-from engine.bpmn.model import Process
-from engine.errors import InvalidArgument
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.interpreter.contract import StepFailed, Wait
-from engine.search_text import storable
-from engine.store import DefinitionRow, InstanceRow
+from saanphaen.engine.bpmn.model import Process
+from saanphaen.engine.errors import InvalidArgument
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.interpreter.contract import StepFailed, Wait
+from saanphaen.engine.search_text import storable
+from saanphaen.engine.store import DefinitionRow, InstanceRow
 
 _DEFINITION: Final = DefinitionRow.__table__.c
 _INSTANCE: Final = InstanceRow.__table__.alias("receiver")

@@ -17,20 +17,29 @@ from typing import Any, Final, Protocol, TypeGuard
 from sqlalchemy import Connection, bindparam, insert, select, update
 from sqlalchemy.orm import Session
 
-from engine import codec
-from engine.audit.trail import ChainEntry, digest
-from engine.bpmn.model import Process
-from engine.config import EngineConfig
-from engine.errors import ConcurrentUpdate, InstanceNotActive
-from engine.events import Event
-from engine.execution.host_session import HostSession, StepLocation
-from engine.execution.model_cache import Deployed, ModelCache
-from engine.execution.rows import Columns
-from engine.interpreter.contract import StateChange, Wait, WaitClosed
-from engine.ports import SYSTEM, Actor, AsksOfTasks, FinishedTask, HandlerContext, HearsMany, Ports, TaskHandler
-from engine.states import InstanceState
-from engine.store import HistoryRow, InstanceRow, OutboxRow
-from engine.store.prepared import Prepared
+from saanphaen.engine import codec
+from saanphaen.engine.audit.trail import ChainEntry, digest
+from saanphaen.engine.bpmn.model import Process
+from saanphaen.engine.config import EngineConfig
+from saanphaen.engine.errors import ConcurrentUpdate, InstanceNotActive
+from saanphaen.engine.events import Event
+from saanphaen.engine.execution.host_session import HostSession, StepLocation
+from saanphaen.engine.execution.model_cache import Deployed, ModelCache
+from saanphaen.engine.execution.rows import Columns
+from saanphaen.engine.interpreter.contract import StateChange, Wait, WaitClosed
+from saanphaen.engine.ports import (
+    SYSTEM,
+    Actor,
+    AsksOfTasks,
+    FinishedTask,
+    HandlerContext,
+    HearsMany,
+    Ports,
+    TaskHandler,
+)
+from saanphaen.engine.states import InstanceState
+from saanphaen.engine.store import HistoryRow, InstanceRow, OutboxRow
+from saanphaen.engine.store.prepared import Prepared
 
 _INSTANCE: Final = InstanceRow.__table__.c
 _INSERT_OUTBOX: Final = Prepared(insert(OutboxRow))

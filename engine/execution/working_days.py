@@ -7,9 +7,9 @@ from collections.abc import Callable
 
 from sqlalchemy.orm import Session
 
-from engine.feel import ADD_WORKING_DAYS, WORKING_DAYS_BETWEEN
-from engine.feel.environment import HostFunctions
-from engine.ports import Ports
+from saanphaen.engine.feel import ADD_WORKING_DAYS, WORKING_DAYS_BETWEEN
+from saanphaen.engine.feel.environment import HostFunctions
+from saanphaen.engine.ports import Ports
 
 
 def working_day_functions(ports: Ports, session: Callable[[], Session]) -> HostFunctions | None:

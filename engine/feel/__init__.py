@@ -18,13 +18,13 @@ be stored.
 from collections.abc import Mapping
 from typing import Final
 
-from engine.feel.builtins import BUILTINS
-from engine.feel.builtins.working_days import ADD as ADD_WORKING_DAYS
-from engine.feel.builtins.working_days import BETWEEN as WORKING_DAYS_BETWEEN
-from engine.feel.errors import AssertionFailed, FeelError, FeelSyntaxError, LimitReached
-from engine.feel.expression import CompiledExpression, compile_expression, compile_unary_tests
-from engine.feel.json_values import as_json
-from engine.feel.values import Function, Range, YearsMonthsDuration
+from saanphaen.engine.feel.builtins import BUILTINS
+from saanphaen.engine.feel.builtins.working_days import ADD as ADD_WORKING_DAYS
+from saanphaen.engine.feel.builtins.working_days import BETWEEN as WORKING_DAYS_BETWEEN
+from saanphaen.engine.feel.errors import AssertionFailed, FeelError, FeelSyntaxError, LimitReached
+from saanphaen.engine.feel.expression import CompiledExpression, compile_expression, compile_unary_tests
+from saanphaen.engine.feel.json_values import as_json
+from saanphaen.engine.feel.values import Function, Range, YearsMonthsDuration
 
 FEEL_FUNCTIONS: Final[Mapping[str, tuple[str, ...]]] = {
     "is defined": ("value",),  # The compiler implements this function itself.

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from enum import Enum, auto
 
-from engine.feel.signatures import Parameter
-from engine.feel.values import FeelValueKind
+from saanphaen.engine.feel.signatures import Parameter
+from saanphaen.engine.feel.values import FeelValueKind
 
 Parameters = tuple[Parameter, ...]
 

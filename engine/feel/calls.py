@@ -9,15 +9,15 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from engine.feel import tree
-from engine.feel.builtins import BUILTINS
-from engine.feel.environment import Closure, Evaluation, Scope
-from engine.feel.free_names import SPECIAL_FORMS
-from engine.feel.invocation import invoke, invoke_by_name
-from engine.feel.signatures import coerce_to_type
-from engine.feel.static_types import type_of_function
-from engine.feel.tree import Node, step_cost
-from engine.feel.values import FeelType, FeelValueKind, Function, Value, kind_of
+from saanphaen.engine.feel import tree
+from saanphaen.engine.feel.builtins import BUILTINS
+from saanphaen.engine.feel.environment import Closure, Evaluation, Scope
+from saanphaen.engine.feel.free_names import SPECIAL_FORMS
+from saanphaen.engine.feel.invocation import invoke, invoke_by_name
+from saanphaen.engine.feel.signatures import coerce_to_type
+from saanphaen.engine.feel.static_types import type_of_function
+from saanphaen.engine.feel.tree import Node, step_cost
+from saanphaen.engine.feel.values import FeelType, FeelValueKind, Function, Value, kind_of
 
 Build = Callable[[Node], Closure]
 

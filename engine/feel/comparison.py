@@ -11,11 +11,11 @@ import operator
 from collections.abc import Callable
 from typing import Any, Final
 
-from engine.feel.environment import Evaluation
-from engine.feel.far_dates import FarMoment
-from engine.feel.moments import offset_of
-from engine.feel.numeric import to_decimal
-from engine.feel.values import FeelValueKind, Range, Value, kind_of
+from saanphaen.engine.feel.environment import Evaluation
+from saanphaen.engine.feel.far_dates import FarMoment
+from saanphaen.engine.feel.moments import offset_of
+from saanphaen.engine.feel.numeric import to_decimal
+from saanphaen.engine.feel.values import FeelValueKind, Range, Value, kind_of
 
 # the kinds that `<` and ranges support
 ORDERED: Final = frozenset(

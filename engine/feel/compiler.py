@@ -8,10 +8,10 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, Final
 
-from engine.feel import calls, loops, operators, tree
-from engine.feel.environment import Closure, Scope
-from engine.feel.tree import Node
-from engine.feel.values import Value
+from saanphaen.engine.feel import calls, loops, operators, tree
+from saanphaen.engine.feel.environment import Closure, Scope
+from saanphaen.engine.feel.tree import Node
+from saanphaen.engine.feel.values import Value
 
 _COMPILERS: Final[dict[type[Node], Callable[[Any, Callable[[Node], Closure]], Closure]]] = {
     tree.Name: calls.compile_name,

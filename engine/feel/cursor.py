@@ -9,10 +9,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 
-from engine.feel.errors import FeelSyntaxError
-from engine.feel.limits import MAX_DEPTH
-from engine.feel.names import Spelling, has_operator_or_keyword
-from engine.feel.tokens import KEYWORDS, Token, TokenKind, normalize_whitespace
+from saanphaen.engine.feel.errors import FeelSyntaxError
+from saanphaen.engine.feel.limits import MAX_DEPTH
+from saanphaen.engine.feel.names import Spelling, has_operator_or_keyword
+from saanphaen.engine.feel.tokens import KEYWORDS, Token, TokenKind, normalize_whitespace
 
 # Built-in functions and types with a keyword in their name.
 BUILTINS_WITH_KEYWORDS: dict[Spelling, str] = {

@@ -6,11 +6,11 @@ import datetime as dt
 from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING, Any
 
-from engine.feel.errors import LimitReached
-from engine.feel.limits import MAX_STEPS
+from saanphaen.engine.feel.errors import LimitReached
+from saanphaen.engine.feel.limits import MAX_STEPS
 
 if TYPE_CHECKING:
-    from engine.feel.values import Value
+    from saanphaen.engine.feel.values import Value
 
 Closure = Callable[["Scope"], Any]
 HostFunctions = Mapping[str, Callable[..., Any]]

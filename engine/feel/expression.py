@@ -11,13 +11,20 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import lru_cache
 from typing import Any, Final
 
-from engine.feel.builtins import BUILTINS
-from engine.feel.compiler import compile_tree
-from engine.feel.environment import Closure, Evaluation, HostFunctions, Scope
-from engine.feel.errors import FeelSyntaxError, LimitReached
-from engine.feel.free_names import SPECIAL_FORMS, free_names, read_names
-from engine.feel.limits import CACHE_SIZE, CHARACTERS_PER_STEP, LONG_TEXT, LONG_TEXT_CACHE_SIZE, MAX_NESTING, MAX_RESULT
-from engine.feel.names import (
+from saanphaen.engine.feel.builtins import BUILTINS
+from saanphaen.engine.feel.compiler import compile_tree
+from saanphaen.engine.feel.environment import Closure, Evaluation, HostFunctions, Scope
+from saanphaen.engine.feel.errors import FeelSyntaxError, LimitReached
+from saanphaen.engine.feel.free_names import SPECIAL_FORMS, free_names, read_names
+from saanphaen.engine.feel.limits import (
+    CACHE_SIZE,
+    CHARACTERS_PER_STEP,
+    LONG_TEXT,
+    LONG_TEXT_CACHE_SIZE,
+    MAX_NESTING,
+    MAX_RESULT,
+)
+from saanphaen.engine.feel.names import (
     NameCandidate,
     Spelling,
     find_candidates,
@@ -25,10 +32,10 @@ from engine.feel.names import (
     resolve_candidates,
     spelling_of,
 )
-from engine.feel.parser import EMPTY_VOCABULARY, Vocabulary, parse, parse_tests
-from engine.feel.tokens import Token, tokenize
-from engine.feel.tree import Call, Context, For, ListLiteral, Name, Node, walk_nodes
-from engine.feel.values import FeelType, Range, Value
+from saanphaen.engine.feel.parser import EMPTY_VOCABULARY, Vocabulary, parse, parse_tests
+from saanphaen.engine.feel.tokens import Token, tokenize
+from saanphaen.engine.feel.tree import Call, Context, For, ListLiteral, Name, Node, walk_nodes
+from saanphaen.engine.feel.values import FeelType, Range, Value
 
 KnownNames = frozenset[tuple[Spelling, str]]
 Parse = Callable[[str, Sequence[Token], Vocabulary], Node]

@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, Final
 
-from engine.feel import tree
-from engine.feel.tree import Node
+from saanphaen.engine.feel import tree
+from saanphaen.engine.feel.tree import Node
 
 BoundNames = frozenset[str]
 # The children of a node, each with the names that the node defines for it.

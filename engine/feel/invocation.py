@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from engine.feel.environment import Evaluation
-from engine.feel.values import Function, Value
+from saanphaen.engine.feel.environment import Evaluation
+from saanphaen.engine.feel.values import Function, Value
 
 
 def invoke(function: Value, arguments: list[Value], evaluation: Evaluation) -> Value:

@@ -9,9 +9,9 @@ from collections.abc import Callable
 from decimal import Decimal
 from typing import Any, Final
 
-from engine.feel import moments
-from engine.feel.expression import check_size
-from engine.feel.values import FeelValueKind, Range, Value, kind_of
+from saanphaen.engine.feel import moments
+from saanphaen.engine.feel.expression import check_size
+from saanphaen.engine.feel.values import FeelValueKind, Range, Value, kind_of
 
 _INT64: Final = 2**63
 _CONSTANTS: Final = {None: "null", True: "true", False: "false"}

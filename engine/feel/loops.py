@@ -11,14 +11,14 @@ from typing import Any, Final
 
 from typing_extensions import override
 
-from engine.feel import tree
-from engine.feel.environment import Closure, Evaluation, Scope
-from engine.feel.far_dates import day_at
-from engine.feel.numeric import is_number, to_whole_number
-from engine.feel.static_types import is_boolean_expression
-from engine.feel.temporal import PROPERTIES
-from engine.feel.tree import Node, mentions, step_cost
-from engine.feel.values import FeelValueKind, Range, Value, kind_of
+from saanphaen.engine.feel import tree
+from saanphaen.engine.feel.environment import Closure, Evaluation, Scope
+from saanphaen.engine.feel.far_dates import day_at
+from saanphaen.engine.feel.numeric import is_number, to_whole_number
+from saanphaen.engine.feel.static_types import is_boolean_expression
+from saanphaen.engine.feel.temporal import PROPERTIES
+from saanphaen.engine.feel.tree import Node, mentions, step_cost
+from saanphaen.engine.feel.values import FeelValueKind, Range, Value, kind_of
 
 Build = Callable[[Node], Closure]
 PARTIAL: Final = "partial"

@@ -11,8 +11,8 @@ from functools import lru_cache
 from typing import Any, Final
 from zoneinfo import ZoneInfo
 
-from engine.feel import far_dates
-from engine.feel.values import YearsMonthsDuration
+from saanphaen.engine.feel import far_dates
+from saanphaen.engine.feel.values import YearsMonthsDuration
 
 Temporal = dt.date | dt.time | dt.timedelta | YearsMonthsDuration  # a datetime is a date in Python
 

@@ -11,8 +11,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Final
 
-from engine.feel.limits import MAX_NAME_TOKENS
-from engine.feel.tokens import KEYWORDS, Token, TokenKind, normalize_whitespace, tokenize
+from saanphaen.engine.feel.limits import MAX_NAME_TOKENS
+from saanphaen.engine.feel.tokens import KEYWORDS, Token, TokenKind, normalize_whitespace, tokenize
 
 NAME_SYMBOLS: Final = frozenset("+-*/.")
 # The texts of a name's tokens.

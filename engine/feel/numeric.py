@@ -14,7 +14,7 @@ from decimal import (
 )
 from typing import Final
 
-from engine.feel.values import Value
+from saanphaen.engine.feel.values import Value
 
 Number = int | Decimal | float
 

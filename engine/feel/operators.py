@@ -9,13 +9,13 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, Final
 
-from engine.feel import numeric, temporal, types
-from engine.feel.comparison import ORDER_OPERATORS, compare, contains, equal, logical_and
-from engine.feel.environment import Closure, Evaluation, Scope
-from engine.feel.errors import LimitReached
-from engine.feel.limits import CHARACTERS_PER_STEP, MAX_STRING
-from engine.feel.numeric import is_number
-from engine.feel.tree import (
+from saanphaen.engine.feel import numeric, temporal, types
+from saanphaen.engine.feel.comparison import ORDER_OPERATORS, compare, contains, equal, logical_and
+from saanphaen.engine.feel.environment import Closure, Evaluation, Scope
+from saanphaen.engine.feel.errors import LimitReached
+from saanphaen.engine.feel.limits import CHARACTERS_PER_STEP, MAX_STRING
+from saanphaen.engine.feel.numeric import is_number
+from saanphaen.engine.feel.tree import (
     Between,
     Chain,
     Comparison,
@@ -32,7 +32,7 @@ from engine.feel.tree import (
     UnaryRange,
     mentions,
 )
-from engine.feel.values import FeelValueKind, Range, Value, kind_of
+from saanphaen.engine.feel.values import FeelValueKind, Range, Value, kind_of
 
 Build = Callable[[Node], Closure]
 TEST_INPUT_NAME: Final = "?"

@@ -8,12 +8,12 @@ from typing import Final
 
 from typing_extensions import override
 
-from engine.feel.errors import FeelSyntaxError
-from engine.feel.limits import MAX_CHAIN
-from engine.feel.names import Spelling
-from engine.feel.parsing_operands import OperandParser
-from engine.feel.tokens import Token, TokenKind, tokenize
-from engine.feel.tree import (
+from saanphaen.engine.feel.errors import FeelSyntaxError
+from saanphaen.engine.feel.limits import MAX_CHAIN
+from saanphaen.engine.feel.names import Spelling
+from saanphaen.engine.feel.parsing_operands import OperandParser
+from saanphaen.engine.feel.tokens import Token, TokenKind, tokenize
+from saanphaen.engine.feel.tree import (
     Between,
     Chain,
     Comparison,
@@ -25,7 +25,7 @@ from engine.feel.tree import (
     Tests,
     UnaryRange,
 )
-from engine.feel.values import FeelType
+from saanphaen.engine.feel.values import FeelType
 
 _OR, _AND, _COMPARE, _ADD, _MULTIPLY, _POWER, _INSTANCE = range(1, 8)
 _SYMBOL_PRECEDENCE: Final = {

@@ -11,14 +11,14 @@ from collections.abc import Callable
 from decimal import Decimal
 from typing import Final, TypeVar
 
-from engine.feel.errors import FeelSyntaxError
-from engine.feel.limits import MAX_CHAIN
-from engine.feel.moments import read_at_literal
-from engine.feel.names import Spelling, spelling_of
-from engine.feel.numeric import negate
-from engine.feel.parsing_types import TypeParser
-from engine.feel.tokens import KEYWORDS, TokenKind, is_name
-from engine.feel.tree import (
+from saanphaen.engine.feel.errors import FeelSyntaxError
+from saanphaen.engine.feel.limits import MAX_CHAIN
+from saanphaen.engine.feel.moments import read_at_literal
+from saanphaen.engine.feel.names import Spelling, spelling_of
+from saanphaen.engine.feel.numeric import negate
+from saanphaen.engine.feel.parsing_types import TypeParser
+from saanphaen.engine.feel.tokens import KEYWORDS, TokenKind, is_name
+from saanphaen.engine.feel.tree import (
     Call,
     Context,
     Filter,
@@ -35,7 +35,7 @@ from engine.feel.tree import (
     Quantified,
     RangeLiteral,
 )
-from engine.feel.values import FeelType
+from saanphaen.engine.feel.values import FeelType
 
 T = TypeVar("T")
 

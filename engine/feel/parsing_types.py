@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from engine.feel.cursor import BUILTINS_WITH_KEYWORDS, Cursor
-from engine.feel.tokens import KEYWORDS, TokenKind
-from engine.feel.types import SIMPLE_TYPES
-from engine.feel.values import FeelType
+from saanphaen.engine.feel.cursor import BUILTINS_WITH_KEYWORDS, Cursor
+from saanphaen.engine.feel.tokens import KEYWORDS, TokenKind
+from saanphaen.engine.feel.types import SIMPLE_TYPES
+from saanphaen.engine.feel.values import FeelType
 
 _GENERIC: Final = ("list", "range", "context", "function")
 

@@ -13,12 +13,12 @@ from dataclasses import dataclass
 from functools import lru_cache
 from typing import Final, TypeVar
 
-from engine.feel.environment import Evaluation
-from engine.feel.limits import CHARACTERS_PER_STEP
-from engine.feel.numeric import ARITHMETIC_ERRORS
-from engine.feel.temporal import as_date_time
-from engine.feel.types import conforms
-from engine.feel.values import FeelType, FeelValueKind, Function, Value, kind_of
+from saanphaen.engine.feel.environment import Evaluation
+from saanphaen.engine.feel.limits import CHARACTERS_PER_STEP
+from saanphaen.engine.feel.numeric import ARITHMETIC_ERRORS
+from saanphaen.engine.feel.temporal import as_date_time
+from saanphaen.engine.feel.types import conforms
+from saanphaen.engine.feel.values import FeelType, FeelValueKind, Function, Value, kind_of
 
 F = TypeVar("F", bound=Callable[..., Value])
 

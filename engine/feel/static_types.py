@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Final
 
-from engine.feel import tree
-from engine.feel.tree import Node
-from engine.feel.types import SIMPLE_TYPES, UNKNOWN
-from engine.feel.values import FeelType, FeelValueKind, kind_of
+from saanphaen.engine.feel import tree
+from saanphaen.engine.feel.tree import Node
+from saanphaen.engine.feel.types import SIMPLE_TYPES, UNKNOWN
+from saanphaen.engine.feel.values import FeelType, FeelValueKind, kind_of
 
 _BOOLEAN_NODES: Final = (
     tree.Comparison | tree.Conjunction | tree.Disjunction | tree.Between | tree.In | tree.InstanceOf | tree.Quantified

@@ -13,10 +13,10 @@ from decimal import Decimal
 from typing import Any, Final
 from zoneinfo import ZoneInfo
 
-from engine.feel import far_dates
-from engine.feel.moments import offset_of
-from engine.feel.numeric import DECIMAL_CONTEXT, is_number, to_decimal, to_whole_number
-from engine.feel.values import FeelValueKind, Value, YearsMonthsDuration, kind_of
+from saanphaen.engine.feel import far_dates
+from saanphaen.engine.feel.moments import offset_of
+from saanphaen.engine.feel.numeric import DECIMAL_CONTEXT, is_number, to_decimal, to_whole_number
+from saanphaen.engine.feel.values import FeelValueKind, Value, YearsMonthsDuration, kind_of
 
 _DAY: Final = dt.timedelta(days=1)
 _MICROSECOND: Final = dt.timedelta(microseconds=1)

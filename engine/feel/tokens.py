@@ -7,8 +7,8 @@ from decimal import Decimal
 from enum import IntEnum
 from typing import Any, Final, NamedTuple
 
-from engine.feel.errors import FeelSyntaxError
-from engine.feel.limits import MAX_TEXT
+from saanphaen.engine.feel.errors import FeelSyntaxError
+from saanphaen.engine.feel.limits import MAX_TEXT
 
 
 class TokenKind(IntEnum):

@@ -8,8 +8,8 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.feel.environment import Closure
-from engine.feel.values import FeelType
+from saanphaen.engine.feel.environment import Closure
+from saanphaen.engine.feel.values import FeelType
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from engine.feel.values import FeelType, FeelValueKind, Value, kind_of
+from saanphaen.engine.feel.values import FeelType, FeelValueKind, Value, kind_of
 
 UNKNOWN: Final = FeelType("unknown")
 """The type of an expression whose type cannot be inferred without evaluating it."""

@@ -14,7 +14,7 @@ from typing import Any, Final
 
 from typing_extensions import override
 
-from engine.feel.far_dates import FarDate, FarMoment
+from saanphaen.engine.feel.far_dates import FarDate, FarMoment
 
 Value = Any
 

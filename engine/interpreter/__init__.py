@@ -7,4 +7,4 @@ The layers, from the lowest, are `spiffworkflow`, `instance`, the modules that k
 `build`.
 """
 
-from engine.interpreter import feel_codec as feel_codec  # registers FEEL's types before any state is read
+from saanphaen.engine.interpreter import feel_codec as feel_codec  # registers FEEL's types before any state is read

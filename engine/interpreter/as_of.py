@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 
-from engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.instance import Instance
 
 
 @contextmanager

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from engine.bpmn.juel import comma_list_to_feel
-from engine.bpmn.model import Expression, UserTaskSettings
-from engine.interpreter.contract import StepContext, StepFailed, Wait
-from engine.interpreter.expressions import EXPRESSION_ERROR, as_whole_number, describe, evaluate
-from engine.interpreter.scopes import Scope
-from engine.search_text import storable
+from saanphaen.engine.bpmn.juel import comma_list_to_feel
+from saanphaen.engine.bpmn.model import Expression, UserTaskSettings
+from saanphaen.engine.interpreter.contract import StepContext, StepFailed, Wait
+from saanphaen.engine.interpreter.expressions import EXPRESSION_ERROR, as_whole_number, describe, evaluate
+from saanphaen.engine.interpreter.scopes import Scope
+from saanphaen.engine.search_text import storable
 
 
 class Assignment:

@@ -9,34 +9,34 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from engine.bpmn.model import Element, ElementKind, EventKind, Process
-from engine.bpmn.starts import begins_alone
-from engine.interpreter.elements.ad_hoc_sub_process import AdHocSubProcess
-from engine.interpreter.elements.boundary_event import BoundaryEvent
-from engine.interpreter.elements.business_rule_task import BusinessRuleTask
-from engine.interpreter.elements.call_activity import CallActivity
-from engine.interpreter.elements.cancel_event import CancelEvent
-from engine.interpreter.elements.catch_event import CatchEvent
-from engine.interpreter.elements.compensation_event import CompensationEvent
-from engine.interpreter.elements.complex_gateway import ComplexJoin
-from engine.interpreter.elements.event_gateway import EventGateway
-from engine.interpreter.elements.event_sub_process import EventSubProcess, ScopeListener
-from engine.interpreter.elements.inclusive_gateway import InclusiveJoin
-from engine.interpreter.elements.loop import LoopActivity
-from engine.interpreter.elements.multi_instance import MultiInstanceActivity
-from engine.interpreter.elements.node import RoutingNode
-from engine.interpreter.elements.parallel_gateway import ParallelJoin
-from engine.interpreter.elements.script_task import ScriptTask
-from engine.interpreter.elements.send_task import SendTask
-from engine.interpreter.elements.service_task import ServiceTask
-from engine.interpreter.elements.start_quantity import StartQuantity
-from engine.interpreter.elements.sub_process import SubProcess
-from engine.interpreter.elements.terminate_event import TerminateEvent
-from engine.interpreter.elements.throw_event import ThrowEvent, ThrowingEndEvent
-from engine.interpreter.elements.user_task import UserTask
-from engine.interpreter.model import ProcessModel
-from engine.interpreter.relations import relate_compensation, relate_events, relate_links, watched_variables
-from engine.interpreter.spiffworkflow import Flow, ScopeSpec, silence_library_logs
+from saanphaen.engine.bpmn.model import Element, ElementKind, EventKind, Process
+from saanphaen.engine.bpmn.starts import begins_alone
+from saanphaen.engine.interpreter.elements.ad_hoc_sub_process import AdHocSubProcess
+from saanphaen.engine.interpreter.elements.boundary_event import BoundaryEvent
+from saanphaen.engine.interpreter.elements.business_rule_task import BusinessRuleTask
+from saanphaen.engine.interpreter.elements.call_activity import CallActivity
+from saanphaen.engine.interpreter.elements.cancel_event import CancelEvent
+from saanphaen.engine.interpreter.elements.catch_event import CatchEvent
+from saanphaen.engine.interpreter.elements.compensation_event import CompensationEvent
+from saanphaen.engine.interpreter.elements.complex_gateway import ComplexJoin
+from saanphaen.engine.interpreter.elements.event_gateway import EventGateway
+from saanphaen.engine.interpreter.elements.event_sub_process import EventSubProcess, ScopeListener
+from saanphaen.engine.interpreter.elements.inclusive_gateway import InclusiveJoin
+from saanphaen.engine.interpreter.elements.loop import LoopActivity
+from saanphaen.engine.interpreter.elements.multi_instance import MultiInstanceActivity
+from saanphaen.engine.interpreter.elements.node import RoutingNode
+from saanphaen.engine.interpreter.elements.parallel_gateway import ParallelJoin
+from saanphaen.engine.interpreter.elements.script_task import ScriptTask
+from saanphaen.engine.interpreter.elements.send_task import SendTask
+from saanphaen.engine.interpreter.elements.service_task import ServiceTask
+from saanphaen.engine.interpreter.elements.start_quantity import StartQuantity
+from saanphaen.engine.interpreter.elements.sub_process import SubProcess
+from saanphaen.engine.interpreter.elements.terminate_event import TerminateEvent
+from saanphaen.engine.interpreter.elements.throw_event import ThrowEvent, ThrowingEndEvent
+from saanphaen.engine.interpreter.elements.user_task import UserTask
+from saanphaen.engine.interpreter.model import ProcessModel
+from saanphaen.engine.interpreter.relations import relate_compensation, relate_events, relate_links, watched_variables
+from saanphaen.engine.interpreter.spiffworkflow import Flow, ScopeSpec, silence_library_logs
 
 silence_library_logs()
 

@@ -15,11 +15,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.bpmn.vocabulary import CONTAINERS
-from engine.interpreter.contract import ElementLeft
-from engine.interpreter.instance import Instance
-from engine.interpreter.scopes import Scope, deep_copy
-from engine.interpreter.spiffworkflow import STARTED, FlowNode, Token
+from saanphaen.engine.bpmn.vocabulary import CONTAINERS
+from saanphaen.engine.interpreter.contract import ElementLeft
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.scopes import Scope, deep_copy
+from saanphaen.engine.interpreter.spiffworkflow import STARTED, FlowNode, Token
 
 
 def record_completion(token: Token) -> None:

@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Final
 
-from engine.interpreter.state_parts import StateParts
+from saanphaen.engine.interpreter.state_parts import StateParts
 
 Record = list[Any]
 RECORDS_PER_PART: Final = 100

@@ -7,11 +7,11 @@ is known. These checks run before any token moves, so that no change is missed.
 
 from __future__ import annotations
 
-from engine.interpreter.contract import StepFailed, WaitKind
-from engine.interpreter.elements.throwing import load_listening_bodies
-from engine.interpreter.expressions import evaluate
-from engine.interpreter.instance import Instance
-from engine.interpreter.spiffworkflow import Token
+from saanphaen.engine.interpreter.contract import StepFailed, WaitKind
+from saanphaen.engine.interpreter.elements.throwing import load_listening_bodies
+from saanphaen.engine.interpreter.expressions import evaluate
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.spiffworkflow import Token
 
 
 def check_conditional_events(instance: Instance) -> None:

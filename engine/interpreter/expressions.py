@@ -6,11 +6,11 @@ import re
 from decimal import Decimal
 from typing import Any, Final
 
-from engine.bpmn.model import Expression
-from engine.feel import FeelError, compile_expression
-from engine.interpreter.contract import StepContext, StepFailed
-from engine.interpreter.scopes import Scope
-from engine.search_text import storable
+from saanphaen.engine.bpmn.model import Expression
+from saanphaen.engine.feel import FeelError, compile_expression
+from saanphaen.engine.interpreter.contract import StepContext, StepFailed
+from saanphaen.engine.interpreter.scopes import Scope
+from saanphaen.engine.search_text import storable
 
 EXPRESSION_ERROR = "expression_error"
 _MAX_SETTING: Final = 2**31 - 1  # the largest value of an integer database column

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.codec import from_json, register, to_json
-from engine.feel import Range, YearsMonthsDuration
-from engine.feel.far_dates import FarDate, FarMoment
-from engine.feel.moments import format_temporal, read_date, read_date_time
+from saanphaen.engine.codec import from_json, register, to_json
+from saanphaen.engine.feel import Range, YearsMonthsDuration
+from saanphaen.engine.feel.far_dates import FarDate, FarMoment
+from saanphaen.engine.feel.moments import format_temporal, read_date, read_date_time
 
 
 def _encode_months(value: YearsMonthsDuration) -> int:

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from engine.bpmn.model import ElementKind, Expression
-from engine.interpreter.contract import StepFailed
-from engine.interpreter.expressions import evaluate_condition
-from engine.interpreter.instance import Instance
-from engine.interpreter.spiffworkflow import Flow, Token
+from saanphaen.engine.bpmn.model import ElementKind, Expression
+from saanphaen.engine.interpreter.contract import StepFailed
+from saanphaen.engine.interpreter.expressions import evaluate_condition
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.spiffworkflow import Flow, Token
 
 
 def select_outgoing_flows(instance: Instance, token: Token) -> tuple[Flow, ...]:

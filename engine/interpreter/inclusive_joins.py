@@ -10,12 +10,12 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any, Final
 
-from engine.bpmn.model import Element, ElementKind, EventKind
-from engine.bpmn.vocabulary import CONTAINERS
-from engine.bpmn.walks import walk_from
-from engine.interpreter.contract import StepFailed
-from engine.interpreter.elements.join import Join
-from engine.interpreter.spiffworkflow import AT_A_JOIN, FlowNode, Token, token_sort_key
+from saanphaen.engine.bpmn.model import Element, ElementKind, EventKind
+from saanphaen.engine.bpmn.vocabulary import CONTAINERS
+from saanphaen.engine.bpmn.walks import walk_from
+from saanphaen.engine.interpreter.contract import StepFailed
+from saanphaen.engine.interpreter.elements.join import Join
+from saanphaen.engine.interpreter.spiffworkflow import AT_A_JOIN, FlowNode, Token, token_sort_key
 
 _SCOPE_ENDING_EVENTS: Final = frozenset(
     {EventKind.TERMINATE, EventKind.CANCEL, EventKind.ERROR, EventKind.ESCALATION, EventKind.SIGNAL}

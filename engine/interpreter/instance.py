@@ -17,7 +17,7 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.interpreter.contract import (
+from saanphaen.engine.interpreter.contract import (
     CloseReason,
     Effect,
     ElementLeft,
@@ -32,12 +32,12 @@ from engine.interpreter.contract import (
     WaitClosed,
     WaitOpened,
 )
-from engine.interpreter.model import ProcessModel
-from engine.interpreter.pending_ends import PendingEnds
-from engine.interpreter.process_variables import ProcessVariables
-from engine.interpreter.scopes import Scope
-from engine.interpreter.spiffworkflow import DONE, Flow, FlowNode, InstanceTree, Token, token_sort_key
-from engine.interpreter.state_parts import StateParts
+from saanphaen.engine.interpreter.model import ProcessModel
+from saanphaen.engine.interpreter.pending_ends import PendingEnds
+from saanphaen.engine.interpreter.process_variables import ProcessVariables
+from saanphaen.engine.interpreter.scopes import Scope
+from saanphaen.engine.interpreter.spiffworkflow import DONE, Flow, FlowNode, InstanceTree, Token, token_sort_key
+from saanphaen.engine.interpreter.state_parts import StateParts
 
 
 class Instance(InstanceTree):

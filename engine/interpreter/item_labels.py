@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, Final
 
-from engine.interpreter.elements.multi_instance import MultiInstanceActivity
-from engine.interpreter.spiffworkflow import Token
+from saanphaen.engine.interpreter.elements.multi_instance import MultiInstanceActivity
+from saanphaen.engine.interpreter.spiffworkflow import Token
 
 _LABEL_KEYS: Final = ("name", "title", "unit")
 _MAX_LABEL_LENGTH: Final = 200

@@ -9,11 +9,11 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from engine.interpreter.contract import StepFailed, Variables
-from engine.interpreter.expressions import evaluate, names_in
-from engine.interpreter.instance import Instance
-from engine.interpreter.scopes import Scope
-from engine.interpreter.spiffworkflow import Token
+from saanphaen.engine.interpreter.contract import StepFailed, Variables
+from saanphaen.engine.interpreter.expressions import evaluate, names_in
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.scopes import Scope
+from saanphaen.engine.interpreter.spiffworkflow import Token
 
 _MAPPING_ERROR = "mapping_error"
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from engine.bpmn.model import Process
-from engine.interpreter.spiffworkflow import FlowNode, ScopeSpec
+from saanphaen.engine.bpmn.model import Process
+from saanphaen.engine.interpreter.spiffworkflow import FlowNode, ScopeSpec
 
 
 @dataclass(frozen=True, slots=True)

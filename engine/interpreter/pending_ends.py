@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Container
 
-from engine.interpreter.spiffworkflow import READY, Token
+from saanphaen.engine.interpreter.spiffworkflow import READY, Token
 
 
 class PendingEnds:

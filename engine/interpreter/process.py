@@ -10,9 +10,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, ClassVar, Self
 
-from engine.errors import InvalidVariables, StateConflict
-from engine.interpreter.build import NotExecutable, build
-from engine.interpreter.contract import (
+from saanphaen.engine.errors import InvalidVariables, StateConflict
+from saanphaen.engine.interpreter.build import NotExecutable, build
+from saanphaen.engine.interpreter.contract import (
     CloseReason,
     Effect,
     ElementEntered,
@@ -23,22 +23,22 @@ from engine.interpreter.contract import (
     Variables,
     WaitKind,
 )
-from engine.interpreter.elements.ad_hoc_sub_process import AdHocSubProcess
-from engine.interpreter.elements.boundary_event import BoundaryEvent
-from engine.interpreter.elements.listening import EventPart, ListeningNode
-from engine.interpreter.elements.multi_instance import MultiInstanceActivity
-from engine.interpreter.elements.node import WorkNode
-from engine.interpreter.elements.throwing import deliver_signal, escalate, throw_error
-from engine.interpreter.expressions import whole_number
-from engine.interpreter.item_labels import list_item_labels
-from engine.interpreter.mappings import correct_inputs, write_variables
-from engine.interpreter.model import ProcessModel
-from engine.interpreter.scheduler import RunningInstance
-from engine.interpreter.scopes import Scope, deep_copy
-from engine.interpreter.spiffworkflow import AT_A_JOIN, READY, Token
-from engine.interpreter.start import begin_instance
-from engine.interpreter.state_codec import load_head, write_parts
-from engine.interpreter.state_parts import StateParts
+from saanphaen.engine.interpreter.elements.ad_hoc_sub_process import AdHocSubProcess
+from saanphaen.engine.interpreter.elements.boundary_event import BoundaryEvent
+from saanphaen.engine.interpreter.elements.listening import EventPart, ListeningNode
+from saanphaen.engine.interpreter.elements.multi_instance import MultiInstanceActivity
+from saanphaen.engine.interpreter.elements.node import WorkNode
+from saanphaen.engine.interpreter.elements.throwing import deliver_signal, escalate, throw_error
+from saanphaen.engine.interpreter.expressions import whole_number
+from saanphaen.engine.interpreter.item_labels import list_item_labels
+from saanphaen.engine.interpreter.mappings import correct_inputs, write_variables
+from saanphaen.engine.interpreter.model import ProcessModel
+from saanphaen.engine.interpreter.scheduler import RunningInstance
+from saanphaen.engine.interpreter.scopes import Scope, deep_copy
+from saanphaen.engine.interpreter.spiffworkflow import AT_A_JOIN, READY, Token
+from saanphaen.engine.interpreter.start import begin_instance
+from saanphaen.engine.interpreter.state_codec import load_head, write_parts
+from saanphaen.engine.interpreter.state_parts import StateParts
 
 __all__ = ["LoadedProcess", "NotExecutable", "ProcessModel", "build"]
 

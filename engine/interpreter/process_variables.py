@@ -13,8 +13,8 @@ from typing import Any, Final
 
 from typing_extensions import override
 
-from engine import codec
-from engine.interpreter.state_parts import StateParts
+from saanphaen.engine import codec
+from saanphaen.engine.interpreter.state_parts import StateParts
 
 MAX_INLINE_SIZE: Final = 1_024
 """The size in bytes, or characters for a string, above which a value gets its own part."""

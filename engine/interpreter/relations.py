@@ -9,12 +9,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Final
 
-from engine.bpmn.links import link_targets
-from engine.bpmn.model import Element, ElementKind, EventKind, Process
-from engine.interpreter.elements.boundary_event import BoundaryEvent
-from engine.interpreter.elements.repeated_activity import RepeatedActivity
-from engine.interpreter.expressions import names_in
-from engine.interpreter.spiffworkflow import Flow, FlowNode, ScopeSpec
+from saanphaen.engine.bpmn.links import link_targets
+from saanphaen.engine.bpmn.model import Element, ElementKind, EventKind, Process
+from saanphaen.engine.interpreter.elements.boundary_event import BoundaryEvent
+from saanphaen.engine.interpreter.elements.repeated_activity import RepeatedActivity
+from saanphaen.engine.interpreter.expressions import names_in
+from saanphaen.engine.interpreter.spiffworkflow import Flow, FlowNode, ScopeSpec
 
 _LISTENING_KINDS: Final = frozenset(
     {

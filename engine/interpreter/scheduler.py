@@ -11,15 +11,15 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.interpreter.conditional_events import check_conditional_events, schedule_recheck
-from engine.interpreter.contract import StepFailed
-from engine.interpreter.elements.join import Join
-from engine.interpreter.elements.node import RoutingNode
-from engine.interpreter.inclusive_joins import next_join, refuse_dead_joins
-from engine.interpreter.instance import Instance
-from engine.interpreter.spiffworkflow import DONE, IN_TRANSIT, READY, Token
-from engine.interpreter.state_codec import load_body
-from engine.ports import CallAgain
+from saanphaen.engine.interpreter.conditional_events import check_conditional_events, schedule_recheck
+from saanphaen.engine.interpreter.contract import StepFailed
+from saanphaen.engine.interpreter.elements.join import Join
+from saanphaen.engine.interpreter.elements.node import RoutingNode
+from saanphaen.engine.interpreter.inclusive_joins import next_join, refuse_dead_joins
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.spiffworkflow import DONE, IN_TRANSIT, READY, Token
+from saanphaen.engine.interpreter.state_codec import load_body
+from saanphaen.engine.ports import CallAgain
 
 
 class RunningInstance(Instance):

@@ -7,8 +7,8 @@ from typing import Any, Final
 
 from typing_extensions import override
 
-from engine.interpreter.contract import Variables
-from engine.interpreter.process_variables import ProcessVariables
+from saanphaen.engine.interpreter.contract import Variables
+from saanphaen.engine.interpreter.process_variables import ProcessVariables
 
 _CONTAINER_TYPES: Final = (dict, list)
 _BULK_CHECK_LENGTH: Final = 64  # From this length, it pays to check the types of a list in bulk.

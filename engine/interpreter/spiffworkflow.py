@@ -27,10 +27,10 @@ from SpiffWorkflow.specs.WorkflowSpec import WorkflowSpec
 from SpiffWorkflow.task import Task
 from SpiffWorkflow.util.task import TaskState
 
-from engine.bpmn.model import Element, Expression
-from engine.interpreter.compensation_records import Records
-from engine.interpreter.contract import Variables, WaitKind
-from engine.interpreter.scopes import Scope
+from saanphaen.engine.bpmn.model import Element, Expression
+from saanphaen.engine.interpreter.compensation_records import Records
+from saanphaen.engine.interpreter.contract import Variables, WaitKind
+from saanphaen.engine.interpreter.scopes import Scope
 
 _ROOT_SPEC = "()"  # no XML id looks like this
 _ROOT_TOKEN = "root"  # noqa: S105 - not a password

@@ -9,14 +9,14 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from engine.bpmn.model import ElementKind
-from engine.bpmn.starts import triggered_starts
-from engine.interpreter.contract import StepFailed, VariableChanged
-from engine.interpreter.elements.event_gateway import EventGateway
-from engine.interpreter.elements.node import RoutingNode
-from engine.interpreter.expressions import evaluate
-from engine.interpreter.instance import Instance
-from engine.interpreter.scopes import deep_copy
+from saanphaen.engine.bpmn.model import ElementKind
+from saanphaen.engine.bpmn.starts import triggered_starts
+from saanphaen.engine.interpreter.contract import StepFailed, VariableChanged
+from saanphaen.engine.interpreter.elements.event_gateway import EventGateway
+from saanphaen.engine.interpreter.elements.node import RoutingNode
+from saanphaen.engine.interpreter.expressions import evaluate
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.scopes import deep_copy
 
 
 def begin_instance(instance: Instance, variables: Mapping[str, Any], element_id: str | None) -> None:

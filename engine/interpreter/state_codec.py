@@ -20,12 +20,12 @@ from typing import Any, Final
 
 import orjson
 
-from engine.errors import StateUnreadable
-from engine.interpreter.contract import WaitKind
-from engine.interpreter.instance import Instance
-from engine.interpreter.scopes import Scope
-from engine.interpreter.spiffworkflow import AT_A_JOIN, ITEMS_PER_PART, Token
-from engine.interpreter.timers import Cycle
+from saanphaen.engine.errors import StateUnreadable
+from saanphaen.engine.interpreter.contract import WaitKind
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.scopes import Scope
+from saanphaen.engine.interpreter.spiffworkflow import AT_A_JOIN, ITEMS_PER_PART, Token
+from saanphaen.engine.interpreter.timers import Cycle
 
 FORMAT: Final = 1
 FORMAT_WITH_VARIABLES_APART: Final = 2

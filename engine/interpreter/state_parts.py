@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from engine import codec
-from engine.interpreter.contract import ProcessState, StateChange
+from saanphaen.engine import codec
+from saanphaen.engine.interpreter.contract import ProcessState, StateChange
 
 
 class StateParts:

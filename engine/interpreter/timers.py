@@ -13,9 +13,9 @@ from dataclasses import dataclass, replace
 from typing import Any, Final
 from zoneinfo import ZoneInfo
 
-from engine.bpmn.model import Timer, TimerKind
-from engine.interpreter.cron import UnreadableCron, looks_like_cron, read_cron
-from engine.interpreter.intervals import UnknownZone, read_moment, split_interval, zone_of
+from saanphaen.engine.bpmn.model import Timer, TimerKind
+from saanphaen.engine.interpreter.cron import UnreadableCron, looks_like_cron, read_cron
+from saanphaen.engine.interpreter.intervals import UnknownZone, read_moment, split_interval, zone_of
 
 _DURATION: Final = re.compile(
     r"(?P<sign>[-+]?)P(?=.)(?:(?P<years>\d+)Y)?(?:(?P<months>\d+)M)?(?:(?P<weeks>\d+)W)?(?:(?P<days>\d+)D)?"

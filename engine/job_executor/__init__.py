@@ -2,6 +2,6 @@
 
 from __future__ import annotations
 
-from engine.job_executor.worker import Worker
+from saanphaen.engine.job_executor.worker import Worker
 
 __all__ = ["Worker"]

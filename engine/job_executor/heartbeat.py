@@ -15,8 +15,8 @@ from apscheduler.schedulers.background import BackgroundScheduler
 from apscheduler.triggers.interval import IntervalTrigger
 from typing_extensions import override
 
-from engine.logs import EventLog
-from engine.store.forks import ForkListener, register_fork_listener
+from saanphaen.engine.logs import EventLog
+from saanphaen.engine.store.forks import ForkListener, register_fork_listener
 
 log = EventLog(__name__)
 # Waking the worker during a poll is normal, and `_poll_once` handles it, but APScheduler would warn of a skipped run.

@@ -10,7 +10,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Final
 
-from engine.errors import (
+from saanphaen.engine.errors import (
     ConcurrentUpdate,
     DatabaseUnavailable,
     EngineError,
@@ -19,10 +19,10 @@ from engine.errors import (
     JobNotFound,
     JobNotLocked,
 )
-from engine.logs import EventLog
-from engine.ports import BpmnError
-from engine.process_engine import ProcessEngine
-from engine.views import Job
+from saanphaen.engine.logs import EventLog
+from saanphaen.engine.ports import BpmnError
+from saanphaen.engine.process_engine import ProcessEngine
+from saanphaen.engine.views import Job
 
 log = EventLog(__name__)
 

@@ -9,12 +9,12 @@ import time
 from collections.abc import Callable, Mapping
 from typing import Final, Self, TypeVar
 
-from engine.arguments import check_argument_type
-from engine.errors import DatabaseUnavailable, InvalidArgument, StateConflict
-from engine.job_executor.heartbeat import Heartbeat
-from engine.job_executor.subscription import JobFunction, Subscription
-from engine.logs import EventLog
-from engine.process_engine import ProcessEngine
+from saanphaen.engine.arguments import check_argument_type
+from saanphaen.engine.errors import DatabaseUnavailable, InvalidArgument, StateConflict
+from saanphaen.engine.job_executor.heartbeat import Heartbeat
+from saanphaen.engine.job_executor.subscription import JobFunction, Subscription
+from saanphaen.engine.logs import EventLog
+from saanphaen.engine.process_engine import ProcessEngine
 
 log = EventLog(__name__)
 

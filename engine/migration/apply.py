@@ -14,28 +14,28 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, select, update
 
-from engine import codec
-from engine.errors import StateConflict
-from engine.events import InstanceMigrated, TaskMigrated
-from engine.execution import correlation
-from engine.execution.candidates import move_candidates
-from engine.execution.close_waits import close_waits
-from engine.execution.effects import EffectWriter
-from engine.execution.event_fields import instance_event_fields, task_event_fields
-from engine.execution.jobs import close_continuation_job, continue_later, hold_jobs, retry_job
-from engine.execution.open_rows import CALL_JOB_KINDS, OpenRows, open_tasks
-from engine.execution.open_waits import start_child_payload
-from engine.execution.rows import read_names
-from engine.execution.stepper import refresh_element_instances, save_state
-from engine.execution.task_reopening import restore_tasks
-from engine.execution.transaction import LockedInstance
-from engine.interpreter.contract import CloseReason, StateChange, WaitClosed, WaitKind, WaitOpened
-from engine.migration.assignees import release_if_ineligible
-from engine.migration.plan import MigrationPlan
-from engine.migration.preview import MigrationPreview, TaskChange
-from engine.migration.rows import MIGRATED, UNDONE, Journal, rows_match_journal, undo_journal
-from engine.states import InstanceState, JobKind, JobState
-from engine.store import IncidentRow, InstanceRow, JobRow, StatePartRow, SubscriptionRow, TaskRow
+from saanphaen.engine import codec
+from saanphaen.engine.errors import StateConflict
+from saanphaen.engine.events import InstanceMigrated, TaskMigrated
+from saanphaen.engine.execution import correlation
+from saanphaen.engine.execution.candidates import move_candidates
+from saanphaen.engine.execution.close_waits import close_waits
+from saanphaen.engine.execution.effects import EffectWriter
+from saanphaen.engine.execution.event_fields import instance_event_fields, task_event_fields
+from saanphaen.engine.execution.jobs import close_continuation_job, continue_later, hold_jobs, retry_job
+from saanphaen.engine.execution.open_rows import CALL_JOB_KINDS, OpenRows, open_tasks
+from saanphaen.engine.execution.open_waits import start_child_payload
+from saanphaen.engine.execution.rows import read_names
+from saanphaen.engine.execution.stepper import refresh_element_instances, save_state
+from saanphaen.engine.execution.task_reopening import restore_tasks
+from saanphaen.engine.execution.transaction import LockedInstance
+from saanphaen.engine.interpreter.contract import CloseReason, StateChange, WaitClosed, WaitKind, WaitOpened
+from saanphaen.engine.migration.assignees import release_if_ineligible
+from saanphaen.engine.migration.plan import MigrationPlan
+from saanphaen.engine.migration.preview import MigrationPreview, TaskChange
+from saanphaen.engine.migration.rows import MIGRATED, UNDONE, Journal, rows_match_journal, undo_journal
+from saanphaen.engine.states import InstanceState, JobKind, JobState
+from saanphaen.engine.store import IncidentRow, InstanceRow, JobRow, StatePartRow, SubscriptionRow, TaskRow
 
 _PART_COLUMNS: Final = StatePartRow.__table__.c
 _JOB_COLUMNS: Final = JobRow.__table__.c

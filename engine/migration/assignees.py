@@ -5,13 +5,13 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Final
 
-from engine.errors import NotAuthorized
-from engine.execution.rows import task_view
-from engine.execution.transaction import LockedInstance
-from engine.migration.preview import TaskChange
-from engine.ports import Actor
-from engine.services.authority import check_task
-from engine.states import TaskState
+from saanphaen.engine.errors import NotAuthorized
+from saanphaen.engine.execution.rows import task_view
+from saanphaen.engine.execution.transaction import LockedInstance
+from saanphaen.engine.migration.preview import TaskChange
+from saanphaen.engine.ports import Actor
+from saanphaen.engine.services.authority import check_task
+from saanphaen.engine.states import TaskState
 
 _ELIGIBILITY_COLUMNS: Final = ("element_id", "candidate_groups", "candidate_users")
 

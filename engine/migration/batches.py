@@ -13,21 +13,35 @@ from typing import TYPE_CHECKING, Any, Final
 from sqlalchemy import Row, Select, bindparam, func, insert, literal, select, update
 from sqlalchemy.exc import DBAPIError
 
-from engine import codec
-from engine.errors import ConcurrentUpdate, EngineError, InstanceNotFound, NotFound, StateConflict, VersionGetsStuck
-from engine.execution.transaction import Transaction
-from engine.logs import EventLog
-from engine.migration.plan import MigrationItem, MigrationPlan, MigrationPromise, Obstacle, ObstacleCode, TimeChoice
-from engine.migration.service import Migrations
-from engine.ports import Actor
-from engine.services.authority import check_permission
-from engine.services.idempotency import Commands
-from engine.services.ids import parse_id
-from engine.services.pagination import bounded_page_size
-from engine.states import InstanceState, MigrationState
-from engine.store import InstanceRow, MigrationBatchRow, MigrationItemRow
-from engine.store.migration_batch import UNFINISHED, WAITING
-from engine.views import MigrationBatch
+from saanphaen.engine import codec
+from saanphaen.engine.errors import (
+    ConcurrentUpdate,
+    EngineError,
+    InstanceNotFound,
+    NotFound,
+    StateConflict,
+    VersionGetsStuck,
+)
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.logs import EventLog
+from saanphaen.engine.migration.plan import (
+    MigrationItem,
+    MigrationPlan,
+    MigrationPromise,
+    Obstacle,
+    ObstacleCode,
+    TimeChoice,
+)
+from saanphaen.engine.migration.service import Migrations
+from saanphaen.engine.ports import Actor
+from saanphaen.engine.services.authority import check_permission
+from saanphaen.engine.services.idempotency import Commands
+from saanphaen.engine.services.ids import parse_id
+from saanphaen.engine.services.pagination import bounded_page_size
+from saanphaen.engine.states import InstanceState, MigrationState
+from saanphaen.engine.store import InstanceRow, MigrationBatchRow, MigrationItemRow
+from saanphaen.engine.store.migration_batch import UNFINISHED, WAITING
+from saanphaen.engine.views import MigrationBatch
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session

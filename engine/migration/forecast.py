@@ -10,11 +10,11 @@ from collections.abc import Collection, Iterator
 from functools import cached_property
 from typing import Final
 
-from engine.bpmn.model import Element, ElementKind, EventKind
-from engine.bpmn.walks import walk_from
-from engine.migration.paths import Paths
-from engine.migration.plan import StepOutlook
-from engine.migration.positions import TokenPosition
+from saanphaen.engine.bpmn.model import Element, ElementKind, EventKind
+from saanphaen.engine.bpmn.walks import walk_from
+from saanphaen.engine.migration.paths import Paths
+from saanphaen.engine.migration.plan import StepOutlook
+from saanphaen.engine.migration.positions import TokenPosition
 
 _ABORTING: Final = frozenset({EventKind.TERMINATE, EventKind.CANCEL, EventKind.ERROR})
 

@@ -6,8 +6,8 @@ from collections import Counter
 from collections.abc import Iterator, Mapping
 from typing import Final
 
-from engine.bpmn.model import Element, Process
-from engine.migration.plan import Obstacle, ObstacleCode
+from saanphaen.engine.bpmn.model import Element, Process
+from saanphaen.engine.migration.plan import Obstacle, ObstacleCode
 
 ElementMap = Mapping[str, str]
 _MAX_SCOPE_DEPTH: Final = 20  # How many levels of nested sub-processes are matched.

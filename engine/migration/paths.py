@@ -6,11 +6,11 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import cached_property
 from typing import Final, NamedTuple
 
-from engine.bpmn.links import link_targets
-from engine.bpmn.model import Element, ElementKind, EventKind, Process
-from engine.bpmn.starts import begins_alone
-from engine.bpmn.walks import walk_from
-from engine.migration.positions import TokenPosition
+from saanphaen.engine.bpmn.links import link_targets
+from saanphaen.engine.bpmn.model import Element, ElementKind, EventKind, Process
+from saanphaen.engine.bpmn.starts import begins_alone
+from saanphaen.engine.bpmn.walks import walk_from
+from saanphaen.engine.migration.positions import TokenPosition
 
 _COMPENSATING: Final = frozenset({EventKind.COMPENSATE, EventKind.CANCEL})
 _THROWING: Final = frozenset({ElementKind.END_EVENT, ElementKind.INTERMEDIATE_THROW_EVENT})

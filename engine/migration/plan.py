@@ -9,10 +9,10 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
 
-from engine import codec
-from engine.errors import InvalidArgument
-from engine.migration.advice import ADVICE
-from engine.states import MigrationState
+from saanphaen.engine import codec
+from saanphaen.engine.errors import InvalidArgument
+from saanphaen.engine.migration.advice import ADVICE
+from saanphaen.engine.states import MigrationState
 
 
 class TimeChoice(StrEnum):

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from engine.interpreter.instance import Instance
-from engine.interpreter.spiffworkflow import DONE, IN_TRANSIT, Token
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.spiffworkflow import DONE, IN_TRANSIT, Token
 
 
 class TokenPosition(NamedTuple):

@@ -12,24 +12,31 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any, Final
 
-from engine.bpmn.model import Element, Process, UserTaskSettings
-from engine.execution.due_dates import describe_due_date, resolve_due_and_follow_up
-from engine.execution.handlers import HandlerCalls
-from engine.execution.open_rows import OpenRows
-from engine.execution.open_waits import DEFAULT_PRIORITY, boundary_parts, fires_at_task_due_date
-from engine.execution.rows import Columns, write_names
-from engine.execution.stepper import load_state, make_step_context, track_loaded_parts
-from engine.execution.transaction import Transaction
-from engine.interpreter.contract import Effect, StepFailed, Wait, WaitKind, WaitOpened
-from engine.migration.plan import MigrationPlan, MigrationVerdict, Obstacle, ObstacleCode, TimeChoice, TimeMove
-from engine.migration.redirects import split_redirects
-from engine.migration.renamed_fields import VersionForms, renamed_variables
-from engine.migration.rows import load_entry_times
-from engine.migration.state import MigratedState, RetainedWait, Route, migrate
-from engine.search_text import task_search_text
-from engine.services.bundles import stored_bundle
-from engine.states import JobKind, TaskState
-from engine.store.task import NEVER
+from saanphaen.engine.bpmn.model import Element, Process, UserTaskSettings
+from saanphaen.engine.execution.due_dates import describe_due_date, resolve_due_and_follow_up
+from saanphaen.engine.execution.handlers import HandlerCalls
+from saanphaen.engine.execution.open_rows import OpenRows
+from saanphaen.engine.execution.open_waits import DEFAULT_PRIORITY, boundary_parts, fires_at_task_due_date
+from saanphaen.engine.execution.rows import Columns, write_names
+from saanphaen.engine.execution.stepper import load_state, make_step_context, track_loaded_parts
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.interpreter.contract import Effect, StepFailed, Wait, WaitKind, WaitOpened
+from saanphaen.engine.migration.plan import (
+    MigrationPlan,
+    MigrationVerdict,
+    Obstacle,
+    ObstacleCode,
+    TimeChoice,
+    TimeMove,
+)
+from saanphaen.engine.migration.redirects import split_redirects
+from saanphaen.engine.migration.renamed_fields import VersionForms, renamed_variables
+from saanphaen.engine.migration.rows import load_entry_times
+from saanphaen.engine.migration.state import MigratedState, RetainedWait, Route, migrate
+from saanphaen.engine.search_text import task_search_text
+from saanphaen.engine.services.bundles import stored_bundle
+from saanphaen.engine.states import JobKind, TaskState
+from saanphaen.engine.store.task import NEVER
 
 # The name of the main part of an instance's stored state.
 _HEAD: Final = ""

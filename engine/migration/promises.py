@@ -9,9 +9,16 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Final
 
-from engine.migration.forecast import Forecast
-from engine.migration.plan import MigrationPromise, MigrationVerdict, Obstacle, ObstacleCode, StepChange, StepOutlook
-from engine.migration.state import MigratedState
+from saanphaen.engine.migration.forecast import Forecast
+from saanphaen.engine.migration.plan import (
+    MigrationPromise,
+    MigrationVerdict,
+    Obstacle,
+    ObstacleCode,
+    StepChange,
+    StepOutlook,
+)
+from saanphaen.engine.migration.state import MigratedState
 
 _AHEAD: Final = (StepOutlook.WILL, StepOutlook.MAY)
 _OUT_OF_REACH: Final = (StepOutlook.PASSED, StepOutlook.OFF_ROUTE)

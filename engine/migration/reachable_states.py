@@ -15,10 +15,10 @@ from collections.abc import Iterable, Iterator, Mapping
 from itertools import chain, combinations
 from typing import Final, NamedTuple
 
-from engine.bpmn.links import link_targets
-from engine.bpmn.model import Element, ElementKind, EventKind, Process, SequenceFlow
-from engine.bpmn.starts import begins_alone, entry_gateway, triggered_starts
-from engine.bpmn.walks import walk_from
+from saanphaen.engine.bpmn.links import link_targets
+from saanphaen.engine.bpmn.model import Element, ElementKind, EventKind, Process, SequenceFlow
+from saanphaen.engine.bpmn.starts import begins_alone, entry_gateway, triggered_starts
+from saanphaen.engine.bpmn.walks import walk_from
 
 TokenLocation = tuple[str, str]
 """An element ID and, for a token that waits at a join, its incoming flow ID. Otherwise the flow ID is empty."""

@@ -6,10 +6,10 @@ from collections import Counter
 from collections.abc import Collection
 from typing import Final
 
-from engine.bpmn.model import Element, ElementKind, Process
-from engine.bpmn.walks import walk_from
-from engine.migration.mapping import ElementMap, propose
-from engine.migration.paths import Paths
+from saanphaen.engine.bpmn.model import Element, ElementKind, Process
+from saanphaen.engine.bpmn.walks import walk_from
+from saanphaen.engine.migration.mapping import ElementMap, propose
+from saanphaen.engine.migration.paths import Paths
 
 # An undo can restore these waits. It could not restore a cancelled call or the work of another system.
 _CANCELLABLE: Final = frozenset({ElementKind.USER_TASK, ElementKind.RECEIVE_TASK, ElementKind.INTERMEDIATE_CATCH_EVENT})

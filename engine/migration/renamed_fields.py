@@ -13,7 +13,7 @@ from typing import Any, Final
 
 import orjson
 
-from engine.bpmn.model import Element, Process
+from saanphaen.engine.bpmn.model import Element, Process
 
 Component = Mapping[str, Any]
 VersionForms = tuple[Process, Callable[[str], bytes]]

@@ -8,14 +8,18 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 
-from engine.bpmn.bypassed_steps import Bypasses
-from engine.bpmn.model import Process
-from engine.execution.reserved import find_bypassed_step, find_decisions_recorded_without_step, mandatory_steps
-from engine.execution.transaction import Transaction
-from engine.migration import mapping
-from engine.migration.plan import MigrationPlan, Obstacle, ObstacleCode
-from engine.migration.redirects import next_elements, split_redirects
-from engine.migration.rows import load_entry_times
+from saanphaen.engine.bpmn.bypassed_steps import Bypasses
+from saanphaen.engine.bpmn.model import Process
+from saanphaen.engine.execution.reserved import (
+    find_bypassed_step,
+    find_decisions_recorded_without_step,
+    mandatory_steps,
+)
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.migration import mapping
+from saanphaen.engine.migration.plan import MigrationPlan, Obstacle, ObstacleCode
+from saanphaen.engine.migration.redirects import next_elements, split_redirects
+from saanphaen.engine.migration.rows import load_entry_times
 
 
 def find_bypassed_decisions(

@@ -6,9 +6,9 @@ import datetime as dt
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from engine.interpreter.model import ProcessModel
-from engine.migration.plan import TimeChoice
-from engine.migration.renamed_fields import RenamedField
+from saanphaen.engine.interpreter.model import ProcessModel
+from saanphaen.engine.migration.plan import TimeChoice
+from saanphaen.engine.migration.renamed_fields import RenamedField
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,10 +9,10 @@ from typing import Any, Final
 
 from sqlalchemy import BindParameter, Connection, bindparam, func, select, update
 
-from engine import codec
-from engine.execution.rows import Columns
-from engine.execution.transaction import Transaction
-from engine.store import Base, HistoryRow
+from saanphaen.engine import codec
+from saanphaen.engine.execution.rows import Columns
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.store import Base, HistoryRow
 
 _HISTORY_COLUMNS: Final = HistoryRow.__table__.c
 _INSTANCE_ID: Final[BindParameter[int]] = bindparam("run")

@@ -14,28 +14,35 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, select, update
 
-from engine.bpmn.model import CallSettings, Element, Process
-from engine.errors import InstanceNotFound, InvalidArgument, ProcessNotFound, VersionGetsStuck
-from engine.execution.rows import Columns, instance_view
-from engine.execution.run_locks import lock_instance
-from engine.execution.transaction import Transaction
-from engine.migration import mapping, redirects
-from engine.migration.apply import apply_migration, retry_stuck, undo
-from engine.migration.plan import MigrationPlan, MigrationPromise, MigrationVerdict, Obstacle, ObstacleCode, TimeChoice
-from engine.migration.preview import MigrationPreview, preview_migration
-from engine.migration.promises import broken_promises
-from engine.migration.reserved import find_awaited_decisions, find_bypassed_decisions
-from engine.migration.rows import load_last_migration
-from engine.migration.step_changes import VersionAnalysis, step_changes
-from engine.services.authority import check_permission
-from engine.services.deciding_calls import find_calls_with_decisions
-from engine.services.deployments import Deployments
-from engine.services.ids import parse_id
-from engine.services.starting import find_called_version, find_version
-from engine.services.stuck_versions import StuckVersions
-from engine.states import InstanceState, MigrationState
-from engine.store import InstanceRow, MigrationBatchRow, MigrationItemRow
-from engine.views import Instance
+from saanphaen.engine.bpmn.model import CallSettings, Element, Process
+from saanphaen.engine.errors import InstanceNotFound, InvalidArgument, ProcessNotFound, VersionGetsStuck
+from saanphaen.engine.execution.rows import Columns, instance_view
+from saanphaen.engine.execution.run_locks import lock_instance
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.migration import mapping, redirects
+from saanphaen.engine.migration.apply import apply_migration, retry_stuck, undo
+from saanphaen.engine.migration.plan import (
+    MigrationPlan,
+    MigrationPromise,
+    MigrationVerdict,
+    Obstacle,
+    ObstacleCode,
+    TimeChoice,
+)
+from saanphaen.engine.migration.preview import MigrationPreview, preview_migration
+from saanphaen.engine.migration.promises import broken_promises
+from saanphaen.engine.migration.reserved import find_awaited_decisions, find_bypassed_decisions
+from saanphaen.engine.migration.rows import load_last_migration
+from saanphaen.engine.migration.step_changes import VersionAnalysis, step_changes
+from saanphaen.engine.services.authority import check_permission
+from saanphaen.engine.services.deciding_calls import find_calls_with_decisions
+from saanphaen.engine.services.deployments import Deployments
+from saanphaen.engine.services.ids import parse_id
+from saanphaen.engine.services.starting import find_called_version, find_version
+from saanphaen.engine.services.stuck_versions import StuckVersions
+from saanphaen.engine.states import InstanceState, MigrationState
+from saanphaen.engine.store import InstanceRow, MigrationBatchRow, MigrationItemRow
+from saanphaen.engine.views import Instance
 
 _INSTANCE_COLUMNS: Final = InstanceRow.__table__.c
 _BATCH_COLUMNS: Final = MigrationBatchRow.__table__.c

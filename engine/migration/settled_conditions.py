@@ -13,14 +13,14 @@ from typing import Final
 
 import orjson
 
-from engine.bpmn.model import Element, ElementKind, EventKind, Expression
-from engine.bpmn.walks import walk_from
-from engine.errors import NotFound
-from engine.feel import compile_expression
-from engine.interpreter.expressions import names_in
-from engine.migration.paths import Paths
-from engine.migration.positions import TokenPosition
-from engine.ports import Reserved
+from saanphaen.engine.bpmn.model import Element, ElementKind, EventKind, Expression
+from saanphaen.engine.bpmn.walks import walk_from
+from saanphaen.engine.errors import NotFound
+from saanphaen.engine.feel import compile_expression
+from saanphaen.engine.interpreter.expressions import names_in
+from saanphaen.engine.migration.paths import Paths
+from saanphaen.engine.migration.positions import TokenPosition
+from saanphaen.engine.ports import Reserved
 
 Evaluate = Callable[[Expression], bool | None]
 """Evaluates a condition over an instance's process variables. The result is None if it is neither true nor false."""

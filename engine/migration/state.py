@@ -10,19 +10,19 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 
-from engine.bpmn.model import Expression
-from engine.interpreter.contract import Effect, ProcessState, StateChange, StepContext, StepFailed, Wait
-from engine.interpreter.expressions import evaluate_condition
-from engine.interpreter.process import LoadedProcess
-from engine.interpreter.scheduler import RunningInstance
-from engine.interpreter.state_codec import load_head, write_parts
-from engine.interpreter.state_parts import StateParts
-from engine.migration.plan import Obstacle, TimeChoice
-from engine.migration.positions import TokenPosition, token_positions
-from engine.migration.route import Route
-from engine.migration.settled_conditions import Evaluate
-from engine.migration.tokens import TokenPlacement
-from engine.migration.waits import RetainedWait, WaitUpdate
+from saanphaen.engine.bpmn.model import Expression
+from saanphaen.engine.interpreter.contract import Effect, ProcessState, StateChange, StepContext, StepFailed, Wait
+from saanphaen.engine.interpreter.expressions import evaluate_condition
+from saanphaen.engine.interpreter.process import LoadedProcess
+from saanphaen.engine.interpreter.scheduler import RunningInstance
+from saanphaen.engine.interpreter.state_codec import load_head, write_parts
+from saanphaen.engine.interpreter.state_parts import StateParts
+from saanphaen.engine.migration.plan import Obstacle, TimeChoice
+from saanphaen.engine.migration.positions import TokenPosition, token_positions
+from saanphaen.engine.migration.route import Route
+from saanphaen.engine.migration.settled_conditions import Evaluate
+from saanphaen.engine.migration.tokens import TokenPlacement
+from saanphaen.engine.migration.waits import RetainedWait, WaitUpdate
 
 __all__ = ["MigratedState", "RetainedWait", "Route", "migrate"]
 

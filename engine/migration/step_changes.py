@@ -10,16 +10,16 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import replace
 from typing import Final
 
-from engine.bpmn.model import Element, Process
-from engine.bpmn.vocabulary import ACTIVITIES
-from engine.migration import mapping
-from engine.migration.forecast import Forecast
-from engine.migration.paths import Paths
-from engine.migration.plan import StepChange, StepOutlook
-from engine.migration.positions import TokenPosition
-from engine.migration.settled_conditions import Evaluate, SettledConditions
-from engine.migration.state import MigratedState
-from engine.ports import Reserved
+from saanphaen.engine.bpmn.model import Element, Process
+from saanphaen.engine.bpmn.vocabulary import ACTIVITIES
+from saanphaen.engine.migration import mapping
+from saanphaen.engine.migration.forecast import Forecast
+from saanphaen.engine.migration.paths import Paths
+from saanphaen.engine.migration.plan import StepChange, StepOutlook
+from saanphaen.engine.migration.positions import TokenPosition
+from saanphaen.engine.migration.settled_conditions import Evaluate, SettledConditions
+from saanphaen.engine.migration.state import MigratedState
+from saanphaen.engine.ports import Reserved
 
 _MAX_COMPARED_ELEMENTS: Final = 300  # Comparing the certainty of all existing steps takes quadratic time.
 _MAX_CALL_DEPTH: Final = 5

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from typing import Final
 
-from engine.bpmn.model import ElementKind, SequenceFlow
-from engine.interpreter.inclusive_joins import awaited_tokens, dead_joins
-from engine.interpreter.spiffworkflow import AT_A_JOIN, DONE, IN_TRANSIT, Flow, FlowNode, ScopeSpec, Token
-from engine.migration.route import Route
+from saanphaen.engine.bpmn.model import ElementKind, SequenceFlow
+from saanphaen.engine.interpreter.inclusive_joins import awaited_tokens, dead_joins
+from saanphaen.engine.interpreter.spiffworkflow import AT_A_JOIN, DONE, IN_TRANSIT, Flow, FlowNode, ScopeSpec, Token
+from saanphaen.engine.migration.route import Route
 
 _GATEWAYS: Final = (ElementKind.EXCLUSIVE_GATEWAY, ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY)
 

@@ -14,26 +14,26 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any, Final
 
-from engine.bpmn.model import Element, ElementKind, WorkSettings
-from engine.bpmn.vocabulary import ACTIVITIES
-from engine.interpreter.as_of import as_of
-from engine.interpreter.compensation_records import activities_in, rename_activities
-from engine.interpreter.contract import StepFailed, Wait, WaitKind
-from engine.interpreter.elements.boundary_event import BoundaryEvent
-from engine.interpreter.elements.compensation_event import CompensationDriver
-from engine.interpreter.elements.complex_gateway import ComplexJoin
-from engine.interpreter.elements.event_gateway import EventGateway
-from engine.interpreter.elements.event_sub_process import ScopeListener
-from engine.interpreter.elements.join import Join
-from engine.interpreter.elements.start_quantity import StartQuantity
-from engine.interpreter.inclusive_joins import upstream_nodes
-from engine.interpreter.instance import Instance
-from engine.interpreter.spiffworkflow import AT_A_JOIN, IN_TRANSIT, Flow, FlowNode, ScopeSpec, Token
-from engine.migration.plan import Obstacle, ObstacleCode, TimeChoice
-from engine.migration.reachable_states import ReachableStates, TokenLocation, TooManyWays, same_shape
-from engine.migration.redirects import exit_flows, predecessors
-from engine.migration.route import Route
-from engine.migration.stuck_tokens import corrected_flow, is_stuck
+from saanphaen.engine.bpmn.model import Element, ElementKind, WorkSettings
+from saanphaen.engine.bpmn.vocabulary import ACTIVITIES
+from saanphaen.engine.interpreter.as_of import as_of
+from saanphaen.engine.interpreter.compensation_records import activities_in, rename_activities
+from saanphaen.engine.interpreter.contract import StepFailed, Wait, WaitKind
+from saanphaen.engine.interpreter.elements.boundary_event import BoundaryEvent
+from saanphaen.engine.interpreter.elements.compensation_event import CompensationDriver
+from saanphaen.engine.interpreter.elements.complex_gateway import ComplexJoin
+from saanphaen.engine.interpreter.elements.event_gateway import EventGateway
+from saanphaen.engine.interpreter.elements.event_sub_process import ScopeListener
+from saanphaen.engine.interpreter.elements.join import Join
+from saanphaen.engine.interpreter.elements.start_quantity import StartQuantity
+from saanphaen.engine.interpreter.inclusive_joins import upstream_nodes
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.spiffworkflow import AT_A_JOIN, IN_TRANSIT, Flow, FlowNode, ScopeSpec, Token
+from saanphaen.engine.migration.plan import Obstacle, ObstacleCode, TimeChoice
+from saanphaen.engine.migration.reachable_states import ReachableStates, TokenLocation, TooManyWays, same_shape
+from saanphaen.engine.migration.redirects import exit_flows, predecessors
+from saanphaen.engine.migration.route import Route
+from saanphaen.engine.migration.stuck_tokens import corrected_flow, is_stuck
 
 _MAX_CHECKED_STEPS: Final = 50  # Limits the search for steps that an instance has passed over.
 

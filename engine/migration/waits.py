@@ -17,18 +17,18 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, Final
 
-from engine.bpmn.model import Element, EventDefinition, TimerKind, UserTaskSettings
-from engine.interpreter.as_of import as_of
-from engine.interpreter.contract import CloseReason, StepFailed, Wait, WaitKind, WaitOpened
-from engine.interpreter.elements.event_gateway import EventGateway
-from engine.interpreter.elements.event_sub_process import is_interrupted
-from engine.interpreter.elements.sub_process import SubProcess
-from engine.interpreter.elements.user_task import UserTask
-from engine.interpreter.instance import Instance
-from engine.interpreter.spiffworkflow import DONE, STARTED, FlowNode, Token
-from engine.interpreter.start import evaluate_data_objects, set_initial_variables
-from engine.migration.plan import Obstacle, ObstacleCode, TimeChoice
-from engine.migration.route import Route
+from saanphaen.engine.bpmn.model import Element, EventDefinition, TimerKind, UserTaskSettings
+from saanphaen.engine.interpreter.as_of import as_of
+from saanphaen.engine.interpreter.contract import CloseReason, StepFailed, Wait, WaitKind, WaitOpened
+from saanphaen.engine.interpreter.elements.event_gateway import EventGateway
+from saanphaen.engine.interpreter.elements.event_sub_process import is_interrupted
+from saanphaen.engine.interpreter.elements.sub_process import SubProcess
+from saanphaen.engine.interpreter.elements.user_task import UserTask
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.spiffworkflow import DONE, STARTED, FlowNode, Token
+from saanphaen.engine.interpreter.start import evaluate_data_objects, set_initial_variables
+from saanphaen.engine.migration.plan import Obstacle, ObstacleCode, TimeChoice
+from saanphaen.engine.migration.route import Route
 
 _NO_SETTINGS: Final = UserTaskSettings()
 

@@ -2,6 +2,6 @@
 
 from __future__ import annotations
 
-from engine.process_engine.core import ProcessEngine, Worked
+from saanphaen.engine.process_engine.core import ProcessEngine, Worked
 
 __all__ = ["ProcessEngine", "Worked"]

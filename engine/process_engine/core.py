@@ -15,21 +15,21 @@ from typing import TYPE_CHECKING, Final, NamedTuple, Self, TypeVar
 
 from typing_extensions import override
 
-from engine.bpmn.reader import Limits
-from engine.clock import SystemClock
-from engine.config import EngineConfig
-from engine.errors import ConcurrentUpdate, DatabaseUnavailable, ExpressionError
-from engine.execution.model_cache import ModelCache
-from engine.logs import EventLog
-from engine.ports import SYSTEM, Actor, Clock, Ports
-from engine.process_engine.duties import DueTimes, ScheduledJobRunner
-from engine.process_engine.verbs import Verbs, as_actor
-from engine.services.job_failures import JobFailure
-from engine.services.jobs import Outcome
-from engine.services.unclaimed_jobs import UnclaimedJobMonitor
-from engine.store import schema
-from engine.store.database import open_database
-from engine.unit_of_work import Database, UnitOfWork, open_unit
+from saanphaen.engine.bpmn.reader import Limits
+from saanphaen.engine.clock import SystemClock
+from saanphaen.engine.config import EngineConfig
+from saanphaen.engine.errors import ConcurrentUpdate, DatabaseUnavailable, ExpressionError
+from saanphaen.engine.execution.model_cache import ModelCache
+from saanphaen.engine.logs import EventLog
+from saanphaen.engine.ports import SYSTEM, Actor, Clock, Ports
+from saanphaen.engine.process_engine.duties import DueTimes, ScheduledJobRunner
+from saanphaen.engine.process_engine.verbs import Verbs, as_actor
+from saanphaen.engine.services.job_failures import JobFailure
+from saanphaen.engine.services.jobs import Outcome
+from saanphaen.engine.services.unclaimed_jobs import UnclaimedJobMonitor
+from saanphaen.engine.store import schema
+from saanphaen.engine.store.database import open_database
+from saanphaen.engine.unit_of_work import Database, UnitOfWork, open_unit
 
 if TYPE_CHECKING:
     from sqlalchemy import Engine
@@ -88,8 +88,6 @@ class ProcessEngine(Verbs):
     page: pass the last ID as `after` to get the next.
     """
 
-    _engine_only: bool | None = None  # The default for the `engine_only` argument of `open`.
-
     def __init__(self, database: Database, clock: Clock) -> None:
         self._database = database
         self._clock = clock
@@ -113,7 +111,7 @@ class ProcessEngine(Verbs):
         ports: Ports | None = None,
         config: EngineConfig | None = None,
         migrate: bool = False,
-        engine_only: bool | None = None,
+        engine_only: bool = True,
     ) -> Self:
         """Open an engine on a database, creating the tables if the database is empty.
 
@@ -123,8 +121,7 @@ class ProcessEngine(Verbs):
             ports: The application's handlers, listeners, permission policy and other extensions.
             config: The time zone, limits and other settings.
             migrate: Whether to upgrade an older schema, or add the engine's tables to a database with other tables.
-            engine_only: True creates only the engine's tables, and False requires the planning application's too. By
-                default, `saanphaen.ProcessEngine` creates the engine's tables and `engine.ProcessEngine` creates all.
+            engine_only: True creates only the engine's tables, and False requires the planning application's too.
 
         Raises:
             InvalidArgument: The URL is malformed, or is for an unsupported database.
@@ -139,9 +136,7 @@ class ProcessEngine(Verbs):
             patience=config.patience.total_seconds() if config.patience is not None else None,
         )
         try:
-            _prepare_schema(
-                engine, migrate=migrate, engine_only=cls._engine_only if engine_only is None else engine_only
-            )
+            _prepare_schema(engine, migrate=migrate, engine_only=engine_only)
         except BaseException:
             engine.dispose()
             raise
@@ -183,8 +178,8 @@ class ProcessEngine(Verbs):
         Raises:
             ExpressionError: The expression cannot be parsed or evaluated.
         """
-        from engine.execution.working_days import working_day_functions
-        from engine.feel import FeelError, compile_expression
+        from saanphaen.engine.execution.working_days import working_day_functions
+        from saanphaen.engine.feel import FeelError, compile_expression
 
         with ExitStack() as stack:
             calendar_functions = working_day_functions(
@@ -391,7 +386,7 @@ class ProcessEngine(Verbs):
         return False
 
 
-def _prepare_schema(engine: Engine, *, migrate: bool, engine_only: bool | None) -> None:
+def _prepare_schema(engine: Engine, *, migrate: bool, engine_only: bool) -> None:
     """Create the tables in an empty database, upgrade an old schema if asked, and reject an unusable one."""
     revision = schema.current_revision(engine)
     if revision is None and not migrate and not schema.is_empty(engine):
@@ -401,7 +396,7 @@ def _prepare_schema(engine: Engine, *, migrate: bool, engine_only: bool | None) 
             reason="foreign",
         )
     schema.ensure_not_newer(revision)
-    incomplete = engine_only is False and schema.has_only_engine_tables(engine)
+    incomplete = not engine_only and schema.has_only_engine_tables(engine)
     if revision is None or (migrate and (incomplete or revision != schema.head_revision())):
         schema.upgrade(engine, engine_only=engine_only)
     elif revision != schema.head_revision():

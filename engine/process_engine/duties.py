@@ -7,10 +7,10 @@ from collections.abc import Callable, Sequence
 
 from sqlalchemy.orm import Session
 
-from engine.errors import DatabaseUnavailable
-from engine.logs import EventLog
-from engine.ports import AsksWhen, Duty
-from engine.unit_of_work import UnitOfWork
+from saanphaen.engine.errors import DatabaseUnavailable
+from saanphaen.engine.logs import EventLog
+from saanphaen.engine.ports import AsksWhen, Duty
+from saanphaen.engine.unit_of_work import UnitOfWork
 
 log = EventLog(__name__)
 
@@ -107,7 +107,7 @@ class BatchedMigrations:
 
     def earliest(self, session: Session) -> dt.datetime | None:
         """Return when the oldest unfinished batch was requested, or None if there is none."""
-        from engine.migration.batches import oldest_pending_batch_time
+        from saanphaen.engine.migration.batches import oldest_pending_batch_time
 
         return oldest_pending_batch_time(session)
 
@@ -121,7 +121,7 @@ class ApprovedDrafts:
 
     def earliest(self, session: Session) -> dt.datetime | None:
         """Return when the next approved draft is due for deployment, or None if there is none."""
-        from engine.drafts.proposals import next_scheduled_deployment
+        from saanphaen.engine.drafts.proposals import next_scheduled_deployment
 
         return next_scheduled_deployment(session)
 

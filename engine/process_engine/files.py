@@ -7,8 +7,8 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Final
 
-from engine.bpmn.rules import TOO_LARGE
-from engine.errors import DeploymentRejected, InvalidArgument
+from saanphaen.engine.bpmn.rules import TOO_LARGE
+from saanphaen.engine.errors import DeploymentRejected, InvalidArgument
 
 _SUFFIXES: Final = (".bpmn", ".form", ".dmn", ".json")
 

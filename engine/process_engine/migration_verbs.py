@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from engine.arguments import checks_arguments
-from engine.migration.plan import MigrationPlan, MigrationPromise, MigrationVerdict
-from engine.ports import SYSTEM, Actor
-from engine.process_engine.units import Units
-from engine.views import Instance
+from saanphaen.engine.arguments import checks_arguments
+from saanphaen.engine.migration.plan import MigrationPlan, MigrationPromise, MigrationVerdict
+from saanphaen.engine.ports import SYSTEM, Actor
+from saanphaen.engine.process_engine.units import Units
+from saanphaen.engine.views import Instance
 
 
 @checks_arguments

@@ -5,11 +5,11 @@ from __future__ import annotations
 from abc import abstractmethod
 from contextlib import AbstractContextManager
 
-from engine.arguments import checks_arguments
-from engine.ports import SYSTEM, Actor
-from engine.process_engine.units import Units
-from engine.repair.plan import RepairPlan, RepairRefused, RepairVerdict
-from engine.unit_of_work import UnitOfWork
+from saanphaen.engine.arguments import checks_arguments
+from saanphaen.engine.ports import SYSTEM, Actor
+from saanphaen.engine.process_engine.units import Units
+from saanphaen.engine.repair.plan import RepairPlan, RepairRefused, RepairVerdict
+from saanphaen.engine.unit_of_work import UnitOfWork
 
 
 @checks_arguments

@@ -8,10 +8,10 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import TypeVar
 
-from engine.errors import DatabaseUnavailable
-from engine.ports import Actor
-from engine.unit_of_work import Database, UnitOfWork
-from engine.views import Instance
+from saanphaen.engine.errors import DatabaseUnavailable
+from saanphaen.engine.ports import Actor
+from saanphaen.engine.unit_of_work import Database, UnitOfWork
+from saanphaen.engine.views import Instance
 
 T = TypeVar("T")
 

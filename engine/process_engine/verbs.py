@@ -8,18 +8,18 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import BinaryIO, Final
 
-from engine.arguments import checks_arguments
-from engine.audit.anchor_series import AnchorSeries
-from engine.audit.anchors import SignedAnchor
-from engine.audit.keys import SigningKey
-from engine.audit.verification import Progress
-from engine.ports import SYSTEM, Actor
-from engine.process_engine.files import read_files
-from engine.process_engine.migration_verbs import MigrationVerbs
-from engine.process_engine.repair_verbs import RepairVerbs
-from engine.services.task_lists import TaskFilter
-from engine.states import IncidentState, InstanceState, TaskState
-from engine.views import (
+from saanphaen.engine.arguments import checks_arguments
+from saanphaen.engine.audit.anchor_series import AnchorSeries
+from saanphaen.engine.audit.anchors import SignedAnchor
+from saanphaen.engine.audit.keys import SigningKey
+from saanphaen.engine.audit.verification import Progress
+from saanphaen.engine.ports import SYSTEM, Actor
+from saanphaen.engine.process_engine.files import read_files
+from saanphaen.engine.process_engine.migration_verbs import MigrationVerbs
+from saanphaen.engine.process_engine.repair_verbs import RepairVerbs
+from saanphaen.engine.services.task_lists import TaskFilter
+from saanphaen.engine.states import IncidentState, InstanceState, TaskState
+from saanphaen.engine.views import (
     AdHocChoice,
     AuditReport,
     Deployment,

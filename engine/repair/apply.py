@@ -13,24 +13,24 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, func, select
 
-from engine.bpmn.model import Element, Process
-from engine.events import InstanceRepaired
-from engine.execution import stepper
-from engine.execution.event_fields import instance_event_fields
-from engine.execution.jobs import POSTPONED_TEXT
-from engine.execution.open_rows import OpenRows
-from engine.execution.open_waits import fires_at_task_due_date
-from engine.execution.rows import Columns, task_view
-from engine.execution.stepper import LoadedProcess, StepFailed
-from engine.execution.transaction import LockedInstance
-from engine.interpreter.contract import WaitKind
-from engine.migration.plan import Obstacle, ObstacleCode, TimeMove
-from engine.migration.rows import load_entry_times
-from engine.repair.plan import RepairPlan, RepairRefused, RepairStep, RepairVerdict, Waiting
-from engine.repair.process import PreviousTiming, Refused, RepairedProcess, RepairTimings
-from engine.states import InstanceState, JobKind, JobState, TaskState
-from engine.store import HistoryRow, TaskRow
-from engine.views import Token
+from saanphaen.engine.bpmn.model import Element, Process
+from saanphaen.engine.events import InstanceRepaired
+from saanphaen.engine.execution import stepper
+from saanphaen.engine.execution.event_fields import instance_event_fields
+from saanphaen.engine.execution.jobs import POSTPONED_TEXT
+from saanphaen.engine.execution.open_rows import OpenRows
+from saanphaen.engine.execution.open_waits import fires_at_task_due_date
+from saanphaen.engine.execution.rows import Columns, task_view
+from saanphaen.engine.execution.stepper import LoadedProcess, StepFailed
+from saanphaen.engine.execution.transaction import LockedInstance
+from saanphaen.engine.interpreter.contract import WaitKind
+from saanphaen.engine.migration.plan import Obstacle, ObstacleCode, TimeMove
+from saanphaen.engine.migration.rows import load_entry_times
+from saanphaen.engine.repair.plan import RepairPlan, RepairRefused, RepairStep, RepairVerdict, Waiting
+from saanphaen.engine.repair.process import PreviousTiming, Refused, RepairedProcess, RepairTimings
+from saanphaen.engine.states import InstanceState, JobKind, JobState, TaskState
+from saanphaen.engine.store import HistoryRow, TaskRow
+from saanphaen.engine.views import Token
 
 REPAIRED: Final = "instance_repaired"
 _HISTORY_COLUMNS: Final = HistoryRow.__table__.c

@@ -14,12 +14,12 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.interpreter.as_of import as_of
-from engine.interpreter.contract import Resumed, StepFailed, Wait, WaitKind
-from engine.interpreter.elements.boundary_event import BoundaryEvent
-from engine.interpreter.scheduler import RunningInstance
-from engine.interpreter.spiffworkflow import Token
-from engine.migration.plan import Obstacle, ObstacleCode, TimeChoice
+from saanphaen.engine.interpreter.as_of import as_of
+from saanphaen.engine.interpreter.contract import Resumed, StepFailed, Wait, WaitKind
+from saanphaen.engine.interpreter.elements.boundary_event import BoundaryEvent
+from saanphaen.engine.interpreter.scheduler import RunningInstance
+from saanphaen.engine.interpreter.spiffworkflow import Token
+from saanphaen.engine.migration.plan import Obstacle, ObstacleCode, TimeChoice
 
 
 class Refused(Exception):

@@ -9,11 +9,11 @@ from enum import StrEnum
 from http import HTTPStatus
 from typing import Final
 
-from engine import codec
-from engine.errors import EngineError
-from engine.migration.plan import Obstacle, TimeChoice, TimeMove
-from engine.states import InstanceState
-from engine.views import Task
+from saanphaen.engine import codec
+from saanphaen.engine.errors import EngineError
+from saanphaen.engine.migration.plan import Obstacle, TimeChoice, TimeMove
+from saanphaen.engine.states import InstanceState
+from saanphaen.engine.views import Task
 
 
 class RepairAct(StrEnum):

@@ -12,24 +12,24 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Any, ClassVar
 
-from engine.bpmn.model import ElementKind
-from engine.errors import StateConflict
-from engine.interpreter.contract import CloseReason
-from engine.interpreter.elements.ad_hoc_sub_process import AdHocSubProcess
-from engine.interpreter.elements.boundary_event import BoundaryEvent
-from engine.interpreter.elements.complex_gateway import ComplexJoin
-from engine.interpreter.elements.event_gateway import EventGateway
-from engine.interpreter.elements.listening import EventPart, ListeningNode
-from engine.interpreter.elements.repeated_activity import RepeatedActivity
-from engine.interpreter.elements.sub_process import SubProcess
-from engine.interpreter.process import LoadedProcess
-from engine.interpreter.scheduler import RunningInstance
-from engine.interpreter.scopes import deep_copy
-from engine.interpreter.spiffworkflow import AT_A_JOIN, DONE, IN_TRANSIT, FlowNode, Token
-from engine.migration.plan import Obstacle, ObstacleCode
-from engine.migration.reachable_states import ReachableStates, TooManyWays
-from engine.repair.instance import PreviousTiming, Refused, RepairedInstance, RepairTimings
-from engine.repair.plan import RepairAct, RepairStep
+from saanphaen.engine.bpmn.model import ElementKind
+from saanphaen.engine.errors import StateConflict
+from saanphaen.engine.interpreter.contract import CloseReason
+from saanphaen.engine.interpreter.elements.ad_hoc_sub_process import AdHocSubProcess
+from saanphaen.engine.interpreter.elements.boundary_event import BoundaryEvent
+from saanphaen.engine.interpreter.elements.complex_gateway import ComplexJoin
+from saanphaen.engine.interpreter.elements.event_gateway import EventGateway
+from saanphaen.engine.interpreter.elements.listening import EventPart, ListeningNode
+from saanphaen.engine.interpreter.elements.repeated_activity import RepeatedActivity
+from saanphaen.engine.interpreter.elements.sub_process import SubProcess
+from saanphaen.engine.interpreter.process import LoadedProcess
+from saanphaen.engine.interpreter.scheduler import RunningInstance
+from saanphaen.engine.interpreter.scopes import deep_copy
+from saanphaen.engine.interpreter.spiffworkflow import AT_A_JOIN, DONE, IN_TRANSIT, FlowNode, Token
+from saanphaen.engine.migration.plan import Obstacle, ObstacleCode
+from saanphaen.engine.migration.reachable_states import ReachableStates, TooManyWays
+from saanphaen.engine.repair.instance import PreviousTiming, Refused, RepairedInstance, RepairTimings
+from saanphaen.engine.repair.plan import RepairAct, RepairStep
 
 __all__ = ["PreviousTiming", "Refused", "RepairTimings", "RepairedProcess"]
 

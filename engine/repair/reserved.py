@@ -9,22 +9,22 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
-from engine.bpmn.bypassed_steps import Bypasses
-from engine.bpmn.model import ElementKind
-from engine.execution import stepper
-from engine.execution.reserved import (
+from saanphaen.engine.bpmn.bypassed_steps import Bypasses
+from saanphaen.engine.bpmn.model import ElementKind
+from saanphaen.engine.execution import stepper
+from saanphaen.engine.execution.reserved import (
     find_bypassed_step,
     find_decisions_recorded_without_step,
     find_step_owning_variables,
     find_subject_variables,
     mandatory_steps,
 )
-from engine.execution.transaction import LockedInstance
-from engine.migration.plan import Obstacle, ObstacleCode
-from engine.migration.rows import load_entry_times
-from engine.ports import SYSTEM
-from engine.repair.plan import RepairAct, RepairStep
-from engine.views import Token
+from saanphaen.engine.execution.transaction import LockedInstance
+from saanphaen.engine.migration.plan import Obstacle, ObstacleCode
+from saanphaen.engine.migration.rows import load_entry_times
+from saanphaen.engine.ports import SYSTEM
+from saanphaen.engine.repair.plan import RepairAct, RepairStep
+from saanphaen.engine.views import Token
 
 _SKIPPABLE_DECISION_KINDS: Final = frozenset({ElementKind.USER_TASK, ElementKind.CALL_ACTIVITY})
 

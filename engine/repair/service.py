@@ -8,27 +8,27 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, select
 
-from engine.errors import IncidentNotFound, InstanceNotFound, StateConflict
-from engine.execution import stepper
-from engine.execution.jobs import retry_failed_external_jobs
-from engine.execution.open_rows import OpenRows
-from engine.execution.rows import instance_view
-from engine.execution.run_locks import lock_instance
-from engine.execution.stepper import attempts_at
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.migration.plan import Obstacle, ObstacleCode
-from engine.repair.plan import RepairAct, RepairPlan, RepairRefused, RepairStep, RepairVerdict
-from engine.repair.reserved import find_decision_obstacles, find_forged_decisions
-from engine.services.authority import check_permission, check_self_approval
-from engine.services.checked_variables import checked_variables
-from engine.services.deciding_calls import find_calls_with_decisions
-from engine.services.ids import parse_id
-from engine.services.incidents import Incidents
-from engine.services.instances import Instances
-from engine.services.task_lists import TaskLists
-from engine.states import InstanceState
-from engine.store import InstanceRow
-from engine.views import Instance
+from saanphaen.engine.errors import IncidentNotFound, InstanceNotFound, StateConflict
+from saanphaen.engine.execution import stepper
+from saanphaen.engine.execution.jobs import retry_failed_external_jobs
+from saanphaen.engine.execution.open_rows import OpenRows
+from saanphaen.engine.execution.rows import instance_view
+from saanphaen.engine.execution.run_locks import lock_instance
+from saanphaen.engine.execution.stepper import attempts_at
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.migration.plan import Obstacle, ObstacleCode
+from saanphaen.engine.repair.plan import RepairAct, RepairPlan, RepairRefused, RepairStep, RepairVerdict
+from saanphaen.engine.repair.reserved import find_decision_obstacles, find_forged_decisions
+from saanphaen.engine.services.authority import check_permission, check_self_approval
+from saanphaen.engine.services.checked_variables import checked_variables
+from saanphaen.engine.services.deciding_calls import find_calls_with_decisions
+from saanphaen.engine.services.ids import parse_id
+from saanphaen.engine.services.incidents import Incidents
+from saanphaen.engine.services.instances import Instances
+from saanphaen.engine.services.task_lists import TaskLists
+from saanphaen.engine.states import InstanceState
+from saanphaen.engine.store import InstanceRow
+from saanphaen.engine.views import Instance
 
 _INSTANCE_COLUMNS: Final = InstanceRow.__table__.c
 _SELECT_INSTANCE: Final = select(InstanceRow.__table__).where(_INSTANCE_COLUMNS.id == bindparam("key"))
@@ -100,8 +100,8 @@ class Repairs:
         return self._check_and_apply(plan, reason, {})
 
     def _check_and_apply(self, plan: RepairPlan, reason: str, approval: Mapping[str, object]) -> RepairVerdict:
-        from engine.repair.apply import apply_repair
-        from engine.repair.skipped_steps import SkippedSteps
+        from saanphaen.engine.repair.apply import apply_repair
+        from saanphaen.engine.repair.skipped_steps import SkippedSteps
 
         steps = tuple(replace(step, variables=checked_variables(self._tx, step.variables)) for step in plan.steps)
         instance = lock_instance(self._tx, parse_id(plan.instance_id, InstanceNotFound))
@@ -144,7 +144,7 @@ class Repairs:
     def _cancel_instance(
         self, instance: LockedInstance, plan: RepairPlan, reason: str, approval: Mapping[str, object]
     ) -> RepairVerdict:
-        from engine.repair.apply import REPAIRED, make_item_lookup, waits_only_in
+        from saanphaen.engine.repair.apply import REPAIRED, make_item_lookup, waits_only_in
 
         if len(plan.steps) > 1:
             raise _make_refusal(instance, ObstacleCode.NOT_ALONE)

@@ -12,18 +12,18 @@ from typing import Final
 
 from sqlalchemy import bindparam, select
 
-from engine.bpmn.bypassed_steps import Bypasses
-from engine.execution import stepper
-from engine.execution.transaction import LockedInstance
-from engine.migration.rows import load_entry_times
-from engine.ports import SYSTEM, LeftOut
-from engine.repair.plan import RepairAct, RepairStep
-from engine.services.checked_variables import checked_variables
-from engine.services.instances import Instances
-from engine.services.task_lists import TaskLists
-from engine.states import InstanceState
-from engine.store import InstanceRow
-from engine.views import Task, Token
+from saanphaen.engine.bpmn.bypassed_steps import Bypasses
+from saanphaen.engine.execution import stepper
+from saanphaen.engine.execution.transaction import LockedInstance
+from saanphaen.engine.migration.rows import load_entry_times
+from saanphaen.engine.ports import SYSTEM, LeftOut
+from saanphaen.engine.repair.plan import RepairAct, RepairStep
+from saanphaen.engine.services.checked_variables import checked_variables
+from saanphaen.engine.services.instances import Instances
+from saanphaen.engine.services.task_lists import TaskLists
+from saanphaen.engine.states import InstanceState
+from saanphaen.engine.store import InstanceRow
+from saanphaen.engine.views import Task, Token
 
 _MAX_TASKS: Final = 500
 _INSTANCE_COLUMNS: Final = InstanceRow.__table__.c

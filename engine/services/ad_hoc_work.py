@@ -7,23 +7,23 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import and_, or_, select
 
-from engine.bpmn.model import ElementKind
-from engine.errors import InstanceNotFound
-from engine.execution import stepper
-from engine.execution.run_locks import lock_instance
-from engine.execution.transaction import Transaction
-from engine.services.authority import check_ad_hoc_permission
-from engine.services.idempotency import Commands
-from engine.services.ids import parse_id
-from engine.services.instances import Instances
-from engine.services.pagination import bounded_page_size
-from engine.states import InstanceState
-from engine.store import DefinitionRow, HistoryRow, InstanceRow
-from engine.store.prepared import Prepared
-from engine.views import AdHocChoice, Instance
+from saanphaen.engine.bpmn.model import ElementKind
+from saanphaen.engine.errors import InstanceNotFound
+from saanphaen.engine.execution import stepper
+from saanphaen.engine.execution.run_locks import lock_instance
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.services.authority import check_ad_hoc_permission
+from saanphaen.engine.services.idempotency import Commands
+from saanphaen.engine.services.ids import parse_id
+from saanphaen.engine.services.instances import Instances
+from saanphaen.engine.services.pagination import bounded_page_size
+from saanphaen.engine.states import InstanceState
+from saanphaen.engine.store import DefinitionRow, HistoryRow, InstanceRow
+from saanphaen.engine.store.prepared import Prepared
+from saanphaen.engine.views import AdHocChoice, Instance
 
 if TYPE_CHECKING:
-    from engine.bpmn.model import Process
+    from saanphaen.engine.bpmn.model import Process
 
 _DEFINITION: Final = DefinitionRow.__table__.c
 _HISTORY: Final = HistoryRow.__table__.c

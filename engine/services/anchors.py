@@ -10,12 +10,12 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, func, insert, select, text, true, update
 
-from engine.audit.anchors import NO_PREVIOUS_HASH, Anchor, ChainHead, SignedAnchor
-from engine.audit.keys import SigningKey
-from engine.execution.transaction import Transaction
-from engine.services.pagination import bounded_page_size
-from engine.store import AnchorRow, InstanceRow
-from engine.store.process_instance import UNANCHORED
+from saanphaen.engine.audit.anchors import NO_PREVIOUS_HASH, Anchor, ChainHead, SignedAnchor
+from saanphaen.engine.audit.keys import SigningKey
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.services.pagination import bounded_page_size
+from saanphaen.engine.store import AnchorRow, InstanceRow
+from saanphaen.engine.store.process_instance import UNANCHORED
 
 MAX_CHAINS: Final = 10_000
 """The maximum number of audit chains in one anchor. The remaining chains go into the next anchor."""

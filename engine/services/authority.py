@@ -9,17 +9,17 @@ import datetime as dt
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
-from engine.errors import NotAuthorized, TaskAlreadyClaimed
-from engine.execution.reserved import expect_ordinary_task
-from engine.execution.transaction import Transaction
-from engine.ports import SYSTEM, Actor, AsksAhead, ChoicePolicy, StartPolicy, Variables
-from engine.services.targets import check_target
-from engine.views import Instance, Task
+from saanphaen.engine.errors import NotAuthorized, TaskAlreadyClaimed
+from saanphaen.engine.execution.reserved import expect_ordinary_task
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.ports import SYSTEM, Actor, AsksAhead, ChoicePolicy, StartPolicy, Variables
+from saanphaen.engine.services.targets import check_target
+from saanphaen.engine.views import Instance, Task
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
 
-    from engine.ports import IdentityProvider
+    from saanphaen.engine.ports import IdentityProvider
 
 
 class DefaultPolicy:

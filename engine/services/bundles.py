@@ -11,10 +11,10 @@ from typing import Final
 import orjson
 from sqlalchemy import bindparam, select
 
-from engine.bpmn.model import Process
-from engine.execution.transaction import Transaction
-from engine.store import BundleFileRow, ResourceRow
-from engine.validation import is_resource
+from saanphaen.engine.bpmn.model import Process
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.store import BundleFileRow, ResourceRow
+from saanphaen.engine.validation import is_resource
 
 Files = Mapping[str, bytes]
 _BUNDLE_FILE: Final = BundleFileRow.__table__.c

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from engine import codec
-from engine.errors import InvalidVariables, LimitExceeded
-from engine.execution.transaction import Transaction
+from saanphaen.engine import codec
+from saanphaen.engine.errors import InvalidVariables, LimitExceeded
+from saanphaen.engine.execution.transaction import Transaction
 
 
 class PreparedVariables(dict[str, object]):

@@ -11,13 +11,13 @@ from typing import Final
 
 from sqlalchemy import bindparam, select
 
-from engine.bpmn.model import CallSettings
-from engine.errors import ProcessNotFound
-from engine.execution.transaction import Transaction
-from engine.ports import Reserved
-from engine.services.starting import find_called_version
-from engine.states import InstanceState
-from engine.store import InstanceRow
+from saanphaen.engine.bpmn.model import CallSettings
+from saanphaen.engine.errors import ProcessNotFound
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.ports import Reserved
+from saanphaen.engine.services.starting import find_called_version
+from saanphaen.engine.states import InstanceState
+from saanphaen.engine.store import InstanceRow
 
 _INSTANCE: Final = InstanceRow.__table__.c
 _OPEN_CHILDREN: Final = select(_INSTANCE.id, _INSTANCE.definition_id, _INSTANCE.parent_element_id).where(

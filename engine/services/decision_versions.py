@@ -9,12 +9,12 @@ from typing import Final
 from sqlalchemy import bindparam, insert, select
 from sqlalchemy.dialects import postgresql, sqlite
 
-from engine import codec
-from engine.decisions import DecisionFiles
-from engine.execution.rows import AnyRow
-from engine.execution.transaction import Transaction
-from engine.store import DecisionRow, ResourceRow
-from engine.views import DecisionDefinition
+from saanphaen.engine import codec
+from saanphaen.engine.decisions import DecisionFiles
+from saanphaen.engine.execution.rows import AnyRow
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.store import DecisionRow, ResourceRow
+from saanphaen.engine.views import DecisionDefinition
 
 _DECISION: Final = DecisionRow.__table__.c
 _NEWEST: Final = (

@@ -8,16 +8,16 @@ from typing import Final
 
 from sqlalchemy import select
 
-from engine import codec
-from engine.decisions import Failure, Outcome, decide
-from engine.errors import NotFound
-from engine.execution.transaction import Transaction
-from engine.execution.working_days import working_day_functions
-from engine.feel import FeelError
-from engine.services.checked_variables import checked_variables
-from engine.services.decision_versions import decision_view
-from engine.store import DecisionRow
-from engine.views import DecisionDefinition
+from saanphaen.engine import codec
+from saanphaen.engine.decisions import Failure, Outcome, decide
+from saanphaen.engine.errors import NotFound
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.execution.working_days import working_day_functions
+from saanphaen.engine.feel import FeelError
+from saanphaen.engine.services.checked_variables import checked_variables
+from saanphaen.engine.services.decision_versions import decision_view
+from saanphaen.engine.store import DecisionRow
+from saanphaen.engine.views import DecisionDefinition
 
 _DECISIONS: Final = DecisionRow.__table__
 

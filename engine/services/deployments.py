@@ -13,30 +13,30 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, func, insert, select
 
-from engine import codec
-from engine.bpmn.layout import in_utf_8, with_layout
-from engine.bpmn.limits import Limits
-from engine.bpmn.model import Definitions, Process
-from engine.bpmn.recent_files import read_cached
-from engine.errors import DeploymentRejected, NotFound, ProcessNotFound
-from engine.events import DefinitionDeployed
-from engine.execution.model_cache import definition_view
-from engine.execution.start_events import replace_start_events
-from engine.execution.stepper import StepFailed
-from engine.execution.transaction import Transaction
-from engine.problems import Problem, Severity
-from engine.search_text import fold
-from engine.services.authority import check_permission
-from engine.services.bundles import Bundle, Files, build_bundle, stored_bundle
-from engine.services.decision_versions import deployed_decisions, store_content, store_decision_versions
-from engine.services.pagination import bounded_page_size
-from engine.services.stuck_versions import proposal_problems
-from engine.services.targets import check_target
-from engine.services.version_lock import lock_versions
-from engine.services.version_rules import apply_proposal_rules, find_change_problems
-from engine.store import BundleFileRow, DefinitionRow, DeploymentRow, ResourceRow, TaskNameRow
-from engine.store.prepared import Prepared
-from engine.validation import (
+from saanphaen.engine import codec
+from saanphaen.engine.bpmn.layout import in_utf_8, with_layout
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.bpmn.model import Definitions, Process
+from saanphaen.engine.bpmn.recent_files import read_cached
+from saanphaen.engine.errors import DeploymentRejected, NotFound, ProcessNotFound
+from saanphaen.engine.events import DefinitionDeployed
+from saanphaen.engine.execution.model_cache import definition_view
+from saanphaen.engine.execution.start_events import replace_start_events
+from saanphaen.engine.execution.stepper import StepFailed
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.problems import Problem, Severity
+from saanphaen.engine.search_text import fold
+from saanphaen.engine.services.authority import check_permission
+from saanphaen.engine.services.bundles import Bundle, Files, build_bundle, stored_bundle
+from saanphaen.engine.services.decision_versions import deployed_decisions, store_content, store_decision_versions
+from saanphaen.engine.services.pagination import bounded_page_size
+from saanphaen.engine.services.stuck_versions import proposal_problems
+from saanphaen.engine.services.targets import check_target
+from saanphaen.engine.services.version_lock import lock_versions
+from saanphaen.engine.services.version_rules import apply_proposal_rules, find_change_problems
+from saanphaen.engine.store import BundleFileRow, DefinitionRow, DeploymentRow, ResourceRow, TaskNameRow
+from saanphaen.engine.store.prepared import Prepared
+from saanphaen.engine.validation import (
     START_EVENT_VALUE,
     GateResult,
     Known,
@@ -45,7 +45,7 @@ from engine.validation import (
     forms_inside,
     validate,
 )
-from engine.views import Deployment, ProcessDefinition
+from saanphaen.engine.views import Deployment, ProcessDefinition
 
 _DEFINITION: Final = DefinitionRow.__table__.c
 _BUNDLE_FILE: Final = BundleFileRow.__table__.c

@@ -13,19 +13,19 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, select, update
 
-from engine.errors import ConcurrentUpdate
-from engine.events import TaskDueChanged
-from engine.execution.candidates import move_candidates
-from engine.execution.event_fields import instance_event_fields, task_event_fields
-from engine.execution.open_waits import boundary_parts, fires_at_task_due_date
-from engine.execution.run_locks import lock_instances
-from engine.execution.transaction import LockedInstance, Transaction, save_instances
-from engine.states import JobKind, JobState
-from engine.store import JobRow, TaskRow
-from engine.store.job import OPEN as OPEN_JOB
-from engine.store.prepared import Prepared
-from engine.store.task import NEVER
-from engine.store.task import OPEN as OPEN_TASK
+from saanphaen.engine.errors import ConcurrentUpdate
+from saanphaen.engine.events import TaskDueChanged
+from saanphaen.engine.execution.candidates import move_candidates
+from saanphaen.engine.execution.event_fields import instance_event_fields, task_event_fields
+from saanphaen.engine.execution.open_waits import boundary_parts, fires_at_task_due_date
+from saanphaen.engine.execution.run_locks import lock_instances
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction, save_instances
+from saanphaen.engine.states import JobKind, JobState
+from saanphaen.engine.store import JobRow, TaskRow
+from saanphaen.engine.store.job import OPEN as OPEN_JOB
+from saanphaen.engine.store.prepared import Prepared
+from saanphaen.engine.store.task import NEVER
+from saanphaen.engine.store.task import OPEN as OPEN_TASK
 
 _TASK: Final = TaskRow.__table__.c
 _JOB: Final = JobRow.__table__.c

@@ -14,14 +14,14 @@ from typing import Any, Final
 import orjson
 from sqlalchemy import ColumnElement, Table, bindparam, func, literal, or_, select, update
 
-from engine.audit.trail import GENESIS, ChainEntry, digest
-from engine.audit.verification import ERASED
-from engine.execution.run_locks import lock_instance
-from engine.execution.text_replacement import TextReplacement, distinct_replacement, keys_in
-from engine.execution.transaction import Transaction
-from engine.search_text import fold
-from engine.services.authority import check_permission
-from engine.store import Base, HistoryRow
+from saanphaen.engine.audit.trail import GENESIS, ChainEntry, digest
+from saanphaen.engine.audit.verification import ERASED
+from saanphaen.engine.execution.run_locks import lock_instance
+from saanphaen.engine.execution.text_replacement import TextReplacement, distinct_replacement, keys_in
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.search_text import fold
+from saanphaen.engine.services.authority import check_permission
+from saanphaen.engine.store import Base, HistoryRow
 
 _HISTORY: Final = HistoryRow.__table__.c
 _ENTRIES_PER_BATCH: Final = 500

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from engine.bpmn.model import Process
-from engine.problems import PathStep
-from engine.services.bundles import Files, build_bundle
-from engine.services.stuck_versions import source_of
-from engine.validation.stuck.example_paths import find_doubled_tasks, find_path_to
+from saanphaen.engine.bpmn.model import Process
+from saanphaen.engine.problems import PathStep
+from saanphaen.engine.services.bundles import Files, build_bundle
+from saanphaen.engine.services.stuck_versions import source_of
+from saanphaen.engine.validation.stuck.example_paths import find_doubled_tasks, find_path_to
 
 
 class ExamplePaths:

@@ -12,19 +12,19 @@ from typing import Any, BinaryIO, Final
 
 from sqlalchemy import Select, bindparam, func, select
 
-from engine import codec
-from engine.audit.chain_rows import verify_chains_of, write_history
-from engine.audit.trail import GENESIS
-from engine.audit.verification import Marks, Progress
-from engine.errors import InstanceNotFound
-from engine.execution.rows import AnyRow
-from engine.execution.run_locks import lock_instance
-from engine.execution.transaction import Transaction
-from engine.services.history_search import HistoryFilter, select_entries
-from engine.services.ids import parse_id
-from engine.services.pagination import bounded_page_size
-from engine.store import HistoryRow, InstanceRow
-from engine.views import AuditFinding, AuditReport, HistoryEntry
+from saanphaen.engine import codec
+from saanphaen.engine.audit.chain_rows import verify_chains_of, write_history
+from saanphaen.engine.audit.trail import GENESIS
+from saanphaen.engine.audit.verification import Marks, Progress
+from saanphaen.engine.errors import InstanceNotFound
+from saanphaen.engine.execution.rows import AnyRow
+from saanphaen.engine.execution.run_locks import lock_instance
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.services.history_search import HistoryFilter, select_entries
+from saanphaen.engine.services.ids import parse_id
+from saanphaen.engine.services.pagination import bounded_page_size
+from saanphaen.engine.store import HistoryRow, InstanceRow
+from saanphaen.engine.views import AuditFinding, AuditReport, HistoryEntry
 
 _HISTORY: Final = HistoryRow.__table__.c
 _INSTANCE: Final = InstanceRow.__table__.c

@@ -15,10 +15,10 @@ from typing import Any, ClassVar, Final
 
 from sqlalchemy import ColumnElement, Select, and_, or_, select, tuple_, union_all
 
-from engine.errors import InvalidArgument
-from engine.ports import SYSTEM
-from engine.store import HistoryRow, InstanceRow
-from engine.store.history import BY_PEOPLE, NO_ROUTINE, ROUTINE
+from saanphaen.engine.errors import InvalidArgument
+from saanphaen.engine.ports import SYSTEM
+from saanphaen.engine.store import HistoryRow, InstanceRow
+from saanphaen.engine.store.history import BY_PEOPLE, NO_ROUTINE, ROUTINE
 
 _HISTORY: Final = HistoryRow.__table__.c
 _INSTANCE: Final = InstanceRow.__table__.c

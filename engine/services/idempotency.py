@@ -10,14 +10,14 @@ from typing import Any, Final, TypeVar
 from sqlalchemy import bindparam, select, update
 from sqlalchemy.dialects import postgresql, sqlite
 
-from engine import codec
-from engine.errors import IdempotencyMismatch, InvalidArgument
-from engine.execution.transaction import Transaction
-from engine.search_text import storable
-from engine.states import DraftState, InstanceState, TaskState
-from engine.store import CommandRow
-from engine.store.prepared import Prepared
-from engine.views import Draft, Instance, Message, MigrationBatch, Task
+from saanphaen.engine import codec
+from saanphaen.engine.errors import IdempotencyMismatch, InvalidArgument
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.search_text import storable
+from saanphaen.engine.states import DraftState, InstanceState, TaskState
+from saanphaen.engine.store import CommandRow
+from saanphaen.engine.store.prepared import Prepared
+from saanphaen.engine.views import Draft, Instance, Message, MigrationBatch, Task
 
 _COMMAND: Final = CommandRow.__table__.c
 _FIND: Final = Prepared(select(_COMMAND.digest, _COMMAND.answer).where(_COMMAND.key == bindparam("key")))

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from engine.arguments import check_argument_type
-from engine.errors import NotFound
+from saanphaen.engine.arguments import check_argument_type
+from saanphaen.engine.errors import NotFound
 
 _MAX_ID = 2**63 - 1
 _MAX_DIGITS: Final = 100  # `int` refuses very long texts

@@ -16,11 +16,11 @@ from typing import Any, Final, TypeAlias
 
 from sqlalchemy import Select
 
-from engine.arguments import group_names
-from engine.errors import InvalidArgument, TaskNotFound
-from engine.execution.transaction import Transaction
-from engine.services.ids import parse_id
-from engine.services.inbox_lists import (
+from saanphaen.engine.arguments import group_names
+from saanphaen.engine.errors import InvalidArgument, TaskNotFound
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.services.ids import parse_id
+from saanphaen.engine.services.inbox_lists import (
     TASK_COLUMNS,
     CameLate,
     QueryShape,
@@ -31,12 +31,12 @@ from engine.services.inbox_lists import (
     page_statement,
     waiting_size_statement,
 )
-from engine.services.inbox_questions import Cursor, InboxQuery
-from engine.services.search import Named, SearchMatches, SearchTerms, look_up_search_words
-from engine.services.task_lists import task_views
-from engine.store.prepared import first_rows, keep_plans
-from engine.store.task import ANYBODY, NEVER, NO_ASSIGNEE
-from engine.views import Task
+from saanphaen.engine.services.inbox_questions import Cursor, InboxQuery
+from saanphaen.engine.services.search import Named, SearchMatches, SearchTerms, look_up_search_words
+from saanphaen.engine.services.task_lists import task_views
+from saanphaen.engine.store.prepared import first_rows, keep_plans
+from saanphaen.engine.store.task import ANYBODY, NEVER, NO_ASSIGNEE
+from saanphaen.engine.views import Task
 
 MAX_PAGE_SIZE: Final = 200
 COUNT_LIMIT: Final = 999

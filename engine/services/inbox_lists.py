@@ -37,11 +37,16 @@ from sqlalchemy import (
     union_all,
 )
 
-from engine.services.index_hints import exists_per_row, hide_selectivity, in_by_index_lookup, in_precomputed_set
-from engine.services.search import SearchTerms
-from engine.store import DefinitionRow, TaskCandidateRow, TaskRow, UtcDateTime
-from engine.store.prepared import Prepared
-from engine.store.task import DONE, EXCLUDED, NEVER, NO_ASSIGNEE, OPEN
+from saanphaen.engine.services.index_hints import (
+    exists_per_row,
+    hide_selectivity,
+    in_by_index_lookup,
+    in_precomputed_set,
+)
+from saanphaen.engine.services.search import SearchTerms
+from saanphaen.engine.store import DefinitionRow, TaskCandidateRow, TaskRow, UtcDateTime
+from saanphaen.engine.store.prepared import Prepared
+from saanphaen.engine.store.task import DONE, EXCLUDED, NEVER, NO_ASSIGNEE, OPEN
 
 TASK_COLUMNS: Final = TaskRow.__table__.c
 _CANDIDATE: Final = TaskCandidateRow.__table__.c

@@ -10,8 +10,8 @@ import datetime as dt
 from dataclasses import dataclass
 from typing import Any, Final, NamedTuple
 
-from engine.services.inbox_lists import CursorKind, QueryShape, ScanStrategy
-from engine.store.task import NEVER
+from saanphaen.engine.services.inbox_lists import CursorKind, QueryShape, ScanStrategy
+from saanphaen.engine.store.task import NEVER
 
 _WAITING: Final = frozenset(
     {ScanStrategy.WAITING_BY_SUBJECT, ScanStrategy.WAITING_BY_STEP, ScanStrategy.WAITING_BY_URGENCY}

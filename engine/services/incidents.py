@@ -10,21 +10,21 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, func, or_, select, update
 
-from engine.errors import IncidentNotFound, InstanceNotFound, StateConflict
-from engine.execution.incidents import open_incident, resolve_incident
-from engine.execution.jobs import RETRY_VALUES, insert_immediate_job
-from engine.execution.rows import AnyRow, incident_view, instance_view
-from engine.execution.run_locks import lock_instance
-from engine.execution.stepper import attempts_at
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.services.authority import check_permission
-from engine.services.ids import parse_id
-from engine.services.pagination import bounded_page_size
-from engine.services.unclaimed_jobs import NO_WORKER
-from engine.states import IncidentState, JobKind, JobState
-from engine.store import DefinitionRow, IncidentRow, InstanceRow, JobRow
-from engine.store.job import OPEN as OPEN_JOB
-from engine.views import Incident
+from saanphaen.engine.errors import IncidentNotFound, InstanceNotFound, StateConflict
+from saanphaen.engine.execution.incidents import open_incident, resolve_incident
+from saanphaen.engine.execution.jobs import RETRY_VALUES, insert_immediate_job
+from saanphaen.engine.execution.rows import AnyRow, incident_view, instance_view
+from saanphaen.engine.execution.run_locks import lock_instance
+from saanphaen.engine.execution.stepper import attempts_at
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.services.authority import check_permission
+from saanphaen.engine.services.ids import parse_id
+from saanphaen.engine.services.pagination import bounded_page_size
+from saanphaen.engine.services.unclaimed_jobs import NO_WORKER
+from saanphaen.engine.states import IncidentState, JobKind, JobState
+from saanphaen.engine.store import DefinitionRow, IncidentRow, InstanceRow, JobRow
+from saanphaen.engine.store.job import OPEN as OPEN_JOB
+from saanphaen.engine.views import Incident
 
 _INCIDENT: Final = IncidentRow.__table__.c
 _JOB: Final = JobRow.__table__.c

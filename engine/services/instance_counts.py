@@ -21,19 +21,19 @@ from sqlalchemy import (
     union_all,
 )
 
-from engine.bpmn.model import ElementKind
-from engine.errors import InstanceNotFound
-from engine.execution.rows import instance_view
-from engine.execution.transaction import Transaction
-from engine.services.ids import parse_id
-from engine.services.instance_overview import InstanceOverview
-from engine.services.pagination import bounded_page_size
-from engine.states import InstanceState
-from engine.store import IncidentRow, InstanceRow, JobRow, SubscriptionRow, TaskRow
-from engine.store.incident import OPEN as OPEN_INCIDENT
-from engine.store.job import OPEN as OPEN_JOB
-from engine.store.task import OPEN as OPEN_TASK
-from engine.views import Instance, StepCount
+from saanphaen.engine.bpmn.model import ElementKind
+from saanphaen.engine.errors import InstanceNotFound
+from saanphaen.engine.execution.rows import instance_view
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.services.ids import parse_id
+from saanphaen.engine.services.instance_overview import InstanceOverview
+from saanphaen.engine.services.pagination import bounded_page_size
+from saanphaen.engine.states import InstanceState
+from saanphaen.engine.store import IncidentRow, InstanceRow, JobRow, SubscriptionRow, TaskRow
+from saanphaen.engine.store.incident import OPEN as OPEN_INCIDENT
+from saanphaen.engine.store.job import OPEN as OPEN_JOB
+from saanphaen.engine.store.task import OPEN as OPEN_TASK
+from saanphaen.engine.views import Instance, StepCount
 
 _INSTANCE: Final = InstanceRow.__table__.c
 _CHILD_INSTANCE: Final = InstanceRow.__table__.alias("below")

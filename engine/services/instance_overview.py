@@ -10,17 +10,17 @@ from typing import Any, Final
 
 from sqlalchemy import Select, Subquery, Text, case, cast, distinct, func, null, select, union_all
 
-from engine.bpmn.model import ElementKind
-from engine.execution.rows import incident_view, instance_view
-from engine.execution.transaction import Transaction
-from engine.services.pagination import bounded_page_size
-from engine.states import InstanceState
-from engine.store import IncidentRow, InstanceRow, JobRow, SubscriptionRow, TaskRow
-from engine.store.base import BIG
-from engine.store.incident import OPEN as OPEN_INCIDENT
-from engine.store.job import OPEN as OPEN_JOB
-from engine.store.task import OPEN as OPEN_TASK
-from engine.views import StepCount, WaitingInstance
+from saanphaen.engine.bpmn.model import ElementKind
+from saanphaen.engine.execution.rows import incident_view, instance_view
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.services.pagination import bounded_page_size
+from saanphaen.engine.states import InstanceState
+from saanphaen.engine.store import IncidentRow, InstanceRow, JobRow, SubscriptionRow, TaskRow
+from saanphaen.engine.store.base import BIG
+from saanphaen.engine.store.incident import OPEN as OPEN_INCIDENT
+from saanphaen.engine.store.job import OPEN as OPEN_JOB
+from saanphaen.engine.store.task import OPEN as OPEN_TASK
+from saanphaen.engine.views import StepCount, WaitingInstance
 
 _INSTANCE: Final = InstanceRow.__table__.c
 _TASK: Final = TaskRow.__table__.c

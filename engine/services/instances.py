@@ -13,30 +13,30 @@ from typing import Any, Final
 
 from sqlalchemy import Select, bindparam, func, select
 
-from engine import events
-from engine.errors import ExpressionError, InstanceNotActive, InstanceNotFound, StateConflict, StateUnreadable
-from engine.execution import stepper
-from engine.execution.close_waits import close_instance
-from engine.execution.event_fields import instance_event_fields
-from engine.execution.jobs import hold_jobs, insert_immediate_job
-from engine.execution.reserved import expect_unprotected_variables
-from engine.execution.rows import instance_view
-from engine.execution.run_locks import lock_instance
-from engine.execution.stepper import LoadedProcess, StepFailed
-from engine.execution.tenants import checked_tenant
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.services.authority import check_permission, check_start
-from engine.services.checked_variables import checked_variables
-from engine.services.idempotency import Commands
-from engine.services.ids import parse_id
-from engine.services.pagination import bounded_page_size
-from engine.services.starting import checked_start_event, find_version, start_instance
-from engine.services.steering import expect_no_steering
-from engine.states import INSTANCE_TRANSITIONS, InstanceState, JobKind
-from engine.store import DefinitionRow, IncidentRow, InstanceRow, StatePartRow
-from engine.store.incident import OPEN as OPEN_INCIDENT
-from engine.store.prepared import Prepared
-from engine.views import Instance, Token
+from saanphaen.engine import events
+from saanphaen.engine.errors import ExpressionError, InstanceNotActive, InstanceNotFound, StateConflict, StateUnreadable
+from saanphaen.engine.execution import stepper
+from saanphaen.engine.execution.close_waits import close_instance
+from saanphaen.engine.execution.event_fields import instance_event_fields
+from saanphaen.engine.execution.jobs import hold_jobs, insert_immediate_job
+from saanphaen.engine.execution.reserved import expect_unprotected_variables
+from saanphaen.engine.execution.rows import instance_view
+from saanphaen.engine.execution.run_locks import lock_instance
+from saanphaen.engine.execution.stepper import LoadedProcess, StepFailed
+from saanphaen.engine.execution.tenants import checked_tenant
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.services.authority import check_permission, check_start
+from saanphaen.engine.services.checked_variables import checked_variables
+from saanphaen.engine.services.idempotency import Commands
+from saanphaen.engine.services.ids import parse_id
+from saanphaen.engine.services.pagination import bounded_page_size
+from saanphaen.engine.services.starting import checked_start_event, find_version, start_instance
+from saanphaen.engine.services.steering import expect_no_steering
+from saanphaen.engine.states import INSTANCE_TRANSITIONS, InstanceState, JobKind
+from saanphaen.engine.store import DefinitionRow, IncidentRow, InstanceRow, StatePartRow
+from saanphaen.engine.store.incident import OPEN as OPEN_INCIDENT
+from saanphaen.engine.store.prepared import Prepared
+from saanphaen.engine.views import Instance, Token
 
 _INSTANCE: Final = InstanceRow.__table__.c
 _INCIDENT: Final = IncidentRow.__table__.c

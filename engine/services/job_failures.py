@@ -9,15 +9,15 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, update
 
-from engine.errors import EngineError
-from engine.events import JobFailed
-from engine.execution.handlers import describe_failure
-from engine.execution.incidents import open_incident, resolve_job_incidents
-from engine.execution.retry import decide
-from engine.execution.stepper import StepFailed
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.states import JobKind, JobState
-from engine.store import JobRow
+from saanphaen.engine.errors import EngineError
+from saanphaen.engine.events import JobFailed
+from saanphaen.engine.execution.handlers import describe_failure
+from saanphaen.engine.execution.incidents import open_incident, resolve_job_incidents
+from saanphaen.engine.execution.retry import decide
+from saanphaen.engine.execution.stepper import StepFailed
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.states import JobKind, JobState
+from saanphaen.engine.store import JobRow
 
 _JOB: Final = JobRow.__table__.c
 _RECORD_FAILURE: Final = (

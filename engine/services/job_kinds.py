@@ -13,21 +13,21 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, select
 
-from engine.bpmn.model import Element, EventKind
-from engine.bpmn.starts import awaited_events
-from engine.execution import correlation, stepper
-from engine.execution.close_waits import close_instance
-from engine.execution.reserved import without_decision_results
-from engine.execution.rows import AnyRow, Columns
-from engine.execution.start_events import next_start_timer
-from engine.execution.stepper import LoadedProcess, StepFailed
-from engine.execution.tenants import call_refusal, has_restricted_author
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.services.parallel_starts import StartTrigger, collect_start_trigger, parallel_trigger_index
-from engine.services.starting import find_called_version, start_instance
-from engine.services.steering import steering_variables_to_drop
-from engine.states import InstanceState, JobKind
-from engine.store import InstanceRow
+from saanphaen.engine.bpmn.model import Element, EventKind
+from saanphaen.engine.bpmn.starts import awaited_events
+from saanphaen.engine.execution import correlation, stepper
+from saanphaen.engine.execution.close_waits import close_instance
+from saanphaen.engine.execution.reserved import without_decision_results
+from saanphaen.engine.execution.rows import AnyRow, Columns
+from saanphaen.engine.execution.start_events import next_start_timer
+from saanphaen.engine.execution.stepper import LoadedProcess, StepFailed
+from saanphaen.engine.execution.tenants import call_refusal, has_restricted_author
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.services.parallel_starts import StartTrigger, collect_start_trigger, parallel_trigger_index
+from saanphaen.engine.services.starting import find_called_version, start_instance
+from saanphaen.engine.services.steering import steering_variables_to_drop
+from saanphaen.engine.states import InstanceState, JobKind
+from saanphaen.engine.store import InstanceRow
 
 _INSTANCE: Final = InstanceRow.__table__.c
 _SELECT_CALLER: Final = select(

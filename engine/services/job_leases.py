@@ -16,31 +16,31 @@ from typing import Any, Final
 
 from sqlalchemy import Select, and_, bindparam, func, or_, select, update
 
-from engine import codec
-from engine.arguments import check_argument_type
-from engine.errors import InvalidArgument, JobNotFound, JobNotLocked
-from engine.execution import stepper
-from engine.execution.external_work import current_job_views
-from engine.execution.jobs import read_payload
-from engine.execution.reserved import expect_unprotected_variables
-from engine.execution.rows import job_view
-from engine.execution.run_locks import lock_instance
-from engine.execution.stepper import StepFailed
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.services.authority import check_permission
-from engine.services.checked_variables import checked_variables
-from engine.services.ids import parse_id
-from engine.services.job_failures import JobFailure, fail_job
-from engine.services.lapsed_leases import record_lapsed_leases
-from engine.services.pagination import bounded_page_size
-from engine.services.steering import expect_no_steering, expect_no_steering_error
-from engine.services.targets import check_target
-from engine.services.unclaimed_jobs import UnclaimedJobs
-from engine.states import JobKind, JobState
-from engine.store import DefinitionRow, InstanceRow, JobRow
-from engine.store.job import EXTERNAL, OPEN
-from engine.store.prepared import Prepared
-from engine.views import Job
+from saanphaen.engine import codec
+from saanphaen.engine.arguments import check_argument_type
+from saanphaen.engine.errors import InvalidArgument, JobNotFound, JobNotLocked
+from saanphaen.engine.execution import stepper
+from saanphaen.engine.execution.external_work import current_job_views
+from saanphaen.engine.execution.jobs import read_payload
+from saanphaen.engine.execution.reserved import expect_unprotected_variables
+from saanphaen.engine.execution.rows import job_view
+from saanphaen.engine.execution.run_locks import lock_instance
+from saanphaen.engine.execution.stepper import StepFailed
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.services.authority import check_permission
+from saanphaen.engine.services.checked_variables import checked_variables
+from saanphaen.engine.services.ids import parse_id
+from saanphaen.engine.services.job_failures import JobFailure, fail_job
+from saanphaen.engine.services.lapsed_leases import record_lapsed_leases
+from saanphaen.engine.services.pagination import bounded_page_size
+from saanphaen.engine.services.steering import expect_no_steering, expect_no_steering_error
+from saanphaen.engine.services.targets import check_target
+from saanphaen.engine.services.unclaimed_jobs import UnclaimedJobs
+from saanphaen.engine.states import JobKind, JobState
+from saanphaen.engine.store import DefinitionRow, InstanceRow, JobRow
+from saanphaen.engine.store.job import EXTERNAL, OPEN
+from saanphaen.engine.store.prepared import Prepared
+from saanphaen.engine.views import Job
 
 _JOB: Final = JobRow.__table__.c
 _INSTANCE: Final = InstanceRow.__table__.c

@@ -14,22 +14,22 @@ from typing import Final
 
 from sqlalchemy import and_, bindparam, func, select, update
 
-from engine.errors import InstanceNotFound, JobNotFound
-from engine.execution.external_work import current_job_views
-from engine.execution.jobs import POSTPONED_TEXT, read_payload, take_job
-from engine.execution.rows import Columns, job_view
-from engine.execution.run_locks import lock_instance, lock_instance_or_skip
-from engine.services.authority import check_permission
-from engine.services.ids import parse_id
-from engine.services.job_failures import JobFailure, fail_job
-from engine.services.job_kinds import run_in_instance, run_start_job
-from engine.services.job_leases import JOB_BY_ID, JobLeases
-from engine.services.pagination import bounded_page_size
-from engine.states import InstanceState, JobKind, JobState
-from engine.store import JobRow
-from engine.store.job import DUE, OPEN, TROUBLED
-from engine.store.prepared import Prepared
-from engine.views import Job
+from saanphaen.engine.errors import InstanceNotFound, JobNotFound
+from saanphaen.engine.execution.external_work import current_job_views
+from saanphaen.engine.execution.jobs import POSTPONED_TEXT, read_payload, take_job
+from saanphaen.engine.execution.rows import Columns, job_view
+from saanphaen.engine.execution.run_locks import lock_instance, lock_instance_or_skip
+from saanphaen.engine.services.authority import check_permission
+from saanphaen.engine.services.ids import parse_id
+from saanphaen.engine.services.job_failures import JobFailure, fail_job
+from saanphaen.engine.services.job_kinds import run_in_instance, run_start_job
+from saanphaen.engine.services.job_leases import JOB_BY_ID, JobLeases
+from saanphaen.engine.services.pagination import bounded_page_size
+from saanphaen.engine.states import InstanceState, JobKind, JobState
+from saanphaen.engine.store import JobRow
+from saanphaen.engine.store.job import DUE, OPEN, TROUBLED
+from saanphaen.engine.store.prepared import Prepared
+from saanphaen.engine.views import Job
 
 _JOB: Final = JobRow.__table__.c
 _DUE_NOW: Final = Prepared(

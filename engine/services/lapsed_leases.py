@@ -11,14 +11,14 @@ from typing import Final
 
 from sqlalchemy import bindparam, update
 
-from engine import codec
-from engine.execution.jobs import read_payload
-from engine.execution.rows import Columns
-from engine.execution.run_locks import lock_instance_or_skip
-from engine.execution.transaction import Transaction
-from engine.services.job_failures import JobFailure, fail_job
-from engine.states import JobState
-from engine.store import JobRow
+from saanphaen.engine import codec
+from saanphaen.engine.execution.jobs import read_payload
+from saanphaen.engine.execution.rows import Columns
+from saanphaen.engine.execution.run_locks import lock_instance_or_skip
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.services.job_failures import JobFailure, fail_job
+from saanphaen.engine.states import JobState
+from saanphaen.engine.store import JobRow
 
 LEASE_LAPSED: Final = "lease_lapsed"
 

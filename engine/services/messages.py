@@ -8,23 +8,23 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, select
 
-from engine.bpmn.model import EventKind
-from engine.errors import DecidedByOthers, InvalidArgument
-from engine.events import SignalBroadcast
-from engine.execution import correlation
-from engine.execution.conditional_starts import find_triggered_starts
-from engine.execution.tenants import checked_tenant
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.ports import SYSTEM
-from engine.search_text import storable
-from engine.services.authority import check_permission
-from engine.services.checked_variables import checked_variables
-from engine.services.idempotency import Commands
-from engine.services.pagination import bounded_page_size
-from engine.services.parallel_starts import StartTrigger, collect_start_trigger, parallel_trigger_index
-from engine.services.starting import start_instance
-from engine.store import SubscriptionRow
-from engine.views import Awaited, Message
+from saanphaen.engine.bpmn.model import EventKind
+from saanphaen.engine.errors import DecidedByOthers, InvalidArgument
+from saanphaen.engine.events import SignalBroadcast
+from saanphaen.engine.execution import correlation
+from saanphaen.engine.execution.conditional_starts import find_triggered_starts
+from saanphaen.engine.execution.tenants import checked_tenant
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.ports import SYSTEM
+from saanphaen.engine.search_text import storable
+from saanphaen.engine.services.authority import check_permission
+from saanphaen.engine.services.checked_variables import checked_variables
+from saanphaen.engine.services.idempotency import Commands
+from saanphaen.engine.services.pagination import bounded_page_size
+from saanphaen.engine.services.parallel_starts import StartTrigger, collect_start_trigger, parallel_trigger_index
+from saanphaen.engine.services.starting import start_instance
+from saanphaen.engine.store import SubscriptionRow
+from saanphaen.engine.views import Awaited, Message
 
 _SUBSCRIPTION: Final = SubscriptionRow.__table__.c
 _AWAITED: Final = (

@@ -9,12 +9,12 @@ from typing import Final
 
 from sqlalchemy import bindparam, delete, insert, select, update
 
-from engine import codec
-from engine.execution.completion_journal import drop_expired_journals
-from engine.execution.transaction import Transaction
-from engine.services.pagination import bounded_page_size
-from engine.store import CommandRow, MessageRow, OutboxRow
-from engine.store.message import BUFFERED
+from saanphaen.engine import codec
+from saanphaen.engine.execution.completion_journal import drop_expired_journals
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.services.pagination import bounded_page_size
+from saanphaen.engine.store import CommandRow, MessageRow, OutboxRow
+from saanphaen.engine.store.message import BUFFERED
 
 _OUTBOX: Final = OutboxRow.__table__.c
 _MESSAGE: Final = MessageRow.__table__.c

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from engine.errors import InvalidArgument
-from engine.execution.transaction import Transaction
+from saanphaen.engine.errors import InvalidArgument
+from saanphaen.engine.execution.transaction import Transaction
 
 
 def bounded_page_size(tx: Transaction, limit: int) -> int:

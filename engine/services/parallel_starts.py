@@ -12,14 +12,14 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, select, update
 
-from engine.bpmn.model import Element, EventDefinition, EventKind
-from engine.bpmn.starts import awaited_events
-from engine.execution import correlation
-from engine.execution.jobs import insert_jobs, job_values, read_payload
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.services.starting import start_instance
-from engine.states import JobKind, JobState
-from engine.store import JobRow
+from saanphaen.engine.bpmn.model import Element, EventDefinition, EventKind
+from saanphaen.engine.bpmn.starts import awaited_events
+from saanphaen.engine.execution import correlation
+from saanphaen.engine.execution.jobs import insert_jobs, job_values, read_payload
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.services.starting import start_instance
+from saanphaen.engine.states import JobKind, JobState
+from saanphaen.engine.store import JobRow
 
 _JOB: Final = JobRow.__table__.c
 _SELECT_STORED_TRIGGERS: Final = (

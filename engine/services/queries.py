@@ -14,15 +14,23 @@ from typing import Any, Final, Generic, TypeVar
 
 from sqlalchemy import ColumnElement, FromClause, RowMapping, Select, case, func, select
 
-from engine import codec
-from engine.execution.model_cache import definition_view
-from engine.execution.rows import element_instance_view, incident_view, instance_view, task_view
-from engine.execution.transaction import Transaction
-from engine.services.query_pages import MAX_TOTAL, Column, Condition, Fields, Query, read_page
-from engine.states import IncidentState, TaskState
-from engine.store import DefinitionRow, ElementInstanceRow, IncidentRow, InstanceRow, JobRow, MessageRow, TaskRow
-from engine.store.element_ids import instance_id_in
-from engine.views import ElementInstance, Incident, Instance, ProcessDefinition, Task
+from saanphaen.engine import codec
+from saanphaen.engine.execution.model_cache import definition_view
+from saanphaen.engine.execution.rows import element_instance_view, incident_view, instance_view, task_view
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.services.query_pages import MAX_TOTAL, Column, Condition, Fields, Query, read_page
+from saanphaen.engine.states import IncidentState, TaskState
+from saanphaen.engine.store import (
+    DefinitionRow,
+    ElementInstanceRow,
+    IncidentRow,
+    InstanceRow,
+    JobRow,
+    MessageRow,
+    TaskRow,
+)
+from saanphaen.engine.store.element_ids import instance_id_in
+from saanphaen.engine.views import ElementInstance, Incident, Instance, ProcessDefinition, Task
 
 T = TypeVar("T")
 _INSTANCES: Final = InstanceRow.__table__

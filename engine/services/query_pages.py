@@ -10,11 +10,11 @@ from typing import Any, Final
 
 from sqlalchemy import ColumnElement, RowMapping, Select, and_, false, func, literal, or_, select
 
-from engine.errors import InvalidArgument
-from engine.execution.transaction import Transaction
-from engine.search_text import storable
-from engine.services.pagination import bounded_page_size
-from engine.store.base import BIG, UtcDateTime
+from saanphaen.engine.errors import InvalidArgument
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.search_text import storable
+from saanphaen.engine.services.pagination import bounded_page_size
+from saanphaen.engine.store.base import BIG, UtcDateTime
 
 MAX_TOTAL: Final = 10_000
 _INT64: Final = 2**63

@@ -43,12 +43,12 @@ from sqlalchemy import (
     union_all,
 )
 
-from engine.search_text import ESCAPE, fts_phrase, like_pattern, sought_words
-from engine.services.index_hints import exists_per_row, in_by_index_lookup, in_precomputed_set
-from engine.store import DefinitionRow, SubjectRow, TaskCandidateRow, TaskNameRow, TaskRow
-from engine.store.prepared import Prepared, first_rows
-from engine.store.subject import TRIGRAM_LENGTH, WORDS_INDEX, WORDS_TABLE
-from engine.store.task import TAKEN
+from saanphaen.engine.search_text import ESCAPE, fts_phrase, like_pattern, sought_words
+from saanphaen.engine.services.index_hints import exists_per_row, in_by_index_lookup, in_precomputed_set
+from saanphaen.engine.store import DefinitionRow, SubjectRow, TaskCandidateRow, TaskNameRow, TaskRow
+from saanphaen.engine.store.prepared import Prepared, first_rows
+from saanphaen.engine.store.subject import TRIGRAM_LENGTH, WORDS_INDEX, WORDS_TABLE
+from saanphaen.engine.store.task import TAKEN
 
 _SUBJECT: Final = SubjectRow.__table__.c
 _STEP_NAME: Final = TaskNameRow.__table__.c

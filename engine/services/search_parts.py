@@ -12,8 +12,8 @@ from typing import Final
 
 from sqlalchemy import Connection, select
 
-from engine.search_text import sought_words
-from engine.store import TaskNameRow
+from saanphaen.engine.search_text import sought_words
+from saanphaen.engine.store import TaskNameRow
 
 _STEP_NAME: Final = TaskNameRow.__table__.c
 _MIN_PART_LENGTH: Final = 3  # In characters.

@@ -7,17 +7,17 @@ from typing import Any, Final
 
 from sqlalchemy import Row, bindparam, select
 
-from engine.bpmn.model import ElementKind
-from engine.errors import InvalidArgument, ProcessNotFound
-from engine.events import InstanceStarted
-from engine.execution import stepper
-from engine.execution.event_fields import instance_event_fields
-from engine.execution.run_locks import insert_instance
-from engine.execution.subjects import index_subject
-from engine.execution.tenants import derived_tenant
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.search_text import storable
-from engine.store import DefinitionRow
+from saanphaen.engine.bpmn.model import ElementKind
+from saanphaen.engine.errors import InvalidArgument, ProcessNotFound
+from saanphaen.engine.events import InstanceStarted
+from saanphaen.engine.execution import stepper
+from saanphaen.engine.execution.event_fields import instance_event_fields
+from saanphaen.engine.execution.run_locks import insert_instance
+from saanphaen.engine.execution.subjects import index_subject
+from saanphaen.engine.execution.tenants import derived_tenant
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.search_text import storable
+from saanphaen.engine.store import DefinitionRow
 
 _DEFINITION: Final = DefinitionRow.__table__.c
 _LATEST: Final = (

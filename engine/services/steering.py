@@ -9,13 +9,13 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Final
 
-from engine.bpmn.model import ElementKind
-from engine.errors import DecidedByOthers
-from engine.execution import stepper
-from engine.execution.rows import Columns
-from engine.execution.steering_variables import steering_results, steering_variables, unset_sources
-from engine.execution.tenants import isolated_starter
-from engine.execution.transaction import LockedInstance
+from saanphaen.engine.bpmn.model import ElementKind
+from saanphaen.engine.errors import DecidedByOthers
+from saanphaen.engine.execution import stepper
+from saanphaen.engine.execution.rows import Columns
+from saanphaen.engine.execution.steering_variables import steering_results, steering_variables, unset_sources
+from saanphaen.engine.execution.tenants import isolated_starter
+from saanphaen.engine.execution.transaction import LockedInstance
 
 _CATCHES: Final = frozenset(
     {ElementKind.INTERMEDIATE_CATCH_EVENT, ElementKind.RECEIVE_TASK, ElementKind.BOUNDARY_EVENT}

@@ -13,22 +13,29 @@ from typing import Final
 
 from sqlalchemy import func, select
 
-from engine.bpmn.model import CallSettings, Expression, Process
-from engine.bpmn.walks import walk_from
-from engine.cache import Cache
-from engine.errors import ProcessNotFound
-from engine.execution.transaction import Transaction
-from engine.problems import Problem, Severity, StuckProblem
-from engine.services.bundles import Bundle, Files, build_bundle, stored_bundle
-from engine.services.decision_versions import newest_decision_matches
-from engine.services.starting import find_called_version
-from engine.store import DefinitionRow
-from engine.validation import OPEN_WAYS, GateResult, called_by, executable_processes, forms_inside, is_decision
-from engine.validation.bundle import read_forms
-from engine.validation.catalogue import structure
-from engine.validation.stuck.findings import StuckFinding, find_stuck_steps, with_path
-from engine.validation.stuck.steps import THROWN_EVENT_KINDS, ProcessSource
-from engine.validation.stuck.tables import table_expressions
+from saanphaen.engine.bpmn.model import CallSettings, Expression, Process
+from saanphaen.engine.bpmn.walks import walk_from
+from saanphaen.engine.cache import Cache
+from saanphaen.engine.errors import ProcessNotFound
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.problems import Problem, Severity, StuckProblem
+from saanphaen.engine.services.bundles import Bundle, Files, build_bundle, stored_bundle
+from saanphaen.engine.services.decision_versions import newest_decision_matches
+from saanphaen.engine.services.starting import find_called_version
+from saanphaen.engine.store import DefinitionRow
+from saanphaen.engine.validation import (
+    OPEN_WAYS,
+    GateResult,
+    called_by,
+    executable_processes,
+    forms_inside,
+    is_decision,
+)
+from saanphaen.engine.validation.bundle import read_forms
+from saanphaen.engine.validation.catalogue import structure
+from saanphaen.engine.validation.stuck.findings import StuckFinding, find_stuck_steps, with_path
+from saanphaen.engine.validation.stuck.steps import THROWN_EVENT_KINDS, ProcessSource
+from saanphaen.engine.validation.stuck.tables import table_expressions
 
 _DEFINITION: Final = DefinitionRow.__table__.c
 _LATEST: Final = select(func.max(_DEFINITION.id)).group_by(_DEFINITION.key).order_by(_DEFINITION.key)

@@ -13,15 +13,15 @@ from typing import TYPE_CHECKING, Any, Final, Protocol, cast
 
 from sqlalchemy import bindparam, select
 
-from engine.execution.tenants import has_restricted_author
-from engine.store import DefinitionRow, InstanceRow, SubscriptionRow
+from saanphaen.engine.execution.tenants import has_restricted_author
+from saanphaen.engine.store import DefinitionRow, InstanceRow, SubscriptionRow
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
 
-    from engine.bpmn.model import Process
-    from engine.execution.transaction import Transaction
-    from engine.ports import Actor
+    from saanphaen.engine.bpmn.model import Process
+    from saanphaen.engine.execution.transaction import Transaction
+    from saanphaen.engine.ports import Actor
 
 _DEFINITION: Final = DefinitionRow.__table__.c
 _INSTANCE_COLUMNS: Final = InstanceRow.__table__.c

@@ -15,19 +15,19 @@ from typing import Any, Final
 
 from sqlalchemy import ColumnElement, Integer, Select, and_, bindparam, func, or_, select, union
 
-from engine.arguments import group_names
-from engine.errors import InvalidArgument, TaskNotFound
-from engine.execution.rows import task_view
-from engine.execution.stepper import visible_variables
-from engine.execution.transaction import Transaction
-from engine.ports import Actor
-from engine.services.ids import parse_id
-from engine.services.pagination import bounded_page_size
-from engine.states import TaskState
-from engine.store import DefinitionRow, InstanceRow, StatePartRow, TaskCandidateRow, TaskRow
-from engine.store.prepared import Prepared
-from engine.store.task import ANYBODY, NO_ASSIGNEE, OPEN, TAKEN
-from engine.views import Task
+from saanphaen.engine.arguments import group_names
+from saanphaen.engine.errors import InvalidArgument, TaskNotFound
+from saanphaen.engine.execution.rows import task_view
+from saanphaen.engine.execution.stepper import visible_variables
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.ports import Actor
+from saanphaen.engine.services.ids import parse_id
+from saanphaen.engine.services.pagination import bounded_page_size
+from saanphaen.engine.states import TaskState
+from saanphaen.engine.store import DefinitionRow, InstanceRow, StatePartRow, TaskCandidateRow, TaskRow
+from saanphaen.engine.store.prepared import Prepared
+from saanphaen.engine.store.task import ANYBODY, NO_ASSIGNEE, OPEN, TAKEN
+from saanphaen.engine.views import Task
 
 _TASK: Final = TaskRow.__table__.c
 _CANDIDATE: Final = TaskCandidateRow.__table__.c

@@ -7,20 +7,20 @@ from typing import Any
 
 from sqlalchemy import update
 
-from engine.errors import NotAuthorized
-from engine.events import TaskRenamed
-from engine.execution.event_fields import instance_event_fields, task_event_fields
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.ports import SYSTEM
-from engine.search_text import task_search_text
-from engine.store import TaskRow
+from saanphaen.engine.errors import NotAuthorized
+from saanphaen.engine.events import TaskRenamed
+from saanphaen.engine.execution.event_fields import instance_event_fields, task_event_fields
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.ports import SYSTEM
+from saanphaen.engine.search_text import task_search_text
+from saanphaen.engine.store import TaskRow
 
 
 def recompute_task_name(
     tx: Transaction, instance: LockedInstance, row: Mapping[str, Any], variables: Mapping[str, object]
 ) -> dict[str, Any]:
     """Update a task's name and return its row. If no name can be computed, the task keeps its current name."""
-    from engine.feel import FeelError, compile_expression
+    from saanphaen.engine.feel import FeelError, compile_expression
 
     if tx.actor.id != SYSTEM.id:
         raise NotAuthorized("Expected the system to name a task, but a person asked for it.")

@@ -9,19 +9,19 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from engine.errors import EngineError, NotAuthorized, TaskAlreadyClaimed, TaskFollowed, TaskNotFound
-from engine.execution import task_reopening
-from engine.execution.completion_journal import AUTOMATIC_STEP, OTHER_INSTANCE, CompletionJournal
-from engine.execution.run_locks import lock_instance
-from engine.execution.stepper import StepFailed
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.ports import Actor
-from engine.services.authority import check_task
-from engine.services.ids import parse_id
-from engine.services.jobs import Jobs
-from engine.services.task_lists import TaskLists
-from engine.states import JobKind, TaskState
-from engine.views import Job, KeptCompletion, Task
+from saanphaen.engine.errors import EngineError, NotAuthorized, TaskAlreadyClaimed, TaskFollowed, TaskNotFound
+from saanphaen.engine.execution import task_reopening
+from saanphaen.engine.execution.completion_journal import AUTOMATIC_STEP, OTHER_INSTANCE, CompletionJournal
+from saanphaen.engine.execution.run_locks import lock_instance
+from saanphaen.engine.execution.stepper import StepFailed
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.ports import Actor
+from saanphaen.engine.services.authority import check_task
+from saanphaen.engine.services.ids import parse_id
+from saanphaen.engine.services.jobs import Jobs
+from saanphaen.engine.services.task_lists import TaskLists
+from saanphaen.engine.states import JobKind, TaskState
+from saanphaen.engine.views import Job, KeptCompletion, Task
 
 
 class Reopenings:

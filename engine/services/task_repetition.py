@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from sqlalchemy import select
 
-from engine.execution import stepper
-from engine.execution.run_locks import lock_instance
-from engine.execution.transaction import Transaction
-from engine.services.authority import check_task
-from engine.services.task_lists import TaskLists
-from engine.store import TaskRow
+from saanphaen.engine.execution import stepper
+from saanphaen.engine.execution.run_locks import lock_instance
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.services.authority import check_task
+from saanphaen.engine.services.task_lists import TaskLists
+from saanphaen.engine.store import TaskRow
 
 
 class Repetitions:

@@ -13,7 +13,7 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, select, update
 
-from engine.errors import (
+from saanphaen.engine.errors import (
     ConcurrentUpdate,
     EngineError,
     ExpressionError,
@@ -24,7 +24,7 @@ from engine.errors import (
     TaskNotActive,
     TaskNotFound,
 )
-from engine.events import (
+from saanphaen.engine.events import (
     TaskAssigned,
     TaskClaimed,
     TaskCompleted,
@@ -32,28 +32,28 @@ from engine.events import (
     TaskPriorityChanged,
     TaskReleased,
 )
-from engine.execution import stepper
-from engine.execution.candidates import drop_candidates, move_candidates
-from engine.execution.event_fields import instance_event_fields, task_event_fields
-from engine.execution.reserved import expect_no_decision, expect_unprotected_variables
-from engine.execution.rows import read_names, task_view, write_names
-from engine.execution.run_locks import InstanceLookup
-from engine.execution.stepper import StepFailed
-from engine.execution.task_ids import task_id_prefetch
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.ports import SYSTEM, Actor, FinishedTask
-from engine.services.authority import check_task, prefetch_groups
-from engine.services.checked_variables import checked_variables
-from engine.services.due_dates import DueDateChange, change_due_dates, lock_tasks
-from engine.services.idempotency import Commands
-from engine.services.ids import parse_id
-from engine.services.steering import expect_no_steering
-from engine.services.task_lists import TASK_WITH_STATE, TaskLists
-from engine.services.task_names import recompute_task_name
-from engine.states import TASK_TRANSITIONS, TaskState
-from engine.store import TaskRow
-from engine.store.prepared import Prepared
-from engine.views import Task
+from saanphaen.engine.execution import stepper
+from saanphaen.engine.execution.candidates import drop_candidates, move_candidates
+from saanphaen.engine.execution.event_fields import instance_event_fields, task_event_fields
+from saanphaen.engine.execution.reserved import expect_no_decision, expect_unprotected_variables
+from saanphaen.engine.execution.rows import read_names, task_view, write_names
+from saanphaen.engine.execution.run_locks import InstanceLookup
+from saanphaen.engine.execution.stepper import StepFailed
+from saanphaen.engine.execution.task_ids import task_id_prefetch
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.ports import SYSTEM, Actor, FinishedTask
+from saanphaen.engine.services.authority import check_task, prefetch_groups
+from saanphaen.engine.services.checked_variables import checked_variables
+from saanphaen.engine.services.due_dates import DueDateChange, change_due_dates, lock_tasks
+from saanphaen.engine.services.idempotency import Commands
+from saanphaen.engine.services.ids import parse_id
+from saanphaen.engine.services.steering import expect_no_steering
+from saanphaen.engine.services.task_lists import TASK_WITH_STATE, TaskLists
+from saanphaen.engine.services.task_names import recompute_task_name
+from saanphaen.engine.states import TASK_TRANSITIONS, TaskState
+from saanphaen.engine.store import TaskRow
+from saanphaen.engine.store.prepared import Prepared
+from saanphaen.engine.views import Task
 
 _TASK: Final = TaskRow.__table__.c
 _TASK_INSTANCE: Final = InstanceLookup(select(_TASK.instance_id).where(_TASK.id == bindparam("key")).scalar_subquery())

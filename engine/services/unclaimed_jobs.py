@@ -13,14 +13,14 @@ from typing import TYPE_CHECKING, Any, Final
 from sqlalchemy import and_, bindparam, case, func, or_, select
 from sqlalchemy.dialects import postgresql, sqlite
 
-from engine.execution.incidents import open_incident, resolve_incident
-from engine.execution.rows import Columns
-from engine.execution.run_locks import lock_instance_or_skip
-from engine.execution.transaction import Transaction
-from engine.states import IncidentState, JobState
-from engine.store import CommandRow, IncidentRow, JobRow
-from engine.store.job import EXTERNAL, LEASED
-from engine.store.prepared import Prepared
+from saanphaen.engine.execution.incidents import open_incident, resolve_incident
+from saanphaen.engine.execution.rows import Columns
+from saanphaen.engine.execution.run_locks import lock_instance_or_skip
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.states import IncidentState, JobState
+from saanphaen.engine.store import CommandRow, IncidentRow, JobRow
+from saanphaen.engine.store.job import EXTERNAL, LEASED
+from saanphaen.engine.store.prepared import Prepared
 
 if TYPE_CHECKING:
     from sqlalchemy import Connection

@@ -6,7 +6,7 @@ from typing import Final
 
 from sqlalchemy import text
 
-from engine.execution.transaction import Transaction
+from saanphaen.engine.execution.transaction import Transaction
 
 _ACQUIRE_VERSION_LOCK: Final = text("SELECT pg_advisory_xact_lock(5170020)")  # The number is arbitrary.
 

@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 from typing import Protocol
 
-from engine.bpmn.model import Process
-from engine.errors import ProcessNotFound
-from engine.execution.transaction import Transaction
-from engine.ports import WithFiles
-from engine.problems import Problem
-from engine.services.bundles import Files
-from engine.validation import GateResult, executable_processes, forms_inside
-from engine.views import ProcessDefinition
+from saanphaen.engine.bpmn.model import Process
+from saanphaen.engine.errors import ProcessNotFound
+from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.ports import WithFiles
+from saanphaen.engine.problems import Problem
+from saanphaen.engine.services.bundles import Files
+from saanphaen.engine.validation import GateResult, executable_processes, forms_inside
+from saanphaen.engine.views import ProcessDefinition
 
 
 class Versions(Protocol):

@@ -2,21 +2,21 @@
 
 from __future__ import annotations
 
-from engine.store.anchor import AnchorRow
-from engine.store.base import Base, UtcDateTime
-from engine.store.command import CommandRow
-from engine.store.deployment import BundleFileRow, DecisionRow, DefinitionRow, DeploymentRow, ResourceRow
-from engine.store.draft import DraftEventRow, DraftFileRow, DraftPastRow, DraftRow
-from engine.store.element_instance import ElementInstanceRow
-from engine.store.history import HistoryRow
-from engine.store.incident import IncidentRow
-from engine.store.job import JobRow
-from engine.store.message import MessageRow, SubscriptionRow
-from engine.store.migration_batch import MigrationBatchRow, MigrationItemRow
-from engine.store.outbox import OutboxRow
-from engine.store.process_instance import InstanceRow, StatePartRow
-from engine.store.subject import SubjectRow, TaskNameRow
-from engine.store.task import TaskCandidateRow, TaskRow
+from saanphaen.engine.store.anchor import AnchorRow
+from saanphaen.engine.store.base import Base, UtcDateTime
+from saanphaen.engine.store.command import CommandRow
+from saanphaen.engine.store.deployment import BundleFileRow, DecisionRow, DefinitionRow, DeploymentRow, ResourceRow
+from saanphaen.engine.store.draft import DraftEventRow, DraftFileRow, DraftPastRow, DraftRow
+from saanphaen.engine.store.element_instance import ElementInstanceRow
+from saanphaen.engine.store.history import HistoryRow
+from saanphaen.engine.store.incident import IncidentRow
+from saanphaen.engine.store.job import JobRow
+from saanphaen.engine.store.message import MessageRow, SubscriptionRow
+from saanphaen.engine.store.migration_batch import MigrationBatchRow, MigrationItemRow
+from saanphaen.engine.store.outbox import OutboxRow
+from saanphaen.engine.store.process_instance import InstanceRow, StatePartRow
+from saanphaen.engine.store.subject import SubjectRow, TaskNameRow
+from saanphaen.engine.store.task import TaskCandidateRow, TaskRow
 
 __all__ = [
     "AnchorRow",

@@ -5,7 +5,7 @@ from __future__ import annotations
 from sqlalchemy import LargeBinary
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine.store.base import BIG, Base, Moment, Txt
+from saanphaen.engine.store.base import BIG, Base, Moment, Txt
 
 
 class AnchorRow(Base):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from sqlalchemy import Index
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine.store.base import Base, Json, Moment, Txt
+from saanphaen.engine.store.base import Base, Json, Moment, Txt
 
 
 class CommandRow(Base):

@@ -18,15 +18,15 @@ from sqlalchemy.exc import ArgumentError, InvalidatePoolError
 from sqlalchemy.pool import StaticPool
 from typing_extensions import override
 
-from engine.errors import InvalidArgument
-from engine.store.pooling import read_pooling
-from engine.store.sqlite import sqlite3
+from saanphaen.engine.errors import InvalidArgument
+from saanphaen.engine.store.pooling import read_pooling
+from saanphaen.engine.store.sqlite import sqlite3
 
 if TYPE_CHECKING:
     from sqlalchemy.engine.interfaces import DBAPIConnection
     from sqlalchemy.pool import ConnectionPoolEntry, PoolProxiedConnection
 
-    from engine.store.write_queue import WriteQueue
+    from saanphaen.engine.store.write_queue import WriteQueue
 
 _WRITE_QUEUE_TIMEOUT: Final = 1.0  # Seconds that a writer queues before it falls back to SQLite's own locking.
 _PING_TIMEOUT: Final = 5.0  # Seconds that the server has to answer a ping.
@@ -212,7 +212,7 @@ def _open_sqlite(url: URL, busy_timeout_ms: int) -> Engine:
 def _open_write_queue(url: URL, *, timeout: float) -> WriteQueue | None:
     if is_in_memory(url) or sys.platform == "win32":
         return None
-    from engine.store.write_queue import WriteQueue  # It needs system calls that not every platform has.
+    from saanphaen.engine.store.write_queue import WriteQueue  # It needs system calls that not every platform has.
 
     with suppress(OSError):  # SQLite reports a missing folder itself.
         return WriteQueue(str(url.database), timeout=timeout)
@@ -220,8 +220,8 @@ def _open_write_queue(url: URL, *, timeout: float) -> WriteQueue | None:
 
 
 def _open_postgresql(url: URL, pool_size: int, timeout: float | None) -> Engine:
-    from engine.store.outages import Outage, ServerSilent
-    from engine.store.postgresql import DRIVER
+    from saanphaen.engine.store.outages import Outage, ServerSilent
+    from saanphaen.engine.store.postgresql import DRIVER
 
     url, options = read_pooling(url, timeout=timeout)
     engine = create_engine(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from sqlalchemy import ForeignKey, Index, LargeBinary, UniqueConstraint, false
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine.store.base import BIG, Base, Json, Key, Moment, Txt
+from saanphaen.engine.store.base import BIG, Base, Json, Key, Moment, Txt
 
 
 class DeploymentRow(Base):

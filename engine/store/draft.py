@@ -5,7 +5,7 @@ from __future__ import annotations
 from sqlalchemy import ForeignKey, Index, LargeBinary, false
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine.store.base import BIG, Base, Key, Moment, Ref, Txt
+from saanphaen.engine.store.base import BIG, Base, Key, Moment, Ref, Txt
 
 
 class DraftRow(Base):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from sqlalchemy import ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine.store.base import BIG, Base, Moment, Txt
+from saanphaen.engine.store.base import BIG, Base, Moment, Txt
 
 _ACTIVE = text("ended_at IS NULL")
 

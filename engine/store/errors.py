@@ -8,7 +8,7 @@ from typing import Final
 from sqlalchemy.exc import DBAPIError, IntegrityError, InterfaceError, OperationalError
 from sqlalchemy.exc import TimeoutError as PoolTimeout
 
-from engine.errors import ConcurrentUpdate, DatabaseUnavailable, EngineError, LimitExceeded
+from saanphaen.engine.errors import ConcurrentUpdate, DatabaseUnavailable, EngineError, LimitExceeded
 
 _FULL: Final = "Expected room on the database's disk, but it is full; nothing was changed."
 _BUSY: Final = "Expected the database within its time, but another writer holds it; nothing was changed."

@@ -5,7 +5,7 @@ from __future__ import annotations
 from sqlalchemy import ForeignKey, Index, LargeBinary, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine.store.base import BIG, Base, Json, Moment, Txt
+from saanphaen.engine.store.base import BIG, Base, Json, Moment, Txt
 
 BY_PEOPLE = text("actor <> 'system'")
 ROUTINE = ("element_entered", "task_created")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from sqlalchemy import ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine.store.base import BIG, Base, Json, Key, Moment, Ref, Txt
+from saanphaen.engine.store.base import BIG, Base, Json, Key, Moment, Ref, Txt
 
 # These are SQL literals, because a query uses a partial index only if it repeats the index's condition exactly.
 UNFINISHED = text("ended_at IS NULL")

@@ -11,9 +11,9 @@ from typing import Any, Final
 from sqlalchemy import Connection, Engine, QueuePool
 from typing_extensions import override
 
-from engine.errors import DatabaseUnavailable
-from engine.store.database import is_in_memory
-from engine.store.forks import ForkListener, register_fork_listener
+from saanphaen.engine.errors import DatabaseUnavailable
+from saanphaen.engine.store.database import is_in_memory
+from saanphaen.engine.store.forks import ForkListener, register_fork_listener
 
 _MAX_IDLE_CONNECTIONS: Final = 8  # One per thread of a web process. Each caches database pages in memory.
 _FORK_TIMEOUT: Final = 10.0  # Seconds that a fork waits for other threads' units of work.

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from sqlalchemy.orm import Mapped
 
-from engine.store.base import Base, Json, Key, Moment, Txt
+from saanphaen.engine.store.base import Base, Json, Key, Moment, Txt
 
 
 class OutboxRow(Base):

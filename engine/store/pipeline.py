@@ -20,7 +20,7 @@ from psycopg.errors import error_from_result
 from psycopg.pq import ConnStatus, DiagnosticField, ExecStatus, Format
 from psycopg.pq.abc import PGresult
 
-from engine.store.outages import ServerSilent
+from saanphaen.engine.store.outages import ServerSilent
 
 _MAX_PREPARED: Final = 400
 _SUCCESS_STATUSES: Final = frozenset({ExecStatus.TUPLES_OK, ExecStatus.COMMAND_OK})

@@ -6,7 +6,7 @@ from typing import Any, Final
 
 from sqlalchemy.engine import URL
 
-from engine.errors import InvalidArgument
+from saanphaen.engine.errors import InvalidArgument
 
 _PARAMETER: Final = "pooler"
 _BY_TRANSACTION: Final = "transaction"

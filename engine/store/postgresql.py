@@ -18,10 +18,10 @@ from sqlalchemy.dialects import registry
 from sqlalchemy.dialects.postgresql.psycopg import PGDialect_psycopg
 from typing_extensions import override
 
-from engine.errors import DatabaseUnavailable
-from engine.store.outages import Outage, ServerSilent
-from engine.store.pipeline import Answer, Pipeline, Statement
-from engine.store.prepared_reads import ResultCursor, as_statement
+from saanphaen.engine.errors import DatabaseUnavailable
+from saanphaen.engine.store.outages import Outage, ServerSilent
+from saanphaen.engine.store.pipeline import Answer, Pipeline, Statement
+from saanphaen.engine.store.prepared_reads import ResultCursor, as_statement
 
 if TYPE_CHECKING:
     from sqlalchemy import Dialect

@@ -23,7 +23,7 @@ from sqlalchemy.sql import visitors
 from sqlalchemy.sql.compiler import SQLCompiler
 from sqlalchemy.sql.dml import Insert, UpdateBase
 
-from engine.store.base import UtcDateTime, in_utc
+from saanphaen.engine.store.base import UtcDateTime, in_utc
 
 if TYPE_CHECKING:
     from sqlalchemy import BindParameter, Connection, Dialect, Executable

@@ -12,7 +12,7 @@ from functools import lru_cache
 from itertools import islice
 from typing import Final
 
-from engine.store.pipeline import Answer, ResultRow, Statement
+from saanphaen.engine.store.pipeline import Answer, ResultRow, Statement
 
 _MAX_VALUES: Final = 32  # Longer lists vary in length, so they would only displace reusable statements.
 # The pipeline sends values without types, so the SQL must cast each one to the type that it has in Python.

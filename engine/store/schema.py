@@ -11,10 +11,15 @@ from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import column, inspect, select, table, text
 
-from engine.errors import DatabaseUnavailable
-from engine.store.database import begin, is_in_memory
-from engine.store.engine_schema import ENGINE_VERSIONS, add_product_tables, is_engine_only, upgrade_engine_tables
-from engine.store.sqlite import sqlite3
+from saanphaen.engine.errors import DatabaseUnavailable
+from saanphaen.engine.store.database import begin, is_in_memory
+from saanphaen.engine.store.engine_schema import (
+    ENGINE_VERSIONS,
+    add_product_tables,
+    is_engine_only,
+    upgrade_engine_tables,
+)
+from saanphaen.engine.store.sqlite import sqlite3
 
 if TYPE_CHECKING:
     from alembic.config import Config
@@ -26,7 +31,7 @@ _FALLBACK_VERSION_TABLE: Final = "bpm_alembic_version"  # Used if the host's mig
 _OUR_REVISION: Final = re.compile(r"\d{8}_\d{4}")
 _REVISION_ASSIGNMENT: Final = re.compile(r"""^(revision|down_revision) = ["'](\w+)["']""", re.MULTILINE)
 _FIRST_TABLE: Final = "bpm_process_instance"
-_INSTALLED_SCRIPTS_FOLDER: Final = "saanphaen_migrations"  # see setup.py
+_SCRIPTS: Final = Path(__file__).parents[2] / "migrations"
 _memory_templates: Final[dict[bool, sqlite3.Connection]] = {}  # Empty databases, by whether they are engine-only.
 
 
@@ -38,7 +43,7 @@ def head_revision() -> str:
     """
     scripts = [
         dict(_REVISION_ASSIGNMENT.findall(path.read_text("utf-8")))
-        for path in (_scripts_folder() / "versions").glob("[!_.]*.py")
+        for path in (_SCRIPTS / "versions").glob("[!_.]*.py")
     ]
     heads: set[str] = {script["revision"] for script in scripts} - {script.get("down_revision") for script in scripts}
     assert len(heads) == 1, f"Expected migrations in one line, but they end in {sorted(heads)}."
@@ -90,21 +95,19 @@ def has_only_engine_tables(engine: Engine) -> bool:
         return is_engine_only(connection)
 
 
-def upgrade(engine: Engine, revision: str = "head", *, engine_only: bool | None = None) -> None:
+def upgrade(engine: Engine, revision: str = "head", *, engine_only: bool = True) -> None:
     """Upgrade the database schema to `revision` in one transaction. Several processes can call this concurrently.
 
     An interrupted upgrade leaves the database unchanged and can be run again. For speed, only a process's first
     in-memory database is migrated, and later ones are copied from it.
 
-    With `engine_only=True`, a new database gets only the engine's tables. False adds the planning application's tables
-    where they are missing. By default, a new database gets all tables and an engine-only database stays engine-only.
+    A new database gets only the engine's tables, and a database that has the planning application's keeps them.
+    `engine_only=False` adds those where they are missing.
 
     Raises:
         DatabaseUnavailable: A newer release created or upgraded the database.
     """
     uses_template = revision == "head" and is_in_memory(engine.url) and is_empty(engine)
-    if engine_only is None:
-        engine_only = has_only_engine_tables(engine)
     has_template = uses_template and engine_only in _memory_templates
     if not has_template:
         is_upgraded = engine_only and _upgrade_engine_only(engine, revision)
@@ -214,17 +217,11 @@ def _revision_in(connection: Connection, table_name: str) -> str | None:
     return revision
 
 
-def _scripts_folder() -> Path:
-    """Return the folder of the migration scripts. It is not imported, as the host may use the same name."""
-    root = Path(__file__).parents[2]
-    return root / _INSTALLED_SCRIPTS_FOLDER if (root / _INSTALLED_SCRIPTS_FOLDER).is_dir() else root / "migrations"
-
-
 def _config() -> Config:
     from alembic.config import Config
 
     config = Config()
-    config.set_main_option("script_location", str(_scripts_folder()).replace("%", "%%"))
+    config.set_main_option("script_location", str(_SCRIPTS).replace("%", "%%"))
     # File names start with the date, as revision IDs do, so that they sort chronologically.
     config.set_main_option("file_template", "%%(year)d%%(month).2d%%(day).2d_%%(hour).2d%%(minute).2d_%%(slug)s")
     return config

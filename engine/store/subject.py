@@ -15,7 +15,7 @@ from typing import Final
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine.store.base import BIG, Base, Key, Txt
+from saanphaen.engine.store.base import BIG, Base, Key, Txt
 
 WORDS_TABLE: Final = "bpm_subject_words"
 """The trigram index on SQLite, if the library includes FTS5. Triggers keep it up to date."""

@@ -6,13 +6,13 @@ from typing import Final, cast
 
 from sqlalchemy import Table
 
-from engine.store.anchor import AnchorRow
-from engine.store.deployment import BundleFileRow, DefinitionRow, ResourceRow
-from engine.store.history import HistoryRow
-from engine.store.job import JobRow
-from engine.store.process_instance import InstanceRow
-from engine.store.subject import SubjectRow
-from engine.store.task import TaskRow
+from saanphaen.engine.store.anchor import AnchorRow
+from saanphaen.engine.store.deployment import BundleFileRow, DefinitionRow, ResourceRow
+from saanphaen.engine.store.history import HistoryRow
+from saanphaen.engine.store.job import JobRow
+from saanphaen.engine.store.process_instance import InstanceRow
+from saanphaen.engine.store.subject import SubjectRow
+from saanphaen.engine.store.task import TaskRow
 
 
 class EngineTables:

@@ -11,7 +11,7 @@ from typing import Final
 from sqlalchemy import ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine.store.base import BIG, Base, Json, Key, Moment, Txt
+from saanphaen.engine.store.base import BIG, Base, Json, Key, Moment, Txt
 
 # These are SQL literals, because a query uses a partial index only if it repeats the index's condition exactly.
 OPEN = text("state IN ('created', 'assigned')")

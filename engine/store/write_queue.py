@@ -21,7 +21,7 @@ from typing import Final
 
 from typing_extensions import override
 
-from engine.store.forks import ForkListener, register_fork_listener
+from saanphaen.engine.store.forks import ForkListener, register_fork_listener
 
 _INITIAL_POLL_SECONDS: Final = 0.0002
 _BACKOFF_FACTOR: Final = 1.2

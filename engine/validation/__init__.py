@@ -15,15 +15,15 @@ docs/engine/bpmn-support.md with `support_page.as_markdown`.
 
 from __future__ import annotations
 
-from engine.bpmn.limits import Limits
-from engine.validation.bundle import Known, called_by
-from engine.validation.catalogue import GATE_RULES
-from engine.validation.catalogue.settings import START_EVENT_VALUE
-from engine.validation.catalogue.structure import EVENT_WITHOUT_OUTGOING, PATH_WITHOUT_END
-from engine.validation.checked_file import executable_processes
-from engine.validation.expressions import is_variable_path
-from engine.validation.gate import GateResult, forms_inside, is_decision, is_resource, validate
-from engine.validation.unrelated_files import validate_each
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.validation.bundle import Known, called_by
+from saanphaen.engine.validation.catalogue import GATE_RULES
+from saanphaen.engine.validation.catalogue.settings import START_EVENT_VALUE
+from saanphaen.engine.validation.catalogue.structure import EVENT_WITHOUT_OUTGOING, PATH_WITHOUT_END
+from saanphaen.engine.validation.checked_file import executable_processes
+from saanphaen.engine.validation.expressions import is_variable_path
+from saanphaen.engine.validation.gate import GateResult, forms_inside, is_decision, is_resource, validate
+from saanphaen.engine.validation.unrelated_files import validate_each
 
 OPEN_WAYS = frozenset({PATH_WITHOUT_END.code, EVENT_WITHOUT_OUTGOING.code})
 """The rule codes for paths that stop without an end event. The standard allows them, but they block approval."""

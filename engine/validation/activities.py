@@ -8,13 +8,13 @@ from __future__ import annotations
 
 from typing import Final
 
-from engine.bpmn.model import Element, ElementKind, EventKind, Process
-from engine.bpmn.vocabulary import EVENTS
-from engine.validation.catalogue import settings
-from engine.validation.catalogue.refused import MISPLACED_SETTING
-from engine.validation.loops import check_repetition
-from engine.validation.numbers import is_whole_number
-from engine.validation.report import ProblemCollector
+from saanphaen.engine.bpmn.model import Element, ElementKind, EventKind, Process
+from saanphaen.engine.bpmn.vocabulary import EVENTS
+from saanphaen.engine.validation.catalogue import settings
+from saanphaen.engine.validation.catalogue.refused import MISPLACED_SETTING
+from saanphaen.engine.validation.loops import check_repetition
+from saanphaen.engine.validation.numbers import is_whole_number
+from saanphaen.engine.validation.report import ProblemCollector
 
 _BINDINGS: Final = frozenset({"latest", "deployment", "versionTag"})
 _HIGHEST_PRIORITY: Final = 100

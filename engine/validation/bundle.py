@@ -12,12 +12,12 @@ from dataclasses import dataclass
 from pathlib import PurePosixPath
 from typing import Any, Final
 
-from engine.bpmn.model import Definitions, Element, ElementKind, Process
-from engine.bpmn.starts import begins_alone, triggered_starts
-from engine.decisions import DecisionFiles
-from engine.problems import Problem
-from engine.validation.catalogue import bundle
-from engine.validation.catalogue.refused import MISPLACED_SETTING
+from saanphaen.engine.bpmn.model import Definitions, Element, ElementKind, Process
+from saanphaen.engine.bpmn.starts import begins_alone, triggered_starts
+from saanphaen.engine.decisions import DecisionFiles
+from saanphaen.engine.problems import Problem
+from saanphaen.engine.validation.catalogue import bundle
+from saanphaen.engine.validation.catalogue.refused import MISPLACED_SETTING
 
 _FORM_SUFFIXES: Final = frozenset({".form", ".json"})
 

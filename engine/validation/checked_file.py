@@ -6,29 +6,29 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from engine.bpmn.hardened_xml import is_bpmn_beyond_limits
-from engine.bpmn.limits import Limits
-from engine.bpmn.model import Definitions, Process
-from engine.bpmn.recent_files import read_cached
-from engine.bpmn.rules import DANGLING_REFERENCE, UnreadableXml
-from engine.problems import Problem
-from engine.validation.catalogue import bundle
-from engine.validation.catalogue.refused import FOREIGN_CODE, FOREIGN_SCRIPT
-from engine.validation.catalogue.settings import (
+from saanphaen.engine.bpmn.hardened_xml import is_bpmn_beyond_limits
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.bpmn.model import Definitions, Process
+from saanphaen.engine.bpmn.recent_files import read_cached
+from saanphaen.engine.bpmn.rules import DANGLING_REFERENCE, UnreadableXml
+from saanphaen.engine.problems import Problem
+from saanphaen.engine.validation.catalogue import bundle
+from saanphaen.engine.validation.catalogue.refused import FOREIGN_CODE, FOREIGN_SCRIPT
+from saanphaen.engine.validation.catalogue.settings import (
     CODE_MISSING,
     MESSAGE_MISSING,
     SCRIPT_MISSING,
     SIGNAL_MISSING,
     WORK_MISSING,
 )
-from engine.validation.catalogue.structure import BOUNDARY_HOST
-from engine.validation.compensation import check_compensation
-from engine.validation.dead_joins import check_dead_joins
-from engine.validation.expressions import check_expressions
-from engine.validation.gateways import check_gateways
-from engine.validation.links import check_links
-from engine.validation.reachability import check_reachability
-from engine.validation.report import ProblemCollector
+from saanphaen.engine.validation.catalogue.structure import BOUNDARY_HOST
+from saanphaen.engine.validation.compensation import check_compensation
+from saanphaen.engine.validation.dead_joins import check_dead_joins
+from saanphaen.engine.validation.expressions import check_expressions
+from saanphaen.engine.validation.gateways import check_gateways
+from saanphaen.engine.validation.links import check_links
+from saanphaen.engine.validation.reachability import check_reachability
+from saanphaen.engine.validation.report import ProblemCollector
 
 # Maps a rule to another rule that explains it when both are reported for the same element.
 _CAUSES: Final = {
@@ -79,11 +79,11 @@ def executable_processes_in(files: Iterable[CheckedFile]) -> list[tuple[Definiti
 
 def _check_processes(definitions: Definitions) -> list[Problem]:
     """Check the executable processes, or all processes if none is executable, to report everything at once."""
-    from engine.validation.activities import check_activities
-    from engine.validation.events import check_events
-    from engine.validation.structure import check_structure
-    from engine.validation.unknown_elements import check_unread
-    from engine.validation.whitelist import check_whitelist
+    from saanphaen.engine.validation.activities import check_activities
+    from saanphaen.engine.validation.events import check_events
+    from saanphaen.engine.validation.structure import check_structure
+    from saanphaen.engine.validation.unknown_elements import check_unread
+    from saanphaen.engine.validation.whitelist import check_whitelist
 
     report = ProblemCollector(definitions.file)
     executable = executable_processes(definitions)

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, Process
-from engine.bpmn.vocabulary import ACTIVITIES, CONTAINERS
-from engine.validation.catalogue import scopes
-from engine.validation.report import ProblemCollector
+from saanphaen.engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, Process
+from saanphaen.engine.bpmn.vocabulary import ACTIVITIES, CONTAINERS
+from saanphaen.engine.validation.catalogue import scopes
+from saanphaen.engine.validation.report import ProblemCollector
 
 _THROWING = frozenset({ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT})
 _REASON_NO_HANDLER = "has no compensation boundary event"

@@ -20,12 +20,12 @@ from functools import lru_cache
 from itertools import product
 from typing import Final
 
-from engine.feel import FeelError, YearsMonthsDuration, compile_expression
-from engine.feel.compiler import compile_tree
-from engine.feel.environment import Closure, Evaluation
-from engine.feel.free_names import free_names, read_names
-from engine.feel.json_values import format_literal
-from engine.feel.tree import (
+from saanphaen.engine.feel import FeelError, YearsMonthsDuration, compile_expression
+from saanphaen.engine.feel.compiler import compile_tree
+from saanphaen.engine.feel.environment import Closure, Evaluation
+from saanphaen.engine.feel.free_names import free_names, read_names
+from saanphaen.engine.feel.json_values import format_literal
+from saanphaen.engine.feel.tree import (
     Between,
     Call,
     Comparison,
@@ -41,7 +41,7 @@ from engine.feel.tree import (
     RangeLiteral,
     UnaryRange,
 )
-from engine.feel.values import FeelValueKind, Value, kind_of
+from saanphaen.engine.feel.values import FeelValueKind, Value, kind_of
 
 Choices = Mapping[str, frozenset[str]]
 """The possible text values of each variable for which they are known."""

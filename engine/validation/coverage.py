@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any, Final
 
-from engine.bpmn.model import Element, Mapping_, Process
-from engine.bpmn.vocabulary import KINDS_WITH_DEFAULT_FLOW
-from engine.feel import FeelSyntaxError, compile_expression
-from engine.feel.tree import Context, Literal, Name, Node
-from engine.validation.catalogue import structure
-from engine.validation.condition_cases import Choices, find_missed_case
-from engine.validation.report import ProblemCollector
+from saanphaen.engine.bpmn.model import Element, Mapping_, Process
+from saanphaen.engine.bpmn.vocabulary import KINDS_WITH_DEFAULT_FLOW
+from saanphaen.engine.feel import FeelSyntaxError, compile_expression
+from saanphaen.engine.feel.tree import Context, Literal, Name, Node
+from saanphaen.engine.validation.catalogue import structure
+from saanphaen.engine.validation.condition_cases import Choices, find_missed_case
+from saanphaen.engine.validation.report import ProblemCollector
 
 Forms = Mapping[str, Mapping[str, Any]]
 """The parsed JSON of each form, by form ID."""

@@ -6,11 +6,11 @@ are alternative branches of one decision.
 
 from __future__ import annotations
 
-from engine.bpmn.model import ElementKind, Process
-from engine.validation.catalogue import structure
-from engine.validation.dominators import ExclusiveFlowFinder
-from engine.validation.reachability import entry_element_ids, reached_elements
-from engine.validation.report import ProblemCollector
+from saanphaen.engine.bpmn.model import ElementKind, Process
+from saanphaen.engine.validation.catalogue import structure
+from saanphaen.engine.validation.dominators import ExclusiveFlowFinder
+from saanphaen.engine.validation.reachability import entry_element_ids, reached_elements
+from saanphaen.engine.validation.report import ProblemCollector
 
 
 def check_dead_joins(process: Process, report: ProblemCollector) -> None:

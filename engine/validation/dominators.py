@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Final
 
-from engine.bpmn.model import Element, ElementKind, Process
+from saanphaen.engine.bpmn.model import Element, ElementKind, Process
 
 _DECISIONS: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.EVENT_BASED_GATEWAY})
 _ROOT: Final = ""

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Final
 
-from engine.bpmn.model import Element, ElementKind, EventKind, Process
-from engine.bpmn.starts import awaited_events
-from engine.validation.catalogue import structure
-from engine.validation.report import ProblemCollector
+from saanphaen.engine.bpmn.model import Element, ElementKind, EventKind, Process
+from saanphaen.engine.bpmn.starts import awaited_events
+from saanphaen.engine.validation.catalogue import structure
+from saanphaen.engine.validation.report import ProblemCollector
 
 _AWAITABLE_EVENT_KINDS: Final = frozenset({EventKind.MESSAGE, EventKind.TIMER, EventKind.SIGNAL, EventKind.CONDITIONAL})
 # For each gateway type, the events that can start an instance, and how the problem message names them.

@@ -9,13 +9,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Final
 
-from engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, Expression, Message, Process
-from engine.bpmn.starts import awaited_events, entry_gateway, triggered_starts
-from engine.bpmn.vocabulary import EVENTS
-from engine.validation.catalogue import refused, scopes, settings
-from engine.validation.report import ProblemCollector
-from engine.validation.timers import check_timer_before_due, check_timers
-from engine.validation.whitelist import EventPosition, event_position
+from saanphaen.engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, Expression, Message, Process
+from saanphaen.engine.bpmn.starts import awaited_events, entry_gateway, triggered_starts
+from saanphaen.engine.bpmn.vocabulary import EVENTS
+from saanphaen.engine.validation.catalogue import refused, scopes, settings
+from saanphaen.engine.validation.report import ProblemCollector
+from saanphaen.engine.validation.timers import check_timer_before_due, check_timers
+from saanphaen.engine.validation.whitelist import EventPosition, event_position
 
 _THROWING: Final = frozenset({EventPosition.THROW, EventPosition.END})
 # The kinds of event definition that one event can have several of.

@@ -6,13 +6,13 @@ import unicodedata
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from engine.bpmn.juel import Untranslatable, is_juel, to_feel
-from engine.bpmn.model import Element, EventKind, Expression, Process, SequenceFlow
-from engine.bpmn.vocabulary import FEEL_KEYWORDS
-from engine.feel import FeelSyntaxError, compile_expression
-from engine.feel.tree import UnaryRange
-from engine.validation.catalogue import settings as settings_rules
-from engine.validation.report import ProblemCollector
+from saanphaen.engine.bpmn.juel import Untranslatable, is_juel, to_feel
+from saanphaen.engine.bpmn.model import Element, EventKind, Expression, Process, SequenceFlow
+from saanphaen.engine.bpmn.vocabulary import FEEL_KEYWORDS
+from saanphaen.engine.feel import FeelSyntaxError, compile_expression
+from saanphaen.engine.feel.tree import UnaryRange
+from saanphaen.engine.validation.catalogue import settings as settings_rules
+from saanphaen.engine.validation.report import ProblemCollector
 
 
 @dataclass(frozen=True, slots=True)

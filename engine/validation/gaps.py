@@ -16,8 +16,8 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.vocabulary import BPMN
-from engine.bpmn.walks import walk_from
+from saanphaen.engine.bpmn.vocabulary import BPMN
+from saanphaen.engine.bpmn.walks import walk_from
 
 _FLOW: Final = f"{{{BPMN}}}sequenceFlow"
 

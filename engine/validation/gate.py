@@ -11,18 +11,18 @@ from dataclasses import dataclass
 from pathlib import PurePosixPath
 from typing import Final
 
-from engine.bpmn.limits import Limits
-from engine.bpmn.model import Definitions
-from engine.bpmn.rules import TOO_LARGE
-from engine.decisions import NO_DECISIONS, DecisionFiles, read_decisions
-from engine.ports import DefinitionRule
-from engine.problems import Problem, Severity
-from engine.validation.bundle import Known, called_by, check_bundle, check_decisions, read_forms
-from engine.validation.catalogue import bundle
-from engine.validation.checked_file import CheckedFile, check_file, executable_processes_in
-from engine.validation.coverage import Forms, check_coverage
-from engine.validation.messages import check_messages
-from engine.validation.report import ProblemCollector
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.bpmn.model import Definitions
+from saanphaen.engine.bpmn.rules import TOO_LARGE
+from saanphaen.engine.decisions import NO_DECISIONS, DecisionFiles, read_decisions
+from saanphaen.engine.ports import DefinitionRule
+from saanphaen.engine.problems import Problem, Severity
+from saanphaen.engine.validation.bundle import Known, called_by, check_bundle, check_decisions, read_forms
+from saanphaen.engine.validation.catalogue import bundle
+from saanphaen.engine.validation.checked_file import CheckedFile, check_file, executable_processes_in
+from saanphaen.engine.validation.coverage import Forms, check_coverage
+from saanphaen.engine.validation.messages import check_messages
+from saanphaen.engine.validation.report import ProblemCollector
 
 _RESOURCE_SUFFIXES: Final = frozenset({".form", ".json", ".dmn", ".txt", ".md", ".html", ".csv", ".po"})
 _NOTHING_KNOWN: Final = Known()
@@ -118,7 +118,7 @@ def check_across_files(
     known: Known = _NOTHING_KNOWN,
 ) -> list[Problem]:
     """Check the references between files, and apply the host application's rules."""
-    from engine.validation.events import check_uncaught_errors
+    from saanphaen.engine.validation.events import check_uncaught_errors
 
     checked = tuple(checked)
     executed = executable_processes_in(checked)

@@ -8,10 +8,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Final
 
-from engine.bpmn.model import Element, Process, Unread
-from engine.bpmn.vocabulary import GATEWAYS
-from engine.validation.catalogue import structure
-from engine.validation.report import ProblemCollector
+from saanphaen.engine.bpmn.model import Element, Process, Unread
+from saanphaen.engine.bpmn.vocabulary import GATEWAYS
+from saanphaen.engine.validation.catalogue import structure
+from saanphaen.engine.validation.report import ProblemCollector
 
 _DIRECTION: Final = "gatewayDirection"
 

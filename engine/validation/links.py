@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from engine.bpmn.links import link_definition, link_name, link_target_candidates
-from engine.bpmn.model import Element, ElementKind, Process
-from engine.validation.catalogue import scopes
-from engine.validation.report import ProblemCollector
+from saanphaen.engine.bpmn.links import link_definition, link_name, link_target_candidates
+from saanphaen.engine.bpmn.model import Element, ElementKind, Process
+from saanphaen.engine.validation.catalogue import scopes
+from saanphaen.engine.validation.report import ProblemCollector
 
 
 def check_links(process: Process, report: ProblemCollector) -> None:

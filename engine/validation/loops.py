@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Final
 
-from engine.bpmn.model import AdHoc, Element, EventDefinition, EventKind, MultiInstance
-from engine.bpmn.rules import WITHOUT_EFFECT
-from engine.validation.catalogue import settings as settings_rules
-from engine.validation.numbers import is_whole_number
-from engine.validation.report import ProblemCollector
+from saanphaen.engine.bpmn.model import AdHoc, Element, EventDefinition, EventKind, MultiInstance
+from saanphaen.engine.bpmn.rules import WITHOUT_EFFECT
+from saanphaen.engine.validation.catalogue import settings as settings_rules
+from saanphaen.engine.validation.numbers import is_whole_number
+from saanphaen.engine.validation.report import ProblemCollector
 
 _THROWABLE_EVENT_KINDS: Final = frozenset({EventKind.MESSAGE, EventKind.SIGNAL, EventKind.ESCALATION, EventKind.ERROR})
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from engine.bpmn.model import Definitions, Element, ElementKind, EventKind, Message, Process
-from engine.problems import Problem
-from engine.validation.catalogue.bundle import MESSAGE_UNSENT
+from saanphaen.engine.bpmn.model import Definitions, Element, ElementKind, EventKind, Message, Process
+from saanphaen.engine.problems import Problem
+from saanphaen.engine.validation.catalogue.bundle import MESSAGE_UNSENT
 
 _SENDING = frozenset({ElementKind.SEND_TASK, ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT})
 

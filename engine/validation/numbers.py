@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.bpmn.model import Expression
+from saanphaen.engine.bpmn.model import Expression
 
 
 def is_whole_number(expression: Expression, lowest: int, highest: int | None = None) -> bool:

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 
-from engine.bpmn.links import link_targets
-from engine.bpmn.model import Element, ElementKind, Process
-from engine.bpmn.starts import begins_alone
-from engine.bpmn.walks import walk_from
-from engine.validation.catalogue import structure
-from engine.validation.report import ProblemCollector
+from saanphaen.engine.bpmn.links import link_targets
+from saanphaen.engine.bpmn.model import Element, ElementKind, Process
+from saanphaen.engine.bpmn.starts import begins_alone
+from saanphaen.engine.bpmn.walks import walk_from
+from saanphaen.engine.validation.catalogue import structure
+from saanphaen.engine.validation.report import ProblemCollector
 
 
 def check_reachability(process: Process, report: ProblemCollector) -> None:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from engine.bpmn.model import Element, Process, SequenceFlow
-from engine.problems import Problem, Rule, Severity
+from saanphaen.engine.bpmn.model import Element, Process, SequenceFlow
+from saanphaen.engine.problems import Problem, Rule, Severity
 
 
 class ProblemCollector:

@@ -9,13 +9,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final
 
-from engine.bpmn.links import link_definition
-from engine.bpmn.model import Element, ElementKind, EventKind, Process, SequenceFlow
-from engine.bpmn.starts import begins_alone
-from engine.bpmn.vocabulary import ACTIVITIES, EVENTS, KINDS_WITH_DEFAULT_FLOW
-from engine.validation.catalogue import scopes, structure
-from engine.validation.event_gateways import check_event_gateway, check_instantiating
-from engine.validation.report import ProblemCollector
+from saanphaen.engine.bpmn.links import link_definition
+from saanphaen.engine.bpmn.model import Element, ElementKind, EventKind, Process, SequenceFlow
+from saanphaen.engine.bpmn.starts import begins_alone
+from saanphaen.engine.bpmn.vocabulary import ACTIVITIES, EVENTS, KINDS_WITH_DEFAULT_FLOW
+from saanphaen.engine.validation.catalogue import scopes, structure
+from saanphaen.engine.validation.event_gateways import check_event_gateway, check_instantiating
+from saanphaen.engine.validation.report import ProblemCollector
 
 _GATEWAYS_WITH_CONDITIONS: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.INCLUSIVE_GATEWAY})
 _EVENTS_WITH_OUTGOING: Final = EVENTS - {ElementKind.END_EVENT}

@@ -8,10 +8,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final
 
-from engine.bpmn.model import EventKind, TimerKind
-from engine.bpmn.vocabulary import EVENTS
-from engine.problems import Rule
-from engine.validation.whitelist import MARKERS, REJECTION_BY_EVENT_POSITION, REJECTION_BY_KIND, EventPosition
+from saanphaen.engine.bpmn.model import EventKind, TimerKind
+from saanphaen.engine.bpmn.vocabulary import EVENTS
+from saanphaen.engine.problems import Rule
+from saanphaen.engine.validation.whitelist import MARKERS, REJECTION_BY_EVENT_POSITION, REJECTION_BY_KIND, EventPosition
 
 _OPENING = """# BPMN support
 

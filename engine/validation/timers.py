@@ -7,13 +7,13 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-from engine.bpmn.model import Element, EventKind, Expression, Process, TimerKind
-from engine.interpreter.cron import UnreadableCron, looks_like_cron, read_cron
-from engine.interpreter.intervals import UnknownZone, has_zone, read_moment, split_interval, zone_of
-from engine.interpreter.timers import UnreadableTimer, parse_duration
-from engine.validation.catalogue import settings
-from engine.validation.report import ProblemCollector
-from engine.validation.whitelist import EventPosition
+from saanphaen.engine.bpmn.model import Element, EventKind, Expression, Process, TimerKind
+from saanphaen.engine.interpreter.cron import UnreadableCron, looks_like_cron, read_cron
+from saanphaen.engine.interpreter.intervals import UnknownZone, has_zone, read_moment, split_interval, zone_of
+from saanphaen.engine.interpreter.timers import UnreadableTimer, parse_duration
+from saanphaen.engine.validation.catalogue import settings
+from saanphaen.engine.validation.report import ProblemCollector
+from saanphaen.engine.validation.whitelist import EventPosition
 
 _CRON: Final = re.compile(r"@[a-z]+|[A-Za-z\d*/,?#-]+(?:\s+[A-Za-z\d*/,?#-]+){4,6}", re.ASCII)
 _SOME_DAY: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)

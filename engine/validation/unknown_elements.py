@@ -10,11 +10,11 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Final
 
-from engine.bpmn.model import Unread
-from engine.bpmn.rules import WITHOUT_EFFECT
-from engine.bpmn.vocabulary import BPMN, SAANPHAEN, ZEEBE, local, namespace
-from engine.problems import Problem, Rule
-from engine.validation.catalogue import refused as refusal_rules
+from saanphaen.engine.bpmn.model import Unread
+from saanphaen.engine.bpmn.rules import WITHOUT_EFFECT
+from saanphaen.engine.bpmn.vocabulary import BPMN, SAANPHAEN, ZEEBE, local, namespace
+from saanphaen.engine.problems import Problem, Rule
+from saanphaen.engine.validation.catalogue import refused as refusal_rules
 
 _URI: Final = re.compile(r"\s*([a-z][a-z0-9+.-]*://|urn:|##)", re.IGNORECASE)
 _XSI: Final = "http://www.w3.org/2001/XMLSchema-instance"

@@ -6,15 +6,22 @@ from collections.abc import Mapping, Sequence
 from pathlib import PurePath
 from typing import Final
 
-from engine.bpmn.hardened_xml import NOT_XML_CODES
-from engine.bpmn.limits import Limits
-from engine.decisions import DecisionFiles, needed_with, read_decisions
-from engine.decisions.rules import NOT_DMN
-from engine.ports import DefinitionRule
-from engine.validation.bundle import Known, called_by
-from engine.validation.checked_file import CheckedFile, check_file, executable_processes_in
-from engine.validation.gate import GateResult, Resources, check_across_files, is_decision, is_resource, read_resources
-from engine.validation.messages import sent_message_names
+from saanphaen.engine.bpmn.hardened_xml import NOT_XML_CODES
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.decisions import DecisionFiles, needed_with, read_decisions
+from saanphaen.engine.decisions.rules import NOT_DMN
+from saanphaen.engine.ports import DefinitionRule
+from saanphaen.engine.validation.bundle import Known, called_by
+from saanphaen.engine.validation.checked_file import CheckedFile, check_file, executable_processes_in
+from saanphaen.engine.validation.gate import (
+    GateResult,
+    Resources,
+    check_across_files,
+    is_decision,
+    is_resource,
+    read_resources,
+)
+from saanphaen.engine.validation.messages import sent_message_names
 
 _DEFAULT_LIMITS: Final = Limits()
 _IMPORT: Final = b"import"

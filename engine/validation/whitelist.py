@@ -7,11 +7,11 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
-from engine.bpmn.model import Element, ElementKind, EventKind, Process
-from engine.bpmn.vocabulary import EVENTS
-from engine.problems import Rule
-from engine.validation.catalogue import refused as refusal_rules
-from engine.validation.report import ProblemCollector
+from saanphaen.engine.bpmn.model import Element, ElementKind, EventKind, Process
+from saanphaen.engine.bpmn.vocabulary import EVENTS
+from saanphaen.engine.problems import Rule
+from saanphaen.engine.validation.catalogue import refused as refusal_rules
+from saanphaen.engine.validation.report import ProblemCollector
 
 
 class EventPosition(StrEnum):

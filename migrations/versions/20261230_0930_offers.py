@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 import sqlalchemy as sa
 from alembic import op
 
@@ -13,7 +15,7 @@ depends_on = None
 BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
 
 
-def _of(kind: sa.types.TypeEngine, names: str, *, nullable: bool = False) -> list[sa.Column]:
+def _of(kind: sa.types.TypeEngine[Any], names: str, *, nullable: bool = False) -> list[sa.Column[Any]]:
     """Return a column of the type for each space-separated name."""
     return [sa.Column(name, kind, nullable=nullable) for name in names.split()]
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 import sqlalchemy as sa
 from alembic import op
 
@@ -14,7 +16,7 @@ BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
 MOMENT = sa.DateTime(timezone=True)
 
 
-def _table(name: str, texts: str, *other_columns: sa.Column) -> None:
+def _table(name: str, texts: str, *other_columns: sa.Column[Any]) -> None:
     """Create a table whose rows belong to a plan. The names of the text columns are separated by spaces."""
     op.create_table(
         name,

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 import sqlalchemy as sa
 from alembic import op
 
@@ -15,7 +17,7 @@ BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
 KEPT = ("paper_letter", "paper_letterhead")
 
 
-def _of(kind: sa.types.TypeEngine, names: str) -> list[sa.Column]:
+def _of(kind: sa.types.TypeEngine[Any], names: str) -> list[sa.Column[Any]]:
     """Return a NOT NULL column of the type for each space-separated name."""
     return [sa.Column(name, kind, nullable=False) for name in names.split()]
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 import sqlalchemy as sa
 from alembic import op
 
@@ -66,11 +68,11 @@ def downgrade() -> None:
         op.drop_column("plan_consultation", name)
 
 
-def _texts(*names: str, default: str | None = None) -> list[sa.Column]:
+def _texts(*names: str, default: str | None = None) -> list[sa.Column[Any]]:
     return [sa.Column(name, sa.Text(), nullable=False, server_default=default) for name in names]
 
 
-def _optional(*names: str) -> list[sa.Column]:
+def _optional(*names: str) -> list[sa.Column[Any]]:
     return [sa.Column(name, sa.Text()) for name in names]
 
 
@@ -88,7 +90,7 @@ def _table(name: str, parent_column: str, parent_table: str, *columns: sa.schema
     op.create_index(f"ix_{name}_{parent_column}", name, [parent_column])
 
 
-def _of_opinions() -> list[sa.Column]:
+def _of_opinions() -> list[sa.Column[Any]]:
     """Return the columns that this migration adds to `plan_opinion`."""
     return [
         *_texts("way", default="meeting"),

@@ -90,7 +90,7 @@ class _Contract:
 
     def identity(self, day: dt.date) -> object:
         """Return what two live entries of one contract have in common."""
-        from workflows.core.letter_numbers import letter_number_key
+        from saanphaen.workflows.core.letter_numbers import letter_number_key
 
         last = self.in_force[-1]
         if last.is_cancelled and (last.changed_on or self.signed_on) <= day:

@@ -50,7 +50,7 @@ def downgrade() -> None:
 
 def _index_files(connection: sa.Connection, hashes: list[str]) -> None:
     """Fill the columns that exist at this revision. The search page names an edition whose file is damaged."""
-    from workflows.plans.content.projects.project_index import index_rows
+    from saanphaen.workflows.plans.content.projects.project_index import index_rows
 
     tables = [sa.Table(name, sa.MetaData(), autoload_with=connection) for name in ("content_project", "content_amount")]
     for sha256 in hashes:

@@ -7,7 +7,7 @@ import datetime as dt
 import sqlalchemy as sa
 from alembic import op
 
-from engine import SystemClock, UtcDateTime
+from saanphaen.engine import SystemClock, UtcDateTime
 
 revision = "20270105_0910"
 down_revision = "20270105_0900"

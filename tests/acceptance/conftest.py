@@ -12,15 +12,15 @@ from typing import Any
 import pytest
 from sqlalchemy.orm import Session
 
-from engine import Variables
+from saanphaen.engine import Variables
+from saanphaen.workflows.core.calendar import end_of, read_period
+from saanphaen.workflows.core.form_values import as_day
+from saanphaen.workflows.install import deploy_definitions, open_with
+from saanphaen.workflows.plans.consultation.parties import Party
 from tests.acceptance.story import Story
 from tests.support.clock import ManualClock
 from tests.support.speedups.database_cache import fill_once
 from tests.support.speedups.scenario_cache import known_ways, register_cacheable_engine
-from workflows.core.calendar import end_of, read_period
-from workflows.core.form_values import as_day
-from workflows.install import deploy_definitions, open_with
-from workflows.plans.consultation.parties import Party
 
 __all__ = ["known_ways"]
 ROLES = (

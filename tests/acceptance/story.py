@@ -9,21 +9,21 @@ from pathlib import Path
 
 from sqlalchemy import func, select
 
-from engine import Actor, ProcessEngine, Task
+from saanphaen.engine import Actor, ProcessEngine, Task
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.core.form_values import mapping, text
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.documents.render_job import FormRenderer
+from saanphaen.workflows.plans.editions.required_files import UNIT_DECISION_STEPS
+from saanphaen.workflows.plans.models import Decision, Document
+from saanphaen.workflows.plans.rules.steps import usual_calendar
+from saanphaen.workflows.plans.schedule.cycles import NewCycle, UnitOfCycle
+from saanphaen.workflows.plans.states import CycleKind, FileRole, PlanLevel
+from saanphaen.workflows.simulation.replay.scenes import ALL_PLAN_FILES
 from tests.support.clock import ManualClock
 from tests.support.participation.answers import answer_all, with_effects
 from tests.support.participation.comment_period import assume_meeting_day_over
 from tests.support.speedups.scenario_cache import cached_scenario_step
-from workflows.core.files.store import DirectoryStore
-from workflows.core.form_values import mapping, text
-from workflows.plans import commands
-from workflows.plans.documents.render_job import FormRenderer
-from workflows.plans.editions.required_files import UNIT_DECISION_STEPS
-from workflows.plans.models import Decision, Document
-from workflows.plans.rules.steps import usual_calendar
-from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle
-from workflows.plans.states import CycleKind, FileRole, PlanLevel
-from workflows.simulation.replay.scenes import ALL_PLAN_FILES
 
 A_PDF = b"%PDF-1.7\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
 NESDC = Actor("nesdc-officer", "สศช.")

@@ -8,11 +8,10 @@ from pathlib import Path
 
 import pytest
 
-import web
-import workflows
-from workflows import install
-from workflows.core.hooks import Hook
-from workflows.core.ordering import Ordered, in_order
+from saanphaen import web, workflows
+from saanphaen.workflows import install
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.core.ordering import Ordered, in_order
 
 SOURCES = [path.read_text(encoding="utf-8") for path in Path(workflows.__file__).parent.rglob("*.py")]
 

@@ -6,9 +6,9 @@ import re
 
 import pytest
 
+from saanphaen.web.core.http.assets import DIST, manifest
 from tests.support.environment.repository import ROOT
 from tests.support.pages import browser_features as features
-from web.core.http.assets import DIST, manifest
 
 WEB = ROOT / "web"
 # Each table names features that a supported browser lacks. A new entry needs a fallback, or must be harmless.

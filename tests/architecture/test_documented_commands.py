@@ -5,8 +5,8 @@ import re
 import click
 import pytest
 
+from saanphaen.web.cli import cli
 from tests.support.environment.manual import PAGES, ROOT, blocks, is_python
-from web.cli import cli
 
 # A program is called at the start of a line, after a shell operator, or through a wrapper such as sudo.
 CALL = r"(?:^|[;&|(]|\$ |ExecStart=|\bsudo(?: -u \S+)? |(?:[\d*/,-]+ ){5})\s*(?:\w+=\S+ )*(?:\S*bin/)?%s ([^;&|)#>]*)"

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from web.release.translations import catalogue_files, read_catalogue
+from saanphaen.web.release.translations import catalogue_files, read_catalogue
 
 EMAILS = Path(__file__).resolve().parents[2] / "web" / "notifications" / "texts"
 PLACEHOLDER = re.compile(r"\{\w+\}|%\(\w+\)[sd]")

@@ -39,7 +39,7 @@ def test_every_path_is_there() -> None:
 
 def test_every_module_of_the_recipes_is_there() -> None:
     recipes = " ".join(text for page, text in PAGES.items() if page.parent.name == "recipes")
-    named = set(re.findall(r"(?:`|-m )((?:workflows|web)(?:\.\w+)+)", recipes))
+    named = set(re.findall(r"(?:`|-m )saanphaen\.((?:workflows|web)(?:\.\w+)+)", recipes))
 
     assert named
     assert {name for name in named if not _is_module(name)} == set()

@@ -2,20 +2,20 @@
 
 from importlib import import_module
 
+from saanphaen.web.imports.importer import IMPORTERS
+from saanphaen.workflows.imports.models import ImportKind
 from tests.support.environment.repository import files_with
-from web.imports.importer import IMPORTERS
-from workflows.imports.models import ImportKind
 
 
 def test_every_kind_has_an_importer():
     for path in files_with(r"\(.*Importer\):", "py"):
-        import_module(f"web.{path.removesuffix('.py').replace('/', '.')}")
+        import_module(f"saanphaen.web.{path.removesuffix('.py').replace('/', '.')}")
 
     assert set(IMPORTERS) == set(ImportKind)
 
 
 def test_only_the_flow_reads_an_uploaded_list():
-    readers = files_with(r"from workflows\.(\w+\.)*(import|readers?\b|\w+_reader\b)", "py")
+    readers = files_with(r"from saanphaen\.workflows\.(\w+\.)*(import|readers?\b|\w+_reader\b)", "py")
 
     assert set(files_with(r"request\.files", "py")) & set(readers) == {"imports/flow.py"}
 

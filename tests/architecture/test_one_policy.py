@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from workflows.organization.roles import ROLES
+from saanphaen.workflows.organization.roles import ROLES
 
 WEB = Path(__file__).resolve().parents[2] / "web"
 OF_THE_POLICY = {"ADMIN", "ADMINISTRATOR", "AUDITOR", "CYCLE_MANAGER", "CYCLE_DESK", "HEADS", "DECIDING_ROLES"}

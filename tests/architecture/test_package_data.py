@@ -33,7 +33,7 @@ def test_every_file_of_the_packages_is_packed() -> None:
     ]
 
     assert missing == []
-    assert setup["package-data"]["web"] == ["static/dist/*"]  # built, so that git does not know it
+    assert setup["package-data"]["saanphaen.web"] == ["static/dist/*"]  # built, so that git does not know it
 
 
 def test_every_imported_package_is_declared_with_bounds():
@@ -52,7 +52,7 @@ def test_every_imported_package_is_declared_with_bounds():
         *unshipped,
     ]
     statements = subprocess.run(search, cwd=ROOT, capture_output=True, check=True, text=True).stdout
-    own = {"engine", "workflows", "web", "migrations", "saanphaen", "saanphaen_migrations", "_typeshed"}
+    own = {"saanphaen", "_typeshed"}
     imported = set(re.findall(r"^ *\w+ (\w+)", statements, re.MULTILINE)) - sys.stdlib_module_names - own
     providers = packages_distributions()
 

@@ -4,10 +4,10 @@ from dataclasses import fields
 
 import pytest
 
-from web.core.config.settings import Settings, read_setting
-from web.release.parts import ROOT
-from web.release.reference import pages, settings, sources, what_may_change
-from workflows.core.process_ids import SHIPPED
+from saanphaen.web.core.config.settings import Settings, read_setting
+from saanphaen.web.release.parts import ROOT
+from saanphaen.web.release.reference import pages, settings, sources, what_may_change
+from saanphaen.workflows.core.process_ids import SHIPPED
 
 START = "<!-- make reference: roles -->\n"
 END = "<!-- end of generated text -->\n"

@@ -1,6 +1,6 @@
 """`make check` lints and type-checks new JavaScript files, and leaves the older ones alone."""
 
-from web.release.script_checks import check_scripts
+from saanphaen.web.release.script_checks import check_scripts
 
 OLDER_SCRIPT = "export function twice(value) { var unused; return value + value; }\n"
 NEW_SCRIPT = """// @ts-check

@@ -8,13 +8,13 @@ from pathlib import Path
 import pytest
 from lxml import etree
 
-from engine.validation import Known, validate
-from web.core.task_forms import parse_form
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.install import rules
-from workflows.plans.commands import RESCHEDULED_MESSAGE
-from workflows.plans.process.join_open_cycle import PLANS_JOINED, UNITS_JOINED
-from workflows.processes.definitions import bundle, stages
+from saanphaen.engine.validation import Known, validate
+from saanphaen.web.core.task_forms import parse_form
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.install import rules
+from saanphaen.workflows.plans.commands import RESCHEDULED_MESSAGE
+from saanphaen.workflows.plans.process.join_open_cycle import PLANS_JOINED, UNITS_JOINED
+from saanphaen.workflows.processes.definitions import bundle, stages
 
 FOLDER = Path(__file__).resolve().parents[2] / "workflows" / "processes" / "definitions"
 BPMN = "{http://www.omg.org/spec/BPMN/20100524/MODEL}"

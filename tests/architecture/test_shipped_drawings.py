@@ -8,15 +8,15 @@ from itertools import combinations, pairwise
 import pytest
 from lxml import etree
 
-from engine import DiagramSteps
-from engine.bpmn.layout.board import Board
-from engine.bpmn.layout.drawing import DiagramShape
-from engine.bpmn.layout.routes import segment_crosses_shape
+from saanphaen.engine import DiagramSteps
+from saanphaen.engine.bpmn.layout.board import Board
+from saanphaen.engine.bpmn.layout.drawing import DiagramShape
+from saanphaen.engine.bpmn.layout.routes import segment_crosses_shape
+from saanphaen.web.core.display.diagrams import steps_of
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.stages import divide_into_stages
 from tests.support.processes.drawings import board_of, crossings, faults, grown
-from web.core.display.diagrams import steps_of
-from workflows.core.process_ids import SHIPPED
-from workflows.processes.definitions import bundle
-from workflows.processes.stages import divide_into_stages
 
 STAGE_WIDTH, STAGE_HEIGHT = 1100, 750
 CROSSINGS = {"provincial-plan": 2, "cluster-plan": 2, "action-plan": 1}

@@ -58,7 +58,7 @@ def test_each_form_of_import_is_detected(source):
     [
         "from tests.support.web import Browser\n\n\ndef test_page(): ...",
         "from tests.support.plans import latest_edition",
-        "import web.processes.test_runs.views",
+        "import saanphaen.web.processes.test_runs.views",
     ],
 )
 def test_other_imports_are_allowed(source):

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
 
-from web.release.translations import catalogue_files, read_catalogue
+from saanphaen.web.release.translations import catalogue_files, read_catalogue
 
 ROOT = Path(__file__).resolve().parents[2]
 SHIPPED = (

@@ -7,34 +7,34 @@ from functools import cache
 import pytest
 from sqlalchemy import select
 
-from engine import SYSTEM, Actor, Base, NotAuthorized, RepairAct, RepairPlan, RepairStep
-from tests.support.clock import ManualClock
-from tests.support.engine.bpmn import process
-from tests.support.environment.repository import ROOT
-from tests.support.organization.approval_cases import CASES, PLANNER
-from tests.support.security.permissions import A_FORM
-from workflows import install
-from workflows.organization.approvals import changes
-from workflows.organization.approvals.commands import COMMANDS_BY_KIND, Command
-from workflows.organization.approvals.differences import read_differences, text, write_differences
-from workflows.organization.approvals.lifecycle import RequestOutdated, as_requester
-from workflows.organization.safeguards.two_person_rule import (
+from saanphaen.engine import SYSTEM, Actor, Base, NotAuthorized, RepairAct, RepairPlan, RepairStep
+from saanphaen.workflows import install
+from saanphaen.workflows.organization.approvals import changes
+from saanphaen.workflows.organization.approvals.commands import COMMANDS_BY_KIND, Command
+from saanphaen.workflows.organization.approvals.differences import read_differences, text, write_differences
+from saanphaen.workflows.organization.approvals.lifecycle import RequestOutdated, as_requester
+from saanphaen.workflows.organization.safeguards.two_person_rule import (
     ALWAYS_TWO_PERSON,
     TWO_PERSON_DEFAULTS,
     SecondPersonNeeded,
     actions_needing_approval,
     save_rule,
 )
-from workflows.simulation.replay import people
+from saanphaen.workflows.simulation.replay import people
+from tests.support.clock import ManualClock
+from tests.support.engine.bpmn import process
+from tests.support.environment.repository import ROOT
+from tests.support.organization.approval_cases import CASES, PLANNER
+from tests.support.security.permissions import A_FORM
 
 FIRST, SECOND = Actor("demo-th-system-admin"), Actor("demo-th-second-admin")
 each_case = pytest.mark.parametrize(("action", "build"), CASES, ids=[action for action, _ in CASES])
 INDIRECTLY_GUARDED = {
-    ("workflows.core.calendar.commands", "change_calendar"),
-    ("workflows.core.calendar.commands", "add_holidays"),
-    ("workflows.core.calendar.commands", "withdraw_holiday"),
-    ("workflows.deadlines.recalculation.commands", "announce"),
-    ("workflows.organization.safeguards.two_person_rule", "save_rule"),
+    ("saanphaen.workflows.core.calendar.commands", "change_calendar"),
+    ("saanphaen.workflows.core.calendar.commands", "add_holidays"),
+    ("saanphaen.workflows.core.calendar.commands", "withdraw_holiday"),
+    ("saanphaen.workflows.deadlines.recalculation.commands", "announce"),
+    ("saanphaen.workflows.organization.safeguards.two_person_rule", "save_rule"),
 }
 OVERWRITE_NOTHING = {
     "paper_correction": "It only adds a note.",
@@ -156,7 +156,10 @@ def sources():
     paths = (
         path for top in ("web", "workflows") for path in (ROOT / top).rglob("*.py") if "frontend" not in path.parts
     )
-    return {".".join(path.relative_to(ROOT).with_suffix("").parts): path.read_text("utf-8") for path in paths}
+    return {
+        ".".join(("saanphaen", *path.relative_to(ROOT).with_suffix("").parts)): path.read_text("utf-8")
+        for path in paths
+    }
 
 
 def uses(source, functions):
@@ -198,7 +201,8 @@ def test_web_code_reaches_guarded_writes_only_from_commands():
     found = {
         module: names
         for module, source in sources().items()
-        if module.startswith("web.") and not module.startswith(("web.cli.", "web.simulation.demo."))
+        if module.startswith("saanphaen.web.")
+        and not module.startswith(("saanphaen.web.cli.", "saanphaen.web.simulation.demo."))
         if "def apply(self, uow" not in source and (names := uses(source, guarded_writes()))
     }
 
@@ -208,9 +212,9 @@ def test_web_code_reaches_guarded_writes_only_from_commands():
 @pytest.mark.parametrize(
     "source",
     [
-        "from workflows.deadlines.due_dates.escalation_policy_changes import save_escalation_policy as save",
-        "from workflows.plans.documents import form_versions\nform_versions.add_version()",
-        "import workflows.deadlines.recalculation\nworkflows.deadlines.recalculation.announce()",
+        "from saanphaen.workflows.deadlines.due_dates.escalation_policy_changes import save_escalation_policy as save",
+        "from saanphaen.workflows.plans.documents import form_versions\nform_versions.add_version()",
+        "import saanphaen.workflows.deadlines.recalculation\nsaanphaen.workflows.deadlines.recalculation.announce()",
     ],
 )
 def test_the_search_finds_a_direct_write(source):
@@ -221,7 +225,10 @@ def test_only_the_approval_mechanism_opens_the_guards():
     opening = {
         module
         for module, source in sources().items()
-        if uses(source, {("workflows.core.database.running_command", "applying_command")})
+        if uses(source, {("saanphaen.workflows.core.database.running_command", "applying_command")})
     }
 
-    assert opening == {"workflows.organization.approvals.changes", "workflows.organization.approvals.differences"}
+    assert opening == {
+        "saanphaen.workflows.organization.approvals.changes",
+        "saanphaen.workflows.organization.approvals.differences",
+    }

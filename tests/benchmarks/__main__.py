@@ -3,8 +3,8 @@
 import gc
 import logging
 
+from saanphaen.web.cli import GC_THRESHOLD
 from tests.benchmarks.command import command
-from web.cli import GC_THRESHOLD
 
 if __name__ == "__main__":
     # The measured code runs under the same conditions as in the `saanphaen` command.

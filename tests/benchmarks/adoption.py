@@ -10,6 +10,12 @@ from collections.abc import Iterator
 from contextlib import closing
 from functools import partial
 
+from saanphaen.workflows.core.fiscal_years import to_common_year
+from saanphaen.workflows.organization.approvals.requests import run_as_operator
+from saanphaen.workflows.plans.content.imports.lines import ListKind
+from saanphaen.workflows.plans.registration.commands import RegisterPlan
+from saanphaen.workflows.plans.registration.lists import ListFile, read_lists
+from saanphaen.workflows.plans.registration.period import FiscalYearRange
 from tests.benchmarks.measuring import (
     database_and_folder,
 )
@@ -17,12 +23,6 @@ from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
 from tests.benchmarks.timing import Timings
 from tests.support.plans.paper_records import LoneOffice, ago, decided
-from workflows.core.fiscal_years import to_common_year
-from workflows.organization.approvals.requests import run_as_operator
-from workflows.plans.content.imports.lines import ListKind
-from workflows.plans.registration.commands import RegisterPlan
-from workflows.plans.registration.lists import ListFile, read_lists
-from workflows.plans.registration.period import FiscalYearRange
 
 ROUNDS = 5
 

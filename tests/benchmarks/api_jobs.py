@@ -96,7 +96,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
         settings = {f"SAANPHAEN_{name}": str(value) for name, value in values.items()}
         prepare(engine, [UNIT], 0)
         api = Api(SimpleNamespace(engine=engine))
-        command = ("web.cli", "serve", "--workers", "1", "--with-parent")
+        command = ("saanphaen.web.cli", "serve", "--workers", "1", "--with-parent")
         with serve_module(command, settings, "/healthz", processes=1) as server:
             yield run.row("api-jobs", _jobs_per_second(api, server.port), unit="/s")
             for open_polls in (0, POLLS):

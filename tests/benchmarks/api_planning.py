@@ -9,6 +9,8 @@ from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import replace
 
+from saanphaen.web import create_app
+from saanphaen.web.core.display.people_directory import OrganizationDirectory
 from tests.benchmarks.evaluation import fill
 from tests.benchmarks.measuring import (
     as_in_production,
@@ -20,8 +22,6 @@ from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
 from tests.support.api.client import Api
 from tests.support.plans.paper_records import LoneOffice
-from web import create_app
-from web.core.display.people_directory import OrganizationDirectory
 
 PAGE_SIZE = 100
 

@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web.cli.exit_process import unwind_when_terminated
-from web.cli.output import print_as_json, print_line, print_table, step_progress
+from saanphaen.web.cli.exit_process import unwind_when_terminated
+from saanphaen.web.cli.output import print_as_json, print_line, print_table, step_progress
 
 if TYPE_CHECKING:
     from tests.benchmarks.rows import Measurement

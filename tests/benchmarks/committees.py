@@ -7,6 +7,10 @@ from collections.abc import Iterator
 from contextlib import closing
 from http import HTTPStatus
 
+from saanphaen.workflows.participation.committees.agenda import add_free_item
+from saanphaen.workflows.participation.committees.quorum_and_votes import Rules
+from saanphaen.workflows.participation.committees.resolutions import Attendance, record_attendance
+from saanphaen.workflows.participation.committees.seats import save_committee
 from tests.benchmarks.measuring import (
     database_and_folder,
     latency_rows,
@@ -16,10 +20,6 @@ from tests.benchmarks.measuring import (
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
 from tests.support.participation.committees import SIX_SEATS, MeetingInSession, make_packs, office_with_matters
-from workflows.participation.committees.agenda import add_free_item
-from workflows.participation.committees.quorum_and_votes import Rules
-from workflows.participation.committees.resolutions import Attendance, record_attendance
-from workflows.participation.committees.seats import save_committee
 
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:

@@ -14,7 +14,19 @@ from decimal import Decimal
 from geothai import districts
 from sqlalchemy import func, select
 
-from engine import SYSTEM, ProcessEngine
+from saanphaen.engine import SYSTEM, ProcessEngine
+from saanphaen.web.organization.accounts.demo import create_demo_accounts
+from saanphaen.workflows.core.province_table import province_rows
+from saanphaen.workflows.data.imports.applying import compare
+from saanphaen.workflows.data.imports.jobs import ImportRunner, start_import
+from saanphaen.workflows.data.imports.reading import DataOptions, read_file
+from saanphaen.workflows.data.models import Measure, SeriesValue
+from saanphaen.workflows.data.observations import Observation, ObservationOrigin
+from saanphaen.workflows.data.recording import record
+from saanphaen.workflows.data.states import Channel
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.store import add_import, outcome_of
+from saanphaen.workflows.organization.geography import NATION, clusters, provinces, regions
 from tests.benchmarks.insight import NOW, load_demo
 from tests.benchmarks.measuring import (
     as_in_production,
@@ -26,18 +38,6 @@ from tests.benchmarks.measuring import (
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
 from tests.support.product import Product
-from web.organization.accounts.demo import create_demo_accounts
-from workflows.core.province_table import province_rows
-from workflows.data.imports.applying import compare
-from workflows.data.imports.jobs import ImportRunner, start_import
-from workflows.data.imports.reading import DataOptions, read_file
-from workflows.data.models import Measure, SeriesValue
-from workflows.data.observations import Observation, ObservationOrigin
-from workflows.data.recording import record
-from workflows.data.states import Channel
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.store import add_import, outcome_of
-from workflows.organization.geography import NATION, clusters, provinces, regions
 
 CATALOGUE = "TH-52"
 MEASURES = 100

@@ -6,15 +6,15 @@ import time
 from collections.abc import Iterator
 from contextlib import closing
 
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.deadlines.impact.impact import draft_impact
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.processes.contracts import shipped_process
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.step_edits import NewStep, insert_step
 from tests.benchmarks.measuring import database_and_folder
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.deadlines.impact.impact import draft_impact
-from workflows.install import open_engine
-from workflows.processes.contracts import shipped_process
-from workflows.processes.definitions import bundle
-from workflows.processes.step_edits import NewStep, insert_step
 
 _OWN_RULE = b"if unit = &quot;TH-52&quot; then &quot;working-days:60&quot; else &quot;working-days:1&quot;"
 

@@ -8,6 +8,10 @@ from collections.abc import Iterator
 from contextlib import closing
 from http import HTTPStatus
 
+from saanphaen.workflows.budget.evaluation.commands import conclude_evaluation
+from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow
+from saanphaen.workflows.budget.monitoring.reports.recording import NewReport, record_reports
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
 from tests.benchmarks.measuring import (
     as_in_production,
     database_and_folder,
@@ -20,10 +24,6 @@ from tests.benchmarks.run import BenchmarkRun
 from tests.support.budget.evaluation import PLAN, YEAR, register_old_plan
 from tests.support.budget.ledger import funded_year
 from tests.support.plans.paper_records import LoneOffice
-from workflows.budget.evaluation.commands import conclude_evaluation
-from workflows.budget.ledger.years import ActivityRow, ProjectRow
-from workflows.budget.monitoring.reports.recording import NewReport, record_reports
-from workflows.core.fiscal_years import to_buddhist_year
 
 
 def fill(office: LoneOffice) -> None:

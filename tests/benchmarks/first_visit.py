@@ -19,6 +19,7 @@ import psutil
 import requests
 from lxml import html
 
+from saanphaen.web.simulation.demo.people import ADMINISTRATOR, GOVERNOR, MINISTRY, PLANNER
 from tests.benchmarks.application.memory import measure_worker_memory
 from tests.benchmarks.measuring import latency_rows
 from tests.benchmarks.rows import Measurement
@@ -26,7 +27,6 @@ from tests.benchmarks.run import BenchmarkRun
 from tests.benchmarks.served import NotServed
 from tests.benchmarks.timing import Timings
 from tests.support.simulation.demo import running_demo
-from web.simulation.demo.people import ADMINISTRATOR, GOVERNOR, MINISTRY, PLANNER
 
 STARTS = 3
 REQUESTS = 20

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from contextlib import closing
 from urllib.parse import urlencode
 
+from saanphaen.workflows.simulation.replay.people import agency_position
 from tests.benchmarks.engine.storage import table_sizes
 from tests.benchmarks.measuring import as_in_production, database_and_folder, latency_rows, time_page
 from tests.benchmarks.monitoring_data import ALL_UNITS
@@ -13,7 +14,6 @@ from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
 from tests.benchmarks.search_data import build
 from tests.support.product import Product
-from workflows.simulation.replay.people import agency_position
 
 POSITIONS = {
     "planner": "province_strategy@TH-52",

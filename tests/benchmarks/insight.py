@@ -18,7 +18,17 @@ from unittest.mock import patch
 
 from sqlalchemy import text
 
-from engine import Cache
+from saanphaen.engine import Cache
+from saanphaen.web.organization.accounts.demo import create_demo_accounts
+from saanphaen.web.simulation.demo.people import ADMINISTRATOR
+from saanphaen.web.simulation.demo.sample_proposal import add_sample_proposal
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.deadlines import analytics
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.plans.documents import print_data
+from saanphaen.workflows.simulation.demo import build
+from saanphaen.workflows.simulation.replay.clock import ScriptClock
+from saanphaen.workflows.simulation.replay.script import at
 from tests.benchmarks.insight_history import fill
 from tests.benchmarks.measuring import (
     database_and_folder,
@@ -30,16 +40,6 @@ from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
 from tests.benchmarks.workloads.bulk import run_maintenance
 from tests.support.product import Product
-from web.organization.accounts.demo import create_demo_accounts
-from web.simulation.demo.people import ADMINISTRATOR
-from web.simulation.demo.sample_proposal import add_sample_proposal
-from workflows.core.files.store import DirectoryStore
-from workflows.deadlines import analytics
-from workflows.install import open_engine
-from workflows.plans.documents import print_data
-from workflows.simulation.demo import build
-from workflows.simulation.replay.clock import ScriptClock
-from workflows.simulation.replay.script import at
 
 NOW = at("2026-12-21")
 REQUESTS = 20
@@ -57,7 +57,7 @@ def _empty_caches() -> None:
     for cache in gc.get_objects():
         if type(cache) is Cache:
             cache._values.clear()
-        elif type(cache) is CACHED_FUNCTION and cache.__module__.partition(".")[0] in {"engine", "workflows", "web"}:
+        elif type(cache) is CACHED_FUNCTION and cache.__module__.startswith("saanphaen."):
             cache.cache_clear()
 
 

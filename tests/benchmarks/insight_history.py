@@ -16,11 +16,11 @@ from typing import Any
 
 from sqlalchemy import Connection, Table, func, insert, select, text
 
-from engine import Base, ProcessEngine
-from workflows.organization.geography import clusters, provinces
-from workflows.simulation.demo import build
-from workflows.simulation.replay import fy2570
-from workflows.simulation.replay.people import NU1, PROVINCES
+from saanphaen.engine import Base, ProcessEngine
+from saanphaen.workflows.organization.geography import clusters, provinces
+from saanphaen.workflows.simulation.demo import build
+from saanphaen.workflows.simulation.replay import fy2570
+from saanphaen.workflows.simulation.replay.people import NU1, PROVINCES
 
 Record = dict[str, Any]
 

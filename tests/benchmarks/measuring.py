@@ -15,10 +15,10 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
+from saanphaen.web.cli.serve.processes import tune_collector
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
 from tests.benchmarks.workloads.bulk import run_maintenance
-from web.cli.serve.processes import tune_collector
 
 
 @contextmanager

@@ -13,18 +13,18 @@ from typing import Any
 
 from sqlalchemy import insert, select
 
-from engine import SYSTEM, ProcessEngine, UnitOfWork
+from saanphaen.engine import SYSTEM, ProcessEngine, UnitOfWork
+from saanphaen.workflows.budget.ledger.command_support import audit_columns
+from saanphaen.workflows.budget.ledger.models import LedgerStatement, Share, StatementLine
+from saanphaen.workflows.budget.ledger.states import ScreeningOutcome
+from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow, activities_of, open_year, set_screening
+from saanphaen.workflows.budget.monitoring.national.commands import record_report
+from saanphaen.workflows.budget.monitoring.national.figures import SpendingFigures
+from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.fiscal_years import fiscal_month_end, fiscal_year
+from saanphaen.workflows.organization.geography import clusters, provinces
 from tests.support.budget.ledger import MILLION
-from workflows.budget.ledger.command_support import audit_columns
-from workflows.budget.ledger.models import LedgerStatement, Share, StatementLine
-from workflows.budget.ledger.states import ScreeningOutcome
-from workflows.budget.ledger.years import ActivityRow, ProjectRow, activities_of, open_year, set_screening
-from workflows.budget.monitoring.national.commands import record_report
-from workflows.budget.monitoring.national.figures import SpendingFigures
-from workflows.budget.monitoring.reports.models import ProgressReport
-from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import fiscal_month_end, fiscal_year
-from workflows.organization.geography import clusters, provinces
 
 ALL_UNITS = (*provinces(), *clusters())
 PROJECTS = 25

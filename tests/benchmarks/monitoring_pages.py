@@ -10,6 +10,9 @@ from contextlib import closing
 
 from sqlalchemy import select
 
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress
+from saanphaen.workflows.budget.monitoring.signals.recompute import recompute_signals
 from tests.benchmarks.measuring import (
     as_in_production,
     database_and_folder,
@@ -20,9 +23,6 @@ from tests.benchmarks.monitoring_data import ALL_UNITS, build
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
 from tests.support.product import Product
-from workflows.budget.ledger.models import YearProject
-from workflows.budget.monitoring.releases.commands import publish_year_progress
-from workflows.budget.monitoring.signals.recompute import recompute_signals
 
 MORNING = "2026-09-15T09:00:00+07:00"  # late in a fiscal year, when it has the most rows
 REQUESTS = 100

@@ -24,6 +24,12 @@ from zipfile import ZipFile
 import psutil
 from lxml import etree, html
 
+from saanphaen.web.cli.serve.processes import tune_collector
+from saanphaen.workflows.organization.geography import cluster_of
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Issue, Project
+from saanphaen.workflows.plans.content.objects.tree import Item, ObjectOrigin
+from saanphaen.workflows.plans.content.objects.values import Alignment, Kind, Link, Money, Party, Place
+from saanphaen.workflows.plans.references.shipped import shipped_trees
 from tests.benchmarks.measuring import as_in_production, database_and_folder
 from tests.benchmarks.monitoring_data import ALL_UNITS
 from tests.benchmarks.rows import Measurement
@@ -31,12 +37,6 @@ from tests.benchmarks.run import BenchmarkRun
 from tests.benchmarks.workloads.content_plans import random_project_name
 from tests.support.plans.submitted_content import submit_content
 from tests.support.product import NESDC, Product
-from web.cli.serve.processes import tune_collector
-from workflows.organization.geography import cluster_of
-from workflows.plans.content.objects.kinds import Activity, Body, Issue, Project
-from workflows.plans.content.objects.tree import Item, ObjectOrigin
-from workflows.plans.content.objects.values import Alignment, Kind, Link, Money, Party, Place
-from workflows.plans.references.shipped import shipped_trees
 
 _FUNDERS = {"งบจังหวัด": "Province", "งบกลุ่มจังหวัด": "Cluster", "กรมชลประทาน": "Ministries", "อบจ.": "Other funders"}
 _STRATEGIES = list(shipped_trees()["strategy"].nodes.values())

@@ -17,7 +17,17 @@ from typing import Any
 from PIL import Image
 from pypdf import PdfReader
 
-from engine import UnitOfWork
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.workflows.core.files.reencoding import reencode
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind
+from saanphaen.workflows.core.richtext.blocks import Run as TextRun
+from saanphaen.workflows.core.richtext.grid import build_table
+from saanphaen.workflows.plans.content import commands, queries
+from saanphaen.workflows.plans.content.objects.kinds import Section
+from saanphaen.workflows.plans.content.storage.images import add_image
+from saanphaen.workflows.plans.documents.book_jobs import BookRenderer, find_book_job
+from saanphaen.workflows.plans.seals.verification import read_seal
 from tests.benchmarks.measuring import (
     database_and_folder,
     seconds_since,
@@ -28,16 +38,6 @@ from tests.support.plans.drafting import LAMPANG, bring_to_draft
 from tests.support.plans.rich_chapter import numbered, paragraph
 from tests.support.plans.seals import bring_to_signature, seal_of, sign_plan
 from tests.support.product import Product
-from web.core.composition import EXTENSION
-from workflows.core.files.reencoding import reencode
-from workflows.core.richtext.blocks import Block, BlockKind
-from workflows.core.richtext.blocks import Run as TextRun
-from workflows.core.richtext.grid import build_table
-from workflows.plans.content import commands, queries
-from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.storage.images import add_image
-from workflows.plans.documents.book_jobs import BookRenderer, find_book_job
-from workflows.plans.seals.verification import read_seal
 
 PAGES_PER_CHAPTER = 15
 CHAPTERS = 20  # each with three tables and two images

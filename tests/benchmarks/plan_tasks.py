@@ -19,6 +19,14 @@ from dataclasses import replace
 from typing import Any
 from unittest.mock import patch
 
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.workflows.plans.commands import attach_file
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
+from saanphaen.workflows.plans.documents import print_data
+from saanphaen.workflows.plans.documents.render_job import FormRenderer
+from saanphaen.workflows.simulation.replay.player import sample_pdf
+from saanphaen.workflows.simulation.replay.scenes import FILES_WITHOUT_FORMS
 from tests.benchmarks.measuring import (
     as_in_production,
     database_and_folder,
@@ -30,14 +38,6 @@ from tests.benchmarks.workloads import content_plans
 from tests.benchmarks.workloads.bulk import run_maintenance
 from tests.support.pages.form_users import FormUsers
 from tests.support.product import Product
-from web.core.composition import EXTENSION
-from workflows.plans.commands import attach_file
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.storage.working_copy import edit_working_copy
-from workflows.plans.documents import print_data
-from workflows.plans.documents.render_job import FormRenderer
-from workflows.simulation.replay.player import sample_pdf
-from workflows.simulation.replay.scenes import FILES_WITHOUT_FORMS
 
 PROJECTS = 150
 PLANS = 20

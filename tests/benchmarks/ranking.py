@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from contextlib import closing
 from typing import Any
 
+from saanphaen.workflows.organization.geography import clusters, provinces
 from tests.benchmarks.measuring import (
     as_in_production,
     database_and_folder,
@@ -19,7 +20,6 @@ from tests.benchmarks.run import BenchmarkRun
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ranking import MILLION, add_projects, submit_cycle
 from tests.support.web import token_of
-from workflows.organization.geography import clusters, provinces
 
 PROJECTS = 500
 NATIONAL = 2200

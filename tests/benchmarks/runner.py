@@ -50,7 +50,7 @@ class BenchmarkRunner:
                 if server is not None:
                     self.stores.append(server)
             # Logging for each instance would be included in the measured time.
-            engine_logger = logging.getLogger("engine")
+            engine_logger = logging.getLogger("saanphaen.engine")
             stack.callback(engine_logger.setLevel, engine_logger.level)
             engine_logger.setLevel(logging.ERROR)
             stack.callback(structlog.configure, wrapper_class=structlog.get_config()["wrapper_class"])

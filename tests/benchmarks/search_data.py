@@ -15,16 +15,16 @@ from typing import Any
 
 from sqlalchemy import delete, insert, select, update
 
-from engine import Base, UnitOfWork
+from saanphaen.engine import Base, UnitOfWork
+from saanphaen.web.core.help import guide
+from saanphaen.workflows.core.search.indexing import build_index_row, insert_entries
+from saanphaen.workflows.core.search.models import SearchChange
+from saanphaen.workflows.core.search.sources import IndexableEntry
+from saanphaen.workflows.install import search_indexer
+from saanphaen.workflows.organization.directory.search_scope import unit_keywords
+from saanphaen.workflows.plans.models import Document, Edition
 from tests.benchmarks import monitoring_data
 from tests.support.product import Product
-from web.core.help import guide
-from workflows.core.search.indexing import build_index_row, insert_entries
-from workflows.core.search.models import SearchChange
-from workflows.core.search.sources import IndexableEntry
-from workflows.install import search_indexer
-from workflows.organization.directory.search_scope import unit_keywords
-from workflows.plans.models import Document, Edition
 
 _VERBS = ("พัฒนา", "ส่งเสริม", "ปรับปรุง", "ยกระดับ", "ฟื้นฟู")
 _TOPICS = ("แหล่งน้ำ", "ระบบชลประทาน", "การท่องเที่ยว", "อาชีพผู้สูงอายุ", "ถนน", "กาแฟ", "ป่าชุมชน", "ตลาด", "โรงเรียน")

@@ -22,7 +22,7 @@ from urllib.parse import urlencode
 import psutil
 from typing_extensions import override
 
-from web.core.config.settings_file import without_installation
+from saanphaen.web.core.config.settings_file import without_installation
 
 if TYPE_CHECKING:
     from werkzeug.test import Client
@@ -77,7 +77,15 @@ def serve_product(url: str, *, processes: int, threads: int = 8, proxies: int = 
             "SAANPHAEN_LOG_LEVEL": "WARNING",
             "SAANPHAEN_TRUSTED_PROXIES": str(proxies),
         }
-        command = ("web.cli", "serve", "--workers", str(processes), "--threads", str(threads), "--with-parent")
+        command = (
+            "saanphaen.web.cli",
+            "serve",
+            "--workers",
+            str(processes),
+            "--threads",
+            str(threads),
+            "--with-parent",
+        )
         with serve_module(command, settings, "/healthz", processes=processes) as server:
             yield server
 
@@ -265,11 +273,11 @@ class InProcessBrowser(Browser):
 @contextmanager
 def in_this_process(url: str) -> Iterator[Client]:
     """Create the application on a database, and yield a test client for it."""
-    from web import create_app
-    from web.core.config.settings import Settings
-    from web.core.display.people_directory import OrganizationDirectory
-    from web.core.runtime.logs import configure_logging
-    from workflows.install import open_engine
+    from saanphaen.web import create_app
+    from saanphaen.web.core.config.settings import Settings
+    from saanphaen.web.core.display.people_directory import OrganizationDirectory
+    from saanphaen.web.core.runtime.logs import configure_logging
+    from saanphaen.workflows.install import open_engine
 
     engine = open_engine(url)
     try:

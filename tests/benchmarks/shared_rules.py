@@ -8,16 +8,16 @@ from contextlib import closing
 from functools import partial
 from typing import Any
 
-from engine import Actor, ProcessEngine, UnitOfWork
+from saanphaen.engine import Actor, ProcessEngine, UnitOfWork
+from saanphaen.workflows import install
+from saanphaen.workflows.core.personal_data.masking import PUBLIC
+from saanphaen.workflows.organization.approvals import changes
+from saanphaen.workflows.simulation.replay import people
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
 from tests.benchmarks.timing import Timings
 from tests.support.clock import ManualClock
 from tests.support.organization.approval_cases import CASES
-from workflows import install
-from workflows.core.personal_data.masking import PUBLIC
-from workflows.organization.approvals import changes
-from workflows.simulation.replay import people
 
 ROUNDS = 5
 OPINION = "ขอเพิ่มงบฝายเป็น 10,800,000 บาท ในปี 2571 เพราะหน้าแล้งน้ำไม่พอใช้ ติดต่อ (053) 123-456 "

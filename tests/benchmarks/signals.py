@@ -10,7 +10,10 @@ from contextlib import closing
 
 from sqlalchemy import func, select, update
 
-from engine import SYSTEM, ProcessEngine
+from saanphaen.engine import SYSTEM, ProcessEngine
+from saanphaen.workflows import install
+from saanphaen.workflows.budget.monitoring.signals.models import SignalCheck, SignalItem
+from saanphaen.workflows.budget.monitoring.signals.recompute import RecomputeSignals
 from tests.benchmarks.measuring import (
     as_in_production,
 )
@@ -18,9 +21,6 @@ from tests.benchmarks.monitoring_data import ALL_UNITS, build
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
 from tests.support.clock import ManualClock
-from workflows import install
-from workflows.budget.monitoring.signals.models import SignalCheck, SignalItem
-from workflows.budget.monitoring.signals.recompute import RecomputeSignals
 
 RUNS = 3
 

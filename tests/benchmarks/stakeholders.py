@@ -7,6 +7,8 @@ import time
 from collections.abc import Iterator
 from contextlib import closing
 
+from saanphaen.workflows.participation.stakeholders.imports import MAX_ROWS
+from saanphaen.workflows.participation.stakeholders.queries import list_stakeholders
 from tests.benchmarks.measuring import (
     as_in_production,
     database_and_folder,
@@ -20,8 +22,6 @@ from tests.support.imports.list_files import workbook
 from tests.support.participation.stakeholders import HEAD
 from tests.support.participation.surveys import submit
 from tests.support.plans.paper_records import LoneOffice
-from workflows.participation.stakeholders.imports import MAX_ROWS
-from workflows.participation.stakeholders.queries import list_stakeholders
 
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:

@@ -12,7 +12,7 @@ from typing import Final, Protocol
 
 from sqlalchemy import text
 
-from engine import open_database, upgrade
+from saanphaen.engine import open_database, upgrade
 from tests.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 
 _SERVER_SETTINGS: Final = {"shared_buffers": "256MB", "max_wal_size": "4GB", "checkpoint_timeout": "15min"}
@@ -67,7 +67,7 @@ class SqliteStore:
         if self._template is None:
             path = self._folder / "template.db"
             engine = open_database(f"sqlite:///{path}")
-            upgrade(engine)
+            upgrade(engine, engine_only=False)
             engine.dispose()
             self._template = path
         return self._template

@@ -7,6 +7,7 @@ import time
 from collections.abc import Iterator
 from contextlib import closing
 
+from saanphaen.workflows.simulation.replay.participation.surveys import add_survey
 from tests.benchmarks.measuring import (
     as_in_production,
     database_and_folder,
@@ -18,7 +19,6 @@ from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
 from tests.support.participation.surveys import csv_file, form_rows, results_of, submit
 from tests.support.plans.paper_records import LoneOffice
-from workflows.simulation.replay.participation.surveys import add_survey
 
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import make_url
 
-from engine import open_database, upgrade
+from saanphaen.engine import open_database, upgrade
 
 if TYPE_CHECKING:
     from typing import LiteralString
@@ -43,7 +43,7 @@ class Postgres:
         """Create the template database, which has all tables, and return its URL."""
         self._execute_statement(f'CREATE DATABASE "{self._template}"')
         engine = open_database(self.url(self._template))
-        upgrade(engine)
+        upgrade(engine, engine_only=False)
         engine.dispose()
         return self.url(self._template)
 

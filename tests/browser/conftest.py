@@ -41,7 +41,7 @@ def prepared(sqlite_template: Path, tmp_path_factory: pytest.TempPathFactory) ->
 @pytest.fixture(autouse=True)
 def revalidate_public_pages(monkeypatch):
     """Tests share browser pages and one address, so a cached public page would show the previous test's data."""
-    monkeypatch.setattr(import_module("web.public.blueprint"), "CACHE_SECONDS", 0)
+    monkeypatch.setattr(import_module("saanphaen.web.public.blueprint"), "CACHE_SECONDS", 0)
 
 
 @pytest.fixture

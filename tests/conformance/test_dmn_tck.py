@@ -18,12 +18,12 @@ from zoneinfo import ZoneInfo
 import pytest
 from lxml import etree
 
-from engine.bpmn.limits import Limits
-from engine.decisions import DecisionFiles, decide, read_decisions
-from engine.decisions.model import Service
-from engine.feel import FeelError
-from engine.feel.moments import read_date, read_date_time, read_duration, read_time
-from engine.problems import Severity
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.decisions import DecisionFiles, decide, read_decisions
+from saanphaen.engine.decisions.model import Service
+from saanphaen.engine.feel import FeelError
+from saanphaen.engine.feel.moments import read_date, read_date_time, read_duration, read_time
+from saanphaen.engine.problems import Severity
 from tests.support.environment.reference_data import REFERENCE_FILES
 
 KIT = REFERENCE_FILES / "conformance" / "dmn-tck"

@@ -6,23 +6,23 @@ from contextlib import closing
 
 import pytest
 
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.imports import BudgetReader, apply_statement, stage_statements
+from saanphaen.workflows.budget.ledger.lines import load_statement_lines
+from saanphaen.workflows.budget.ledger.matching.commands import confirm_matches
+from saanphaen.workflows.budget.ledger.matching.groups import group_lines
+from saanphaen.workflows.budget.ledger.matching.pairing import LineChange, compare_statements
+from saanphaen.workflows.budget.ledger.matching.suggestions import load_match_targets
+from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow
+from saanphaen.workflows.budget.readers.budget.reader import read_budget
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.imports.models import ImportKind
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.reading import read_table
+from saanphaen.workflows.imports.store import add_import
 from tests.support.budget.ledger import funded_year
 from tests.support.environment.reference_data import files_or_skip
 from tests.support.product import Product
-from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.imports import BudgetReader, apply_statement, stage_statements
-from workflows.budget.ledger.lines import load_statement_lines
-from workflows.budget.ledger.matching.commands import confirm_matches
-from workflows.budget.ledger.matching.groups import group_lines
-from workflows.budget.ledger.matching.pairing import LineChange, compare_statements
-from workflows.budget.ledger.matching.suggestions import load_match_targets
-from workflows.budget.ledger.years import ActivityRow, ProjectRow
-from workflows.budget.readers.budget.reader import read_budget
-from workflows.core.calendar import day_of
-from workflows.imports.models import ImportKind
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.reading import read_table
-from workflows.imports.store import add_import
 
 # The bill does not name the activities behind its bundles and operating costs, so these are invented.
 UNNAMED = {

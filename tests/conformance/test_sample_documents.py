@@ -7,8 +7,8 @@ import json
 import pytest
 from click.testing import CliRunner
 
+from saanphaen.web.cli import cli
 from tests.support.environment.reference_data import REFERENCE_FILES
-from web.cli import cli
 
 SAMPLES = REFERENCE_FILES / "samples" / "documents"
 

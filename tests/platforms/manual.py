@@ -48,7 +48,7 @@ class Server:
         for folder in ("usr/local/bin", "var/backups", "etc/postgresql", "etc/saanphaen", "mnt/anchors"):
             (root / folder).mkdir(parents=True)
         self._add_program("systemctl", "true")
-        self._add_program("saanphaen", f'exec {sys.executable} -m web.cli --settings {self.settings} "$@"')
+        self._add_program("saanphaen", f'exec {sys.executable} -m saanphaen.web.cli --settings {self.settings} "$@"')
 
     def _add_program(self, name, command):
         path = self.root / "usr/local/bin" / name

@@ -16,7 +16,9 @@ import psycopg
 import pytest
 from sqlalchemy import make_url
 
-from engine import Actor, EngineError
+from saanphaen.engine import Actor, EngineError
+from saanphaen.web.cli.serve.application import make_application
+from saanphaen.workflows.core.errors import DomainError
 from tests.integration.administration.operations.conftest import Installation
 from tests.support.simulation.demo import demo_app
 from tests.support.web import new_browser
@@ -24,8 +26,6 @@ from tests.upgrades.build import RELEASES
 from tests.upgrades.conftest import MANIFESTS
 from tests.upgrades.office import Office
 from tests.upgrades.story import Stage
-from web.cli.serve.application import make_application
-from workflows.core.errors import DomainError
 
 DATABASES = sorted(RELEASES.glob("*/*.db.gz"))
 SCHEMA = """

@@ -10,16 +10,16 @@ from contextlib import closing
 
 import pytest
 
-from engine import SystemClock
+from saanphaen.engine import SystemClock
+from saanphaen.web.core.config.settings_file import read_file
+from saanphaen.workflows.core.calendar.local_time import BANGKOK
+from saanphaen.workflows.core.files.integrity import is_intact
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import PlanFile
+from saanphaen.workflows.plans.states import FileRole
 from tests.platforms.manual import blocks, debian_server
 from tests.support.budget.action_plans import ActionOffice
 from tests.upgrades.office import Office
-from web.core.config.settings_file import read_file
-from workflows.core.calendar.local_time import BANGKOK
-from workflows.core.files.integrity import is_intact
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import PlanFile
-from workflows.plans.states import FileRole
 
 PAGE = "backups.md"
 FILES_AND_ANCHORS = "3. Recover the files and check the audit log"

@@ -8,17 +8,17 @@ import time
 from collections import Counter
 from pathlib import Path
 
-from engine import ProcessEngine
+from saanphaen.engine import ProcessEngine
+from saanphaen.web import create_app
+from saanphaen.web.core.outbound.smtp import MAX_SUBMIT_TIME
+from saanphaen.web.notifications.delivery.channels import transports_of
+from saanphaen.web.notifications.delivery.worker import Courier
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.delivery.dispatch import LEASE
 from tests.support.clock import ManualClock
 from tests.support.notifications.sending import NotificationOffice
 from tests.support.servers.smtp_process import SmtpProcess, running_smtp_server
 from tests.support.web import OfficeDirectory
-from web import create_app
-from web.core.outbound.smtp import MAX_SUBMIT_TIME
-from web.notifications.delivery.channels import transports_of
-from web.notifications.delivery.worker import Courier
-from workflows.notifications.channels import Channel
-from workflows.notifications.delivery.dispatch import LEASE
 
 PEOPLE = 40
 KILLS = (4, 20)  # after how many messages

@@ -19,14 +19,14 @@ from rich.console import Console
 from rich.progress import BarColumn, MofNCompleteColumn, Progress, SpinnerColumn, TextColumn, TimeElapsedColumn
 from rich.table import Table
 
-from engine import ProcessEngine, SystemClock
+from saanphaen.engine import ProcessEngine, SystemClock
+from saanphaen.workflows.install import open_engine
 from tests.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 from tests.scale import planning, programs
 from tests.scale.cluster import Cluster, ClusterLayout, running_cluster
 from tests.scale.cpu import cpu_seconds_between, cpu_seconds_used
 from tests.scale.planner_load import PlannerLoad
 from tests.soak.harness.site import wait_for
-from workflows.install import open_engine
 
 Check = Callable[[Cluster, ProcessEngine, list[str]], str]
 SHAPES = [

@@ -12,9 +12,9 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from http import HTTPStatus
 
+from saanphaen.workflows.processes.contracts import shipped_process
 from tests.scale.planning import STEPS
 from tests.soak.harness.browser import Browser, HttpResponse, LineBroke
-from workflows.processes.contracts import shipped_process
 
 _ROW = re.compile(r'<a href="/tasks/(\d+)[^>]* data-task-link[^>]*>([^<]*)</a>')
 

@@ -6,23 +6,23 @@ import datetime as dt
 from contextlib import closing
 from typing import Final
 
-from engine import SYSTEM, ProcessEngine
+from saanphaen.engine import SYSTEM, ProcessEngine
+from saanphaen.web.organization.accounts import service
+from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.install import open_engine, search_indexer, units_for_cycle
+from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.organization.positions.appointments import appoint, register_person
+from saanphaen.workflows.organization.positions.capacities import holders_of
+from saanphaen.workflows.organization.roles import group
+from saanphaen.workflows.plans.commands import open_cycle
+from saanphaen.workflows.plans.rules.steps import usual_calendar
+from saanphaen.workflows.plans.schedule.cycles import NewCycle
+from saanphaen.workflows.plans.states import CycleKind
+from saanphaen.workflows.simulation.replay.fy2570 import NESDC
+from saanphaen.workflows.simulation.replay.people import office_holder
 from tests.soak.harness.diagrams import alarm
 from tests.soak.harness.staff import PASSWORD
-from web.organization.accounts import service
-from web.organization.accounts.credentials.password_hashing import hash_password
-from workflows.core.calendar import day_of
-from workflows.install import open_engine, search_indexer, units_for_cycle
-from workflows.organization.geography import provinces
-from workflows.organization.positions.appointments import appoint, register_person
-from workflows.organization.positions.capacities import holders_of
-from workflows.organization.roles import group
-from workflows.plans.commands import open_cycle
-from workflows.plans.rules.steps import usual_calendar
-from workflows.plans.schedule.cycles import NewCycle
-from workflows.plans.states import CycleKind
-from workflows.simulation.replay.fy2570 import NESDC
-from workflows.simulation.replay.people import office_holder
 
 STEPS: Final = {
     "work_plan": {"v:note": "ประชุมคณะทำงานทุกสัปดาห์", "v:questions": "ปัญหาและความต้องการของพื้นที่"},

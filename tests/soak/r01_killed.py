@@ -6,6 +6,7 @@ import time
 from dataclasses import dataclass
 from random import Random
 
+from saanphaen.workflows.install import open_engine
 from tests.soak.harness.diagrams import rework
 from tests.soak.harness.load import ResponseLog, SimulatedUsers
 from tests.soak.harness.oracle import Verdict, examine
@@ -14,7 +15,6 @@ from tests.soak.harness.site import Site, suppress_gone, wait_for
 from tests.soak.harness.staff import PLANNERS
 from tests.soak.harness.workspace import STORES, SoakWorkspace
 from tests.support.speedups.sampling import rounds
-from workflows.install import open_engine
 
 WHAT = "kill -9 under load"
 _WORK_BETWEEN = 4  # acknowledgements after each kill, so that every one meets people at work

@@ -10,7 +10,8 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from http import HTTPStatus
 
-from engine import SystemClock
+from saanphaen.engine import SystemClock
+from saanphaen.workflows.install import open_engine
 from tests.soak.harness.browser import Browser
 from tests.soak.harness.diagrams import alarm, one_step, provinces
 from tests.soak.harness.load import describe_unexpected_response
@@ -21,7 +22,6 @@ from tests.soak.harness.site import Site, wait_for
 from tests.soak.harness.staff import PLANNERS
 from tests.soak.harness.workspace import STORES, SoakWorkspace
 from tests.support.speedups.sampling import rounds
-from workflows.install import open_engine
 
 WHAT = "two workers, two schedulers, rival people"
 

@@ -13,7 +13,8 @@ from random import Random
 
 from sqlalchemy import text
 
-from engine import ProcessEngine, open_database
+from saanphaen.engine import ProcessEngine, open_database
+from saanphaen.workflows.install import open_engine
 from tests.soak.harness.browser import Browser, HttpResponse, LineBroke
 from tests.soak.harness.diagrams import FORMS, one_step, plain
 from tests.soak.harness.oracle import examine
@@ -23,7 +24,6 @@ from tests.soak.harness.staff import ADMINISTRATORS, PLANNER, PLANNERS
 from tests.soak.harness.workspace import STORES, SoakWorkspace
 from tests.support.engine.bpmn import process
 from tests.support.speedups.sampling import rounds
-from workflows.install import open_engine
 
 WHAT = "repeated request"
 _ME, _COLLEAGUE = PLANNERS[:2]

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from random import Random
 
-from engine import sqlite3
+from saanphaen.engine import sqlite3
 from tests.soak.harness.load import SimulatedUsers
 from tests.soak.harness.numbers import quantile
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent

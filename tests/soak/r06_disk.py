@@ -15,7 +15,8 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from pathlib import Path
 
-from engine import SYSTEM, sqlite3
+from saanphaen.engine import SYSTEM, sqlite3
+from saanphaen.workflows.install import open_engine
 from tests.soak.harness.browser import Browser
 from tests.soak.harness.diagrams import one_step
 from tests.soak.harness.oracle import examine
@@ -23,7 +24,6 @@ from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
 from tests.soak.harness.site import Site, wait_for
 from tests.soak.harness.staff import PLANNERS
 from tests.soak.harness.workspace import SoakWorkspace
-from workflows.install import open_engine
 
 WHAT = "disk full, then read-only"
 _ROOM = 1_000_000  # bytes beyond the database's size; each task writes some 40,000 into the write-ahead log

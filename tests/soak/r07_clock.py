@@ -8,18 +8,18 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from random import Random
 
-from engine import ProcessEngine
+from saanphaen.engine import ProcessEngine
+from saanphaen.workflows.core.calendar import Unit
+from saanphaen.workflows.core.calendar.due_dates import DueDates
+from saanphaen.workflows.core.calendar.shipped_holidays import shipped_holidays
+from saanphaen.workflows.core.fiscal_years import buddhist_year, fiscal_year
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.organization.geography import areas_or_nation
 from tests.soak.harness.diagrams import alarm
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
 from tests.soak.harness.workspace import SoakWorkspace
 from tests.support.clock import ManualClock
 from tests.support.core.reference_calendar import slow_count
-from workflows.core.calendar import Unit
-from workflows.core.calendar.due_dates import DueDates
-from workflows.core.calendar.shipped_holidays import shipped_holidays
-from workflows.core.fiscal_years import buddhist_year, fiscal_year
-from workflows.install import open_engine
-from workflows.organization.geography import areas_or_nation
 
 WHAT = "clock"
 _BEGIN = dt.datetime(2027, 12, 27, 2, tzinfo=dt.UTC)  # before a leap day, ends of months and two turns of years

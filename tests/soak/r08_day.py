@@ -16,7 +16,11 @@ import psutil
 from flask.testing import FlaskClient
 from werkzeug.test import TestResponse
 
-from engine import ProcessEngine
+from saanphaen.engine import ProcessEngine
+from saanphaen.web import create_app
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.display.people_directory import OrganizationDirectory
+from saanphaen.workflows.install import open_engine
 from tests.soak.harness.diagrams import alarm, one_step, rework
 from tests.soak.harness.numbers import quantile
 from tests.soak.harness.oracle import examine
@@ -24,10 +28,6 @@ from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
 from tests.soak.harness.staff import ADMINISTRATORS, PASSWORD, PLANNERS
 from tests.soak.harness.workspace import SoakWorkspace
 from tests.support.clock import ManualClock
-from web import create_app
-from web.core.config.settings import Settings
-from web.core.display.people_directory import OrganizationDirectory
-from workflows.install import open_engine
 
 WHAT = "soak under a simulated clock"
 _MORNING = dt.datetime(2027, 1, 4, 1, 30, tzinfo=dt.UTC)  # 08:30 on a Monday in Thailand

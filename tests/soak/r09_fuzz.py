@@ -11,7 +11,10 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from random import Random
 
-from engine import EngineError
+from saanphaen.engine import EngineError
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.processes.definitions import bundle
 from tests.soak.harness.browser import Browser, HttpResponse
 from tests.soak.harness.numbers import quantile, rows
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
@@ -20,9 +23,6 @@ from tests.soak.harness.staff import ADMINISTRATORS
 from tests.soak.harness.workspace import SoakWorkspace
 from tests.support.engine.diagram_mutations import RICH, mutated, rearranged
 from tests.support.speedups.sampling import rounds
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.install import open_engine
-from workflows.processes.definitions import bundle
 
 WHAT = "fuzz of uploads"
 _HANDS = 2

@@ -18,18 +18,18 @@ from typing import Any
 from flask.testing import FlaskClient
 from sqlalchemy import event, text
 
-from engine import ProcessEngine, sqlite3
+from saanphaen.engine import ProcessEngine, sqlite3
+from saanphaen.web import create_app
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.display.people_directory import OrganizationDirectory
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.participation.meeting_days import RECORDING_STEPS
 from tests.benchmarks.workloads.big_country import fill
 from tests.benchmarks.workloads.country_people import PASSWORD
 from tests.benchmarks.workloads.country_scale import RecordCounts
 from tests.soak.harness.numbers import quantile
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
 from tests.soak.harness.workspace import STORES, SoakWorkspace
-from web import create_app
-from web.core.config.settings import Settings
-from web.core.display.people_directory import OrganizationDirectory
-from workflows.install import open_engine
-from workflows.participation.meeting_days import RECORDING_STEPS
 
 WHAT = "inbox at size"
 _POSITIONS = (

@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from dataclasses import dataclass
 
+from saanphaen.workflows.install import open_engine
 from tests.soak.harness.load import SimulatedUsers
 from tests.soak.harness.oracle import examine
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
@@ -12,7 +13,6 @@ from tests.soak.harness.site import Site
 from tests.soak.harness.staff import PLANNERS
 from tests.soak.harness.workspace import STORES, SoakWorkspace
 from tests.soak.r01_killed import look, start_runs
-from workflows.install import open_engine
 
 WHAT = "backup under load"
 

@@ -11,9 +11,9 @@ from typing import Any
 
 from sqlalchemy import Connection, select, text, update
 
-from engine import AnchorSeries, ProcessEngine, SigningKey
-from engine.audit.trail import GENESIS, ChainEntry, digest
-from engine.store import HistoryRow, InstanceRow
+from saanphaen.engine import AnchorSeries, ProcessEngine, SigningKey
+from saanphaen.engine.audit.trail import GENESIS, ChainEntry, digest
+from saanphaen.engine.store import HistoryRow, InstanceRow
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
 from tests.soak.harness.workspace import SoakWorkspace
 from tests.support.clock import ManualClock

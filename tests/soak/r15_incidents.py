@@ -10,7 +10,7 @@ from random import Random
 
 from sqlalchemy import text
 
-from engine import EngineConfig, HandlerContext, Incident, JobState, Ports
+from saanphaen.engine import EngineConfig, HandlerContext, Incident, JobState, Ports
 from tests.soak.harness.oracle import examine
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
 from tests.soak.harness.workspace import STORES, SoakWorkspace

@@ -8,7 +8,8 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import ParamSpec, TypeVar
 
-from engine import DatabaseUnavailable, DeploymentRejected, EngineError, ProcessEngine, SystemClock
+from saanphaen.engine import DatabaseUnavailable, DeploymentRejected, EngineError, ProcessEngine, SystemClock
+from saanphaen.workflows.install import open_engine
 from tests.soak.harness.diagrams import alarm, one_step, plain
 from tests.soak.harness.numbers import rows
 from tests.soak.harness.oracle import examine
@@ -17,7 +18,6 @@ from tests.soak.harness.site import Site, wait_for
 from tests.soak.harness.staff import PLANNER
 from tests.soak.harness.workspace import SoakWorkspace
 from tests.support.engine.bpmn import process
-from workflows.install import open_engine
 
 WHAT = "poison"
 _ENDS = "note"

@@ -16,7 +16,9 @@ from random import Random
 from sqlalchemy import select, text
 from sqlalchemy.orm import Session
 
-from engine import DatabaseUnavailable, ProcessEngine
+from saanphaen.engine import DatabaseUnavailable, ProcessEngine
+from saanphaen.workflows.deadlines.due_dates.models import DeadlineEvent
+from saanphaen.workflows.install import open_engine
 from tests.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 from tests.soak.harness.deadline_workload import DeadlineWorkload
 from tests.soak.harness.expected_reminders import ReachedLevel, ReminderModel
@@ -26,8 +28,6 @@ from tests.soak.harness.workspace import SoakWorkspace, restart_at_once
 from tests.support.clock import ManualClock
 from tests.support.core.reference_calendar import DAY, SATURDAY
 from tests.support.deadlines.reference_escalation import OFFICES_OPEN, THAILAND
-from workflows.deadlines.due_dates.models import DeadlineEvent
-from workflows.install import open_engine
 
 WHAT = "a five-year cycle"
 _FIRST = dt.date(2027, 10, 1)  # of fiscal year 2571

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from click.testing import CliRunner, Result
 
-from web.cli import cli
+from saanphaen.web.cli import cli
 
 
 class Command:

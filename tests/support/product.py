@@ -11,26 +11,26 @@ from typing import Any
 from flask import Flask
 from sqlalchemy import delete
 
-from engine import SYSTEM, Task, UnitOfWork
+from saanphaen.engine import SYSTEM, Task, UnitOfWork
+from saanphaen.web import create_app
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.display.people_directory import OrganizationDirectory
+from saanphaen.web.organization.accounts.demo import create_demo_accounts
+from saanphaen.workflows import install
+from saanphaen.workflows.organization.models import SecondPersonRule
+from saanphaen.workflows.organization.safeguards.two_person_rule import save_rule
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.documents.render_job import FormRenderer
+from saanphaen.workflows.plans.editions.required_files import UNIT_DECISION_STEPS
+from saanphaen.workflows.plans.rules.steps import usual_calendar
+from saanphaen.workflows.plans.schedule.cycles import NewCycle
+from saanphaen.workflows.plans.states import CycleKind
+from saanphaen.workflows.simulation.replay.people import Performer, office_holder, seed_invented_people
 from tests.support.clock import ManualClock
 from tests.support.participation.comment_period import assume_meeting_day_over
 from tests.support.speedups.database_cache import fill_once
 from tests.support.speedups.scenario_cache import cached_scenario_step, register_cacheable_engine
 from tests.support.web import Browser, new_browser
-from web import create_app
-from web.core.config.settings import Settings
-from web.core.display.people_directory import OrganizationDirectory
-from web.organization.accounts.demo import create_demo_accounts
-from workflows import install
-from workflows.organization.models import SecondPersonRule
-from workflows.organization.safeguards.two_person_rule import save_rule
-from workflows.plans import commands
-from workflows.plans.documents.render_job import FormRenderer
-from workflows.plans.editions.required_files import UNIT_DECISION_STEPS
-from workflows.plans.rules.steps import usual_calendar
-from workflows.plans.schedule.cycles import NewCycle
-from workflows.plans.states import CycleKind
-from workflows.simulation.replay.people import Performer, office_holder, seed_invented_people
 
 NESDC = "nesdc@TH"
 MORNING = "2026-03-02T02:00:00+00:00"  # Monday 09:00 in Bangkok

@@ -19,17 +19,24 @@ from typing_extensions import override
 from werkzeug.datastructures import FileStorage, MultiDict
 from werkzeug.test import TestResponse, encode_multipart
 
-from engine import SYSTEM, BatchedMigrations, Ports, ProcessEngine, Task
+from saanphaen.engine import SYSTEM, BatchedMigrations, Ports, ProcessEngine, Task
+from saanphaen.web import create_app
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.http.cookies import COOKIE_NAME
+from saanphaen.web.core.users.current_user import Capacity
+from saanphaen.web.core.users.directory_port import (
+    Colleague,
+    DayCounter,
+    DemoPerson,
+    DemoUnit,
+    Directory,
+    PeopleSearchResults,
+)
+from saanphaen.web.organization.accounts import service
+from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
+from saanphaen.workflows.organization.people_search import Among
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
-from web import create_app
-from web.core.config.settings import Settings
-from web.core.http.cookies import COOKIE_NAME
-from web.core.users.current_user import Capacity
-from web.core.users.directory_port import Colleague, DayCounter, DemoPerson, DemoUnit, Directory, PeopleSearchResults
-from web.organization.accounts import service
-from web.organization.accounts.credentials.password_hashing import hash_password
-from workflows.organization.people_search import Among
 
 PASSWORD = "ดอกฝ้าย ลำปาง 2569"
 MORNING = "2026-11-24T02:30:00+00:00"  # Tuesday 09:30 in Bangkok

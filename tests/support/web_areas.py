@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import Final
 
-from web import installed_areas
-from web.administration.access_table.views import sorted_by_heading
-from web.core.declarations.web_area import declared_navigation_pages
-from web.core.permissions import access_expectations
-from web.core.permissions.access_terms import Route
-from web.release.reference.routes import routing_app
+from saanphaen.web import installed_areas
+from saanphaen.web.administration.access_table.views import sorted_by_heading
+from saanphaen.web.core.declarations.web_area import declared_navigation_pages
+from saanphaen.web.core.permissions import access_expectations
+from saanphaen.web.core.permissions.access_terms import Route
+from saanphaen.web.release.reference.routes import routing_app
 
 PLACES: Final = declared_navigation_pages(installed_areas())
 ROUTES: Final = sorted_by_heading(list(access_expectations.described_routes(routing_app())))

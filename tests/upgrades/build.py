@@ -34,7 +34,7 @@ from typing import Any, Final
 
 from sqlalchemy import make_url, text
 
-from engine import head_revision, open_database, sqlite3
+from saanphaen.engine import head_revision, open_database, sqlite3
 from tests.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 from tests.upgrades import (
     cases,

@@ -14,7 +14,32 @@ from pathlib import Path
 
 from sqlalchemy import select
 
-from engine import DeploymentRejected, DiagramSteps
+from saanphaen.engine import DeploymentRejected, DiagramSteps
+from saanphaen.workflows.budget.action_plans.ministries.models import AgencyPlan, Objection
+from saanphaen.workflows.budget.action_plans.ministries.objections import AddAgencyPlan, RaiseObjection
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
+from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow
+from saanphaen.workflows.budget.monitoring.signals import commands as signals
+from saanphaen.workflows.budget.monitoring.signals.models import Signal
+from saanphaen.workflows.budget.monitoring.visits.commands import NewVisit, assign_follow_up, record_visit
+from saanphaen.workflows.budget.project_changes.proposals import ProjectEdit
+from saanphaen.workflows.data.measures import description_of, edit_measure
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.participation.opinions.answers import agency_tasks, groups
+from saanphaen.workflows.participation.opinions.register import NewOpinion, add_opinions
+from saanphaen.workflows.participation.opinions.rounds import get_round
+from saanphaen.workflows.participation.partnerships.models import Partnership
+from saanphaen.workflows.plans.content import commands as content
+from saanphaen.workflows.plans.content.assignments import assign_parts
+from saanphaen.workflows.plans.content.call.invitations import invite
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Issue, Project
+from saanphaen.workflows.plans.content.objects.values import Money
+from saanphaen.workflows.plans.models import Opinion
+from saanphaen.workflows.plans.states import OpinionChannel
+from saanphaen.workflows.processes import definitions
+from saanphaen.workflows.processes.step_edits import NewStep, insert_step, remove_step
+from saanphaen.workflows.simulation.replay.participation.committees import plan_today
 from tests.support.budget.evaluation import register_old_plan
 from tests.support.budget.ledger import MILLION, funded_year, project_rows
 from tests.support.budget.progress import report, request_now
@@ -26,31 +51,6 @@ from tests.support.plans.writing import chapter
 from tests.support.processes.customising import in_force
 from tests.upgrades import office as work
 from tests.upgrades.office import ACTION_PLAN, AGENCY_UNIT, MEETING_STEPS, PARTNERSHIP_STEPS, PLAN, UNIT, Office, play
-from workflows.budget.action_plans.ministries.models import AgencyPlan, Objection
-from workflows.budget.action_plans.ministries.objections import AddAgencyPlan, RaiseObjection
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
-from workflows.budget.ledger.years import ActivityRow, ProjectRow
-from workflows.budget.monitoring.signals import commands as signals
-from workflows.budget.monitoring.signals.models import Signal
-from workflows.budget.monitoring.visits.commands import NewVisit, assign_follow_up, record_visit
-from workflows.budget.project_changes.proposals import ProjectEdit
-from workflows.data.measures import description_of, edit_measure
-from workflows.data.models import Measure
-from workflows.participation.opinions.answers import agency_tasks, groups
-from workflows.participation.opinions.register import NewOpinion, add_opinions
-from workflows.participation.opinions.rounds import get_round
-from workflows.participation.partnerships.models import Partnership
-from workflows.plans.content import commands as content
-from workflows.plans.content.assignments import assign_parts
-from workflows.plans.content.call.invitations import invite
-from workflows.plans.content.objects.kinds import Activity, Issue, Project
-from workflows.plans.content.objects.values import Money
-from workflows.plans.models import Opinion
-from workflows.plans.states import OpinionChannel
-from workflows.processes import definitions
-from workflows.processes.step_edits import NewStep, insert_step, remove_step
-from workflows.simulation.replay.participation.committees import plan_today
 
 _CHANGE_STEPS = ("bureau_opinion", "committee_decision", "regional_decision", "national_decision", "record_transfer")
 _STATES = {"plan-registration": "completed"}  # This process has no wait state, so it ends as soon as it starts.

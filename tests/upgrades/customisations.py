@@ -12,28 +12,31 @@ from shutil import copytree
 
 from pypdf import PdfReader
 
+from saanphaen.web.notifications.messages.template_language import fill_placeholders, find_template
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import EscalationLevel
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_changes import (
+    assign_escalation_policy,
+    save_escalation_policy,
+)
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import PolicyTarget, read_escalation_policies
+from saanphaen.workflows.notifications.template_commands import ChangeMessageText
+from saanphaen.workflows.notifications.templates import lookup_order
+from saanphaen.workflows.participation.opinions.answers.reason_templates import add_template, unit_templates
+from saanphaen.workflows.participation.opinions.rounds import get_round
+from saanphaen.workflows.plans.documents.form_commands import AddFormVersion
+from saanphaen.workflows.plans.documents.form_versions import render_sample, store_font, styles_for
+from saanphaen.workflows.plans.documents.official_letters.letterheads import change_letterhead
+from saanphaen.workflows.plans.documents.rendering.pdf import read_font_family
+from saanphaen.workflows.plans.documents.rendering.style import shipped_layout, shipped_letters, shipped_source
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import PlanFile
+from saanphaen.workflows.plans.states import FileRole
 from tests.support.plans.paper_records import LoneOffice
 from tests.support.plans.printing import FONT
 from tests.support.plans.word_chapter import map_png
 from tests.upgrades.installations import draft_invitation
 from tests.upgrades.office import PLAN, UNIT
 from tests.upgrades.records import ServedOffice, download
-from web.notifications.messages.template_language import fill_placeholders, find_template
-from workflows.deadlines.due_dates.escalation_policy import EscalationLevel
-from workflows.deadlines.due_dates.escalation_policy_changes import assign_escalation_policy, save_escalation_policy
-from workflows.deadlines.due_dates.escalation_policy_lookup import PolicyTarget, read_escalation_policies
-from workflows.notifications.template_commands import ChangeMessageText
-from workflows.notifications.templates import lookup_order
-from workflows.participation.opinions.answers.reason_templates import add_template, unit_templates
-from workflows.participation.opinions.rounds import get_round
-from workflows.plans.documents.form_commands import AddFormVersion
-from workflows.plans.documents.form_versions import render_sample, store_font, styles_for
-from workflows.plans.documents.official_letters.letterheads import change_letterhead
-from workflows.plans.documents.rendering.pdf import read_font_family
-from workflows.plans.documents.rendering.style import shipped_layout, shipped_letters, shipped_source
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import PlanFile
-from workflows.plans.states import FileRole
 
 EXPECTED = "customised.json"
 _UPLOAD = "ผลสำรวจ.pdf"

@@ -6,10 +6,7 @@ The release runs `write` once. The tests run `settings` and `finish` after an up
 import json
 from dataclasses import asdict, replace
 
-from tests.support.processes.customising import in_force
-from tests.upgrades.cases import approve_draft, new_office, waits_at
-from tests.upgrades.office import COMMENT, UNIT, Office
-from workflows.processes.step_edits import (
+from saanphaen.workflows.processes.step_edits import (
     TOTAL,
     Condition,
     NewStep,
@@ -18,6 +15,9 @@ from workflows.processes.step_edits import (
     insert_step,
     read_step,
 )
+from tests.support.processes.customising import in_force
+from tests.upgrades.cases import approve_draft, new_office, waits_at
+from tests.upgrades.office import COMMENT, UNIT, Office
 
 _PURCHASE = {
     "purchase.bpmn": """<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" id="d" targetNamespace="urn:p"

@@ -2,15 +2,12 @@
 
 import re
 
-from engine import ProcessEngine
 from tests.support.environment.manual import PAGES, ROOT, python_examples
 
-_MODULE = r"(?:saanphaen|engine|workflows|web)(?:\.\w+)*"
+_MODULE = r"saanphaen(?:\.\w+)*"
 _FROM_IMPORT = re.compile(rf"^\s*from ({_MODULE}) import (\([^)]*\)|.*)", re.MULTILINE)
 _DOTTED_NAME = re.compile(rf"`({_MODULE}\.\w+)[`(]")
 _NAMES_FROM_MODULE = re.compile(rf"((?:`\w+(?:\([^`]*\))?`(?:,|\s+or|\s+and)?\s+)+)from\s+`({_MODULE})`")
-# The engine's logger. A module of this name exists only if `saanphaen` is imported before `engine`.
-_LOGGERS = {"saanphaen.engine"}
 _FOR_CONTRIBUTORS = ("CONTRIBUTING.md", "CHANGELOG.md", "docs/architecture.md", "docs/development/", "docs/recipes/")
 
 
@@ -24,5 +21,4 @@ def documented_imports():
         names.update(_DOTTED_NAME.findall(text))
         for mentions, module in _NAMES_FROM_MODULE.findall(text):
             names.update(f"{module}.{name}" for name in re.findall(r"`(\w+)", mentions))
-    methods = {f"engine.{method}" for method in dir(ProcessEngine)}  # examples call an engine `engine`
-    return sorted(names - _LOGGERS - methods)
+    return sorted(names)

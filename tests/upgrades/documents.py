@@ -13,17 +13,17 @@ from typing import Any, Final
 
 from sqlalchemy import select
 
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.participation.opinions.intake.public_text import release_as_proposed
+from saanphaen.workflows.plans.content.queries import content_file, edition_content
+from saanphaen.workflows.plans.documents.book_jobs import BookRenderer, ask_for_book
+from saanphaen.workflows.plans.documents.editable_forms import EditableFormRenderer
+from saanphaen.workflows.plans.documents.models import GeneratedDocument
 from tests.support.participation.answers import with_effects
 from tests.support.participation.opinions import enter_opinions, group_opinions, round_transaction, to_the_hearing
 from tests.support.plans.drafting import CYCLE, LAMPANG
 from tests.support.plans.writing import add_content_object, chapter
 from tests.support.product import Product
-from workflows.install import open_engine
-from workflows.participation.opinions.intake.public_text import release_as_proposed
-from workflows.plans.content.queries import content_file, edition_content
-from workflows.plans.documents.book_jobs import BookRenderer, ask_for_book
-from workflows.plans.documents.editable_forms import EditableFormRenderer
-from workflows.plans.documents.models import GeneratedDocument
 
 EXPECTED: Final = "documents.json"
 PLANNER: Final = "demo-th52-planner"

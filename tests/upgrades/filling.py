@@ -10,8 +10,8 @@ from typing import Any, Final
 
 from sqlalchemy import JSON, Column, Connection, MetaData, Table, func, insert, select
 
-from engine import open_database
-from migrations.models import is_modelled
+from saanphaen.engine import open_database
+from saanphaen.migrations.models import is_modelled
 
 MOMENT: Final = dt.datetime(2026, 12, 24, 9, 0, tzinfo=dt.UTC)
 _TOLD: Final = {  # elsewhere a word that no part asks for

@@ -8,20 +8,20 @@ from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
 
+from saanphaen.workflows.plans.content import commands as content
+from saanphaen.workflows.plans.content.models import Offer
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.values import Money
+from saanphaen.workflows.plans.content.offers.answering import OfferReply, record_offer_answer
+from saanphaen.workflows.plans.content.offers.follow_up import acknowledge
+from saanphaen.workflows.plans.content.offers.record import load_proposals
+from saanphaen.workflows.plans.content.offers.sending import offer_projects, withdraw
+from saanphaen.workflows.plans.content.queries import working_copy
+from saanphaen.workflows.plans.editions.lifecycle import get_document
 from tests.support.plans.paper_records import AGENCY, LoneOffice
 from tests.support.plans.proposals import propose_for_office
 from tests.upgrades.office import AGENCY_UNIT, COMMENT, PLAN, UNIT
 from tests.upgrades.records import CLUSTER
-from workflows.plans.content import commands as content
-from workflows.plans.content.models import Offer
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.values import Money
-from workflows.plans.content.offers.answering import OfferReply, record_offer_answer
-from workflows.plans.content.offers.follow_up import acknowledge
-from workflows.plans.content.offers.record import load_proposals
-from workflows.plans.content.offers.sending import offer_projects, withdraw
-from workflows.plans.content.queries import working_copy
-from workflows.plans.editions.lifecycle import get_document
 
 CLUSTER_PLAN = f"FY2571-NEW/{CLUSTER}"
 _PROVINCE, _CLUSTER, _MINISTRY = "งบจังหวัด", "งบกลุ่มจังหวัด", "กรมทางหลวง"

@@ -11,10 +11,10 @@ import tempfile
 from contextlib import closing
 from pathlib import Path
 
+from saanphaen.web.api.mounting import EXTENSION
 from tests.support.api.api_models import DESK, OWN, THAI_ID, files, upload
 from tests.support.api.client import Api, credentials
 from tests.support.product import Product
-from web.api.mounting import EXTENSION
 
 _JSON_TYPES = {str: "string", bool: "boolean", int: "number", float: "number", list: "array", dict: "object"}
 _NESTED = ("filter", "page", "changeset")

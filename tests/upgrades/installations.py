@@ -10,6 +10,34 @@ from dataclasses import replace
 
 from cryptography.hazmat.primitives.serialization import Encoding
 
+from saanphaen.workflows.budget.contracts import commands as contracts
+from saanphaen.workflows.budget.ledger.contracts.values import ShareKey, Terms
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.monitoring.year_end.commands import (
+    extend_carry_over,
+    release_leftover,
+    reverse_year_end,
+)
+from saanphaen.workflows.budget.monitoring.year_end.settlement import SettlementDecision
+from saanphaen.workflows.budget.project_changes.commands import send_change
+from saanphaen.workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
+from saanphaen.workflows.deadlines.conversation import commands as conversation
+from saanphaen.workflows.deadlines.conversation.time_requests import grant_time, request_time
+from saanphaen.workflows.deadlines.overview.delay_causes import Cause
+from saanphaen.workflows.participation.opinions.intake.rate_limits import SubmissionSource
+from saanphaen.workflows.participation.partnerships import commands as agreements
+from saanphaen.workflows.participation.partnerships import offers as support
+from saanphaen.workflows.participation.partnerships.models import Offer as SupportOffer
+from saanphaen.workflows.participation.partnerships.states import OfferState as SupportOfferState
+from saanphaen.workflows.plans.content import commands as content
+from saanphaen.workflows.plans.content.call.invitations import invite
+from saanphaen.workflows.plans.content.editing.comments import add_comment, settle_comment
+from saanphaen.workflows.plans.content.models import ContentChange, ContentComment, Offer
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.values import Money
+from saanphaen.workflows.plans.content.offers.queries import OfferState
+from saanphaen.workflows.plans.content.queries import working_copy
+from saanphaen.workflows.plans.models import IssuedFile
 from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.participation import partnerships
 from tests.support.plans.exchange import Installation, connect
@@ -18,30 +46,6 @@ from tests.support.plans.writing import chapter
 from tests.upgrades import records
 from tests.upgrades.office import ACTION_PLAN, AGENCY_UNIT, PLAN, UNIT
 from tests.upgrades.records import CLUSTER, ENDED_YEAR, UNITS, open_installation
-from workflows.budget.contracts import commands as contracts
-from workflows.budget.ledger.contracts.values import ShareKey, Terms
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.monitoring.year_end.commands import extend_carry_over, release_leftover, reverse_year_end
-from workflows.budget.monitoring.year_end.settlement import SettlementDecision
-from workflows.budget.project_changes.commands import send_change
-from workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
-from workflows.deadlines.conversation import commands as conversation
-from workflows.deadlines.conversation.time_requests import grant_time, request_time
-from workflows.deadlines.overview.delay_causes import Cause
-from workflows.participation.opinions.intake.rate_limits import SubmissionSource
-from workflows.participation.partnerships import commands as agreements
-from workflows.participation.partnerships import offers as support
-from workflows.participation.partnerships.models import Offer as SupportOffer
-from workflows.participation.partnerships.states import OfferState as SupportOfferState
-from workflows.plans.content import commands as content
-from workflows.plans.content.call.invitations import invite
-from workflows.plans.content.editing.comments import add_comment, settle_comment
-from workflows.plans.content.models import ContentChange, ContentComment, Offer
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.values import Money
-from workflows.plans.content.offers.queries import OfferState
-from workflows.plans.content.queries import working_copy
-from workflows.plans.models import IssuedFile
 
 _PROJECTS = {
     "taken": ("โครงการแนวกันไฟ", 1_250_000_25),

@@ -10,33 +10,33 @@ import datetime as dt
 from contextlib import closing
 from dataclasses import replace
 
-from engine import Actor
+from saanphaen.engine import Actor
+from saanphaen.workflows import install
+from saanphaen.workflows.budget.evaluation.commands import conclude_evaluation, save_judgement
+from saanphaen.workflows.budget.evaluation.figures import OVERALL
+from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope
+from saanphaen.workflows.budget.ledger.follow_up import first_day, last_day
+from saanphaen.workflows.budget.ledger.lines import current_statements
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.budget.ledger.years import activities_of
+from saanphaen.workflows.budget.monitoring.reports.queries import funded_project_progress
+from saanphaen.workflows.budget.monitoring.reports.recording import NewReport, record_reports
+from saanphaen.workflows.budget.monitoring.reports.states import ReportSource
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.participation.committees import meetings
+from saanphaen.workflows.participation.committees.models import Meeting
+from saanphaen.workflows.participation.committees.resolutions import Attendance, record_attendance, resolve
+from saanphaen.workflows.participation.partnerships import commands as agreements
+from saanphaen.workflows.participation.partnerships.models import Partnership
 from tests.support.budget.project_changes import ChangeOffice
 from tests.support.clock import ManualClock
 from tests.support.participation import partnerships
 from tests.support.participation.answers import answer_all
 from tests.support.participation.comment_period import wait_for_closing
 from tests.support.plans.paper_records import AGENCY, ROLES, decided
-from workflows import install
-from workflows.budget.evaluation.commands import conclude_evaluation, save_judgement
-from workflows.budget.evaluation.figures import OVERALL
-from workflows.budget.evaluation.scopes import EvaluationScope
-from workflows.budget.ledger.follow_up import first_day, last_day
-from workflows.budget.ledger.lines import current_statements
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.states import StatementKind
-from workflows.budget.ledger.years import activities_of
-from workflows.budget.monitoring.reports.queries import funded_project_progress
-from workflows.budget.monitoring.reports.recording import NewReport, record_reports
-from workflows.budget.monitoring.reports.states import ReportSource
-from workflows.core.calendar import day_of
-from workflows.core.files.store import DirectoryStore
-from workflows.participation.committees import meetings
-from workflows.participation.committees.models import Meeting
-from workflows.participation.committees.resolutions import Attendance, record_attendance, resolve
-from workflows.participation.partnerships import commands as agreements
-from workflows.participation.partnerships.models import Partnership
 
 UNIT, AGENCY_UNIT = "TH-55", "TH-55-A1"
 PLAN, ACTION_PLAN = f"FY2571-NEW/{UNIT}", f"FY2571-ACT/{UNIT}"

@@ -10,18 +10,18 @@ from typing import Any, Final
 
 from sqlalchemy import select
 
-from engine import HistoryFilter
-from web.administration.audit.report_comparison import unfounded_decisions, unsigned_letters
-from web.core.composition import file_store
-from web.core.config.settings import Settings
-from workflows import install
-from workflows.organization.models import Position
-from workflows.plans.models import Document
-from workflows.plans.queries import plan_page
-from workflows.simulation.replay import fy2570
-from workflows.simulation.replay.clock import ScriptClock
-from workflows.simulation.replay.people import NU1, PROVINCES, office_holder, seed_invented_people
-from workflows.simulation.replay.player import Player
+from saanphaen.engine import HistoryFilter
+from saanphaen.web.administration.audit.report_comparison import unfounded_decisions, unsigned_letters
+from saanphaen.web.core.composition import file_store
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.workflows import install
+from saanphaen.workflows.organization.models import Position
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.queries import plan_page
+from saanphaen.workflows.simulation.replay import fy2570
+from saanphaen.workflows.simulation.replay.clock import ScriptClock
+from saanphaen.workflows.simulation.replay.people import NU1, PROVINCES, office_holder, seed_invented_people
+from saanphaen.workflows.simulation.replay.player import Player
 
 HALF: Final = 56  # scenes: consultations are under way, the cluster drafts, dates were not re-issued yet
 

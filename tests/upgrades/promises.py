@@ -16,14 +16,14 @@ from typing import Any
 
 import click
 
-import engine
+from saanphaen import engine
+from saanphaen.web import create_app
+from saanphaen.web.cli import cli
+from saanphaen.web.core.config.settings import PREFIX, Settings
+from saanphaen.web.core.display.people_directory import OrganizationDirectory
+from saanphaen.workflows.install import open_engine
 from tests.upgrades.documented_imports import documented_imports
 from tests.upgrades.http_apis import broken_operations, operations
-from web import create_app
-from web.cli import cli
-from web.core.config.settings import PREFIX, Settings
-from web.core.display.people_directory import OrganizationDirectory
-from workflows.install import open_engine
 
 INTERFACE = Path(__file__).resolve().parents[1] / "fixtures" / "interface"
 PROMISES = INTERFACE / "promises.json"
@@ -70,7 +70,7 @@ def _names(opened: engine.ProcessEngine) -> Told:
     names = {name: _told(getattr(engine, name)) for name in engine.__all__}
     with opened.unit_of_work() as uow:  # whose services are classes of their own
         held = {name: type(getattr(uow, name)) for name in vars(type(uow)) if not name.startswith("_")}
-    kinds = {name: kind for name, kind in held.items() if kind.__module__.startswith("engine.")}
+    kinds = {name: kind for name, kind in held.items() if kind.__module__.startswith("saanphaen.engine.")}
     return names | {f"UnitOfWork.{name}": _told(kind) for name, kind in kinds.items()}
 
 
@@ -91,7 +91,7 @@ def _told(thing: Any) -> Told:
 
 def _public(kind: type) -> Iterator[str]:
     for owner in kind.__mro__:
-        if owner.__module__.startswith(("engine", "saanphaen", "workflows", "web.")):
+        if owner.__module__.startswith("saanphaen."):
             named = {*vars(owner), *inspect.get_annotations(owner)}
             yield from (name for name in named if not name.startswith("_"))
 

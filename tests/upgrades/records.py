@@ -6,30 +6,30 @@ model or a command changes, adapt the function here so that it returns the same 
 
 from contextlib import closing
 
+from saanphaen.web import create_app
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.display.people_directory import OrganizationDirectory
+from saanphaen.workflows.budget.contracts.shares import ProjectContracts
+from saanphaen.workflows.budget.ledger.models import BudgetYear, Movement, YearProject
+from saanphaen.workflows.budget.ledger.years import activities_of
+from saanphaen.workflows.budget.monitoring.year_end.commands import settle_year
+from saanphaen.workflows.budget.monitoring.year_end.settlement import Settlement
+from saanphaen.workflows.budget.project_changes.compensation import compensations
+from saanphaen.workflows.core.database.entry_notes.models import EntryNote
+from saanphaen.workflows.deadlines.conversation.models import CaseFile, CaseNote
+from saanphaen.workflows.participation.partnerships.models import Offer as SupportOffer
+from saanphaen.workflows.plans.content.history.undo import undo
+from saanphaen.workflows.plans.content.models import ContentComment
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.offers.queries import offered_content, offers_to
+from saanphaen.workflows.plans.content.offers.received_editions import received_edition
+from saanphaen.workflows.plans.content.queries import working_copy
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import ReceivedFile
+from saanphaen.workflows.plans.seals.verification import check_file
 from tests.support.plans.exchange import Installation
 from tests.support.plans.paper_records import ROLES
 from tests.upgrades.office import COMMENT, UNIT, Office
-from web import create_app
-from web.core.config.settings import Settings
-from web.core.display.people_directory import OrganizationDirectory
-from workflows.budget.contracts.shares import ProjectContracts
-from workflows.budget.ledger.models import BudgetYear, Movement, YearProject
-from workflows.budget.ledger.years import activities_of
-from workflows.budget.monitoring.year_end.commands import settle_year
-from workflows.budget.monitoring.year_end.settlement import Settlement
-from workflows.budget.project_changes.compensation import compensations
-from workflows.core.database.entry_notes.models import EntryNote
-from workflows.deadlines.conversation.models import CaseFile, CaseNote
-from workflows.participation.partnerships.models import Offer as SupportOffer
-from workflows.plans.content.history.undo import undo
-from workflows.plans.content.models import ContentComment
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.offers.queries import offered_content, offers_to
-from workflows.plans.content.offers.received_editions import received_edition
-from workflows.plans.content.queries import working_copy
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import ReceivedFile
-from workflows.plans.seals.verification import check_file
 
 CLUSTER = "NU2"
 UNITS = {"province": UNIT, "cluster": CLUSTER}

@@ -1,8 +1,8 @@
 """Upgrades a closed database, or moves only its schema to another revision."""
 
-from engine import downgrade, open_database, upgrade
+from saanphaen.engine import downgrade, open_database, upgrade
+from saanphaen.workflows.install import open_engine
 from tests.support.clock import ManualClock
-from workflows.install import open_engine
 
 
 def upgrade_database(url, moment=None):
@@ -12,7 +12,7 @@ def upgrade_database(url, moment=None):
 
 def upgrade_schema(url, revision="head"):
     database = open_database(url)
-    upgrade(database, revision)
+    upgrade(database, revision, engine_only=False)
     database.dispose()
 
 

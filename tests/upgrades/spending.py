@@ -8,21 +8,21 @@ import datetime as dt
 
 from sqlalchemy import select
 
+from saanphaen.workflows.budget.contracts import commands as contracts
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.contracts.values import ShareKey, Terms
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow, activities_of
+from saanphaen.workflows.budget.monitoring.reports.recording import Spending
+from saanphaen.workflows.budget.monitoring.schedule import Schedule, set_schedule
+from saanphaen.workflows.budget.monitoring.year_end.commands import settle_year
+from saanphaen.workflows.budget.monitoring.year_end.settlement import SettlementDecision
 from tests.support.budget.ledger import funded_year
 from tests.support.budget.progress import report
 from tests.support.plans.paper_records import AGENCY
 from tests.upgrades.cases import new_office
 from tests.upgrades.office import AGENCY_UNIT, UNIT
-from workflows.budget.contracts import commands as contracts
-from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.contracts.values import ShareKey, Terms
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.years import ActivityRow, ProjectRow, activities_of
-from workflows.budget.monitoring.reports.recording import Spending
-from workflows.budget.monitoring.schedule import Schedule, set_schedule
-from workflows.budget.monitoring.year_end.commands import settle_year
-from workflows.budget.monitoring.year_end.settlement import SettlementDecision
 
 _BUDGETS = {
     2569: {"late-contract": 4_000_000, "first-year": 30_000_000, "exception": 5_000_000, "sheet-only": 2_000_000},

@@ -11,8 +11,8 @@ from collections.abc import Mapping
 from decimal import Decimal
 from typing import Any, Final
 
-from engine import HandlerContext, Ports, ProcessEngine
-from engine.codec import from_json, to_json
+from saanphaen.engine import HandlerContext, Ports, ProcessEngine
+from saanphaen.engine.codec import from_json, to_json
 from tests.support.clock import ManualClock
 from tests.upgrades.diagrams import diagrams, versions
 

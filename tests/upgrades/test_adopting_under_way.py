@@ -5,12 +5,12 @@ from __future__ import annotations
 from contextlib import closing
 from pathlib import Path
 
+from saanphaen.workflows import install
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.processes.definitions import bundle
 from tests.support.plans import paper_records
 from tests.support.plans.paper_records import LoneOffice, decided
-from workflows import install
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.plans.models import Document
-from workflows.processes.definitions import bundle
 
 RELEASED = Path(__file__).parents[1] / "fixtures/releases/7c84de6d/files"
 

@@ -5,12 +5,12 @@ from contextlib import closing
 import pytest
 from sqlalchemy import text
 
-from engine import ProcessEngine
+from saanphaen.engine import ProcessEngine
+from saanphaen.workflows.deadlines.analytics import Selection, StepKind, refresh, step_report, visible_processes
+from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.rules.steps import COLLECTION_CLOSING_STEPS
 from tests.support.speedups.sampling import sample_cases
 from tests.upgrades.conftest import IN_DEPTH, Released
-from workflows.deadlines.analytics import Selection, StepKind, refresh, step_report, visible_processes
-from workflows.plans.access.visibility import Sight
-from workflows.plans.rules.steps import COLLECTION_CLOSING_STEPS
 
 TASKS = text(
     "SELECT d.key, t.element_id, count(*), count(t.ended_at) FROM bpm_task t"

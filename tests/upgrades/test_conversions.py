@@ -7,16 +7,16 @@ from threading import Barrier
 import pytest
 from sqlalchemy import select
 
-from engine import DatabaseUnavailable, InvalidArgument, ProcessEngine
+from saanphaen.engine import DatabaseUnavailable, InvalidArgument, ProcessEngine
+from saanphaen.web.conversions import runner
+from saanphaen.web.conversions.conversion import Conversion
+from saanphaen.web.conversions.pending import pending_conversions, step_modules
+from saanphaen.workflows.core.models import DataConversion, Setting
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.models import Preference
+from saanphaen.workflows.notifications.preference_commands import get_preferences
 from tests.support.core.conversions import make_pending, run_conversion
-from web.conversions import runner
-from web.conversions.conversion import Conversion
-from web.conversions.pending import pending_conversions, step_modules
-from workflows.core.models import DataConversion, Setting
-from workflows.install import open_engine
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.models import Preference
-from workflows.notifications.preference_commands import get_preferences
 
 KEYS = [("record", number) for number in range(7)]
 

@@ -6,15 +6,15 @@ from contextlib import closing
 
 import pytest
 
-from engine import DiagramSteps, validate
+from saanphaen.engine import DiagramSteps, validate
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.install import deploy_definitions, open_engine
+from saanphaen.workflows.processes.definitions import building_block_files, bundle
+from saanphaen.workflows.processes.deploy_rules.required_steps import required_steps
+from saanphaen.workflows.processes.shipped.commands import upgrade
 from tests.support.processes.customising import drafts_of, in_force, with_renamed_task
 from tests.support.speedups.sampling import sample_cases
 from tests.upgrades.conftest import IN_DEPTH
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.install import deploy_definitions, open_engine
-from workflows.processes.definitions import building_block_files, bundle
-from workflows.processes.deploy_rules.required_steps import required_steps
-from workflows.processes.shipped.commands import upgrade
 
 PLAN = "provincial-plan"
 

@@ -2,20 +2,20 @@
 
 import pytest
 
-from engine import RepairAct, RepairPlan, RepairStep
+from saanphaen.engine import RepairAct, RepairPlan, RepairStep
+from saanphaen.workflows.budget.project_changes.errors import DecisionMissing
+from saanphaen.workflows.budget.project_changes.models import ProjectChange
+from saanphaen.workflows.install import deploy_definitions
+from saanphaen.workflows.participation.committees.errors import WrongStage
+from saanphaen.workflows.participation.committees.models import Meeting
+from saanphaen.workflows.participation.partnerships.errors import PartnershipChanged
+from saanphaen.workflows.participation.partnerships.models import Partnership
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.step_edits import NewStep, insert_step
 from tests.support.budget.ledger import MILLION
 from tests.upgrades import office as work
 from tests.upgrades.conftest import WITH_CASES
 from tests.upgrades.office import COMMENT, MEETING_STEPS, PARTNERSHIP_STEPS, play
-from workflows.budget.project_changes.errors import DecisionMissing
-from workflows.budget.project_changes.models import ProjectChange
-from workflows.install import deploy_definitions
-from workflows.participation.committees.errors import WrongStage
-from workflows.participation.committees.models import Meeting
-from workflows.participation.partnerships.errors import PartnershipChanged
-from workflows.participation.partnerships.models import Partnership
-from workflows.processes.definitions import bundle
-from workflows.processes.step_edits import NewStep, insert_step
 
 pytestmark = pytest.mark.parametrize("release", WITH_CASES, indirect=True)
 

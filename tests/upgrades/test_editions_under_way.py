@@ -7,18 +7,18 @@ from pathlib import Path
 import pytest
 from sqlalchemy import select
 
+from saanphaen.web.organization.accounts.demo import create_demo_accounts
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.content.queries import edition_content
+from saanphaen.workflows.plans.editions.lifecycle import files_of, get_document, get_edition, hash_files
+from saanphaen.workflows.plans.errors import EditionFrozen, PlanNotFound
+from saanphaen.workflows.plans.models import Edition
+from saanphaen.workflows.plans.states import EditionState
 from tests.support.clock import ManualClock
 from tests.support.core.conversions import run_conversion
 from tests.support.product import Product
 from tests.upgrades.conftest import Released, early_releases
-from web.organization.accounts.demo import create_demo_accounts
-from workflows.install import open_engine
-from workflows.plans import commands
-from workflows.plans.content.queries import edition_content
-from workflows.plans.editions.lifecycle import files_of, get_document, get_edition, hash_files
-from workflows.plans.errors import EditionFrozen, PlanNotFound
-from workflows.plans.models import Edition
-from workflows.plans.states import EditionState
 
 LAMPHUN = "FY2570-REV/TH-51"
 

@@ -3,7 +3,7 @@
 import pytest
 from sqlalchemy import inspect, text
 
-from engine import DatabaseUnavailable, ProcessEngine, current_revision, downgrade, open_database, upgrade
+from saanphaen.engine import DatabaseUnavailable, ProcessEngine, current_revision, downgrade, open_database, upgrade
 from tests.support.engine.bpmn import process
 from tests.support.engine.bpmn_xml import bpmn_file
 
@@ -43,7 +43,7 @@ def test_an_older_engine_only_database_is_upgraded_and_then_extended(database, d
     downgrade(database, "base")
     with database.begin() as connection:
         connection.execute(text("DROP TABLE alembic_version"))
-    upgrade(database, "20261219_1800", engine_only=True)
+    upgrade(database, "20261219_1800")
     upgrade(database, "20261231_1015")
     with pytest.raises(DatabaseUnavailable, match="20261231_1015"):
         ProcessEngine.open(database_url)
@@ -67,14 +67,14 @@ def test_a_full_database_stays_full_when_a_host_upgrades_it(database, database_u
     full = schema(database)
     downgrade(database, "20261231_1015")
 
-    ProcessEngine.open(database_url, engine_only=True, migrate=True).close()
+    ProcessEngine.open(database_url, migrate=True).close()
 
     assert schema(database) == full
 
 
 def test_a_downgrade_leaves_the_hosts_revision_alone(tmp_path):
     url = f"sqlite:///{tmp_path / 'host.db'}"
-    ProcessEngine.open(url, engine_only=True).close()
+    ProcessEngine.open(url).close()
     database = open_database(url)
     assert {name[:4] for name in inspect(database).get_table_names()} == {"bpm_"}
     with database.begin() as connection:

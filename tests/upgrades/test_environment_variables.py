@@ -7,11 +7,11 @@ import pytest
 from click.testing import CliRunner
 from flask_babel import get_locale
 
-from web.cli import cli
-from web.cli.context import read_settings
-from web.cli.language import use_language
-from web.core.config import settings_file
-from web.core.outbound.proxies import proxy_url_for
+from saanphaen.web.cli import cli
+from saanphaen.web.cli.context import read_settings
+from saanphaen.web.cli.language import use_language
+from saanphaen.web.core.config import settings_file
+from saanphaen.web.core.outbound.proxies import proxy_url_for
 
 PROXY = "http://proxy.example:3128"
 

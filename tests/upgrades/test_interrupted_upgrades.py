@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from sqlalchemy import Connection, Engine, event, inspect, text
 
-from engine import (
+from saanphaen.engine import (
     DatabaseUnavailable,
     ProcessEngine,
     StateUnreadable,
@@ -20,7 +20,7 @@ from engine import (
     open_database,
     upgrade,
 )
-from engine.codec import dumps, loads
+from saanphaen.engine.codec import dumps, loads
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 from tests.support.speedups.sampling import rounds
@@ -34,7 +34,7 @@ KILLS = rounds(1, 3)  # the last one comes before the last statement
 _KILLED = """
 import os, signal, sys
 from sqlalchemy import event
-from engine import open_database, upgrade
+from saanphaen.engine import open_database, upgrade
 database, last, seen = open_database(sys.argv[1]), int(sys.argv[2]), []
 
 @event.listens_for(database, "before_cursor_execute")
@@ -43,7 +43,7 @@ def count(*_arguments):
     if len(seen) == last:
         os.kill(os.getpid(), signal.SIGKILL)
 
-upgrade(database)
+upgrade(database, engine_only=False)
 """
 
 
@@ -64,7 +64,7 @@ def _count_statements(database: Engine) -> int:
         seen.append(statement)
 
     event.listen(database, "before_cursor_execute", count)
-    upgrade(database)
+    upgrade(database, engine_only=False)
     event.remove(database, "before_cursor_execute", count)
     return len(seen)
 
@@ -97,7 +97,7 @@ def test_a_set_up_that_is_killed_leaves_nothing_and_is_started_again(empty_url: 
     for number in range(1, KILLS + 1):
         _kill(empty_url, statements * number // KILLS)
         assert _shape(empty_url) == {}
-    upgrade(database)
+    upgrade(database, engine_only=False)
 
     assert current_revision(database) == head_revision()
     assert _shape(empty_url) == whole
@@ -122,7 +122,7 @@ def test_an_upgrade_that_is_killed_leaves_the_release_and_is_started_again(long_
         assert current_revision(database) == old
         database.dispose()
     database = open_database(url)
-    upgrade(database)
+    upgrade(database, engine_only=False)
     database.dispose()
 
     assert _shape(url) == whole
@@ -143,7 +143,7 @@ def test_a_database_of_a_later_version_is_refused_in_words_and_left_alone(databa
     for refuse in (
         lambda: ProcessEngine.open(database_url),
         lambda: ProcessEngine.open(database_url, migrate=True),
-        lambda: upgrade(database),
+        lambda: upgrade(database, engine_only=False),
         lambda: downgrade(database, "base"),
     ):
         with pytest.raises(DatabaseUnavailable, match="does not know: start the version that made it") as refused:

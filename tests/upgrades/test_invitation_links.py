@@ -6,18 +6,18 @@ import pytest
 from sqlalchemy import text
 from sqlalchemy.orm import Session
 
-from engine import downgrade, open_database, upgrade
+from saanphaen.engine import downgrade, open_database, upgrade
+from saanphaen.workflows.core.calendar import BANGKOK
+from saanphaen.workflows.participation.invitations.links import find_link, link_code
+from saanphaen.workflows.participation.invitations.models import PersonalLink
 from tests.upgrades.filling import fill
-from workflows.core.calendar import BANGKOK
-from workflows.participation.invitations.links import find_link, link_code
-from workflows.participation.invitations.models import PersonalLink
 
 
 @pytest.mark.both_databases
 def test_each_existing_invitation_gets_its_own_link(database_url, request):
     database = open_database(database_url)
     request.addfinalizer(database.dispose)
-    upgrade(database)
+    upgrade(database, engine_only=False)
     downgrade(database, "20261231_1010")
     fill(database_url, "old")  # The second invitation dates from 25 December, and its meeting has no date.
     with database.begin() as connection:
@@ -25,7 +25,7 @@ def test_each_existing_invitation_gets_its_own_link(database_url, request):
             text("UPDATE plan_consultation SET meeting_date = '2027-02-01' WHERE meeting_date IS NOT NULL")
         )
 
-    upgrade(database)
+    upgrade(database, engine_only=False)
 
     with Session(database) as session:
         rows = session.execute(text("SELECT * FROM invitation_participation ORDER BY invitation_id")).all()

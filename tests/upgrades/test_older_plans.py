@@ -8,16 +8,16 @@ from pathlib import Path
 import pytest
 from sqlalchemy import select
 
-from engine import ObstacleCode
+from saanphaen.engine import ObstacleCode
+from saanphaen.workflows.install import deploy_definitions
+from saanphaen.workflows.plans.models import Cycle
+from saanphaen.workflows.plans.states import CycleState
 from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
 from tests.acceptance.story import LETTER, Story
 from tests.support.core.conversions import run_conversion
 from tests.support.files.letters import letters_of_all
 from tests.support.plans.approval_steps import stuck
 from tests.upgrades.build import RELEASES
-from workflows.install import deploy_definitions
-from workflows.plans.models import Cycle
-from workflows.plans.states import CycleState
 
 PLAN, REVIEW = "provincial-plan", "national-review"
 ASKED = {"decision": "defer", "comment": "รอข้อมูล", "observations": "ชี้แจงงบประมาณ"}

@@ -7,19 +7,19 @@ from contextlib import closing
 import pytest
 from sqlalchemy import select, text
 
-from engine import SYSTEM, open_database
+from saanphaen.engine import SYSTEM, open_database
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.participation.opinions.errors import OpinionsUnanswered
+from saanphaen.workflows.participation.opinions.process.closing import open_rounds
+from saanphaen.workflows.participation.opinions.rounds import round_of
+from saanphaen.workflows.plans.models import Opinion, OpinionGroup
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.simulation.replay import fy2570
+from saanphaen.workflows.simulation.replay.clock import ScriptClock
 from tests.support.participation.answers import answer_all
 from tests.upgrades import planning
 from tests.upgrades.conftest import Released, early_releases
 from tests.upgrades.schema import downgrade_schema, upgrade_schema
-from workflows.install import open_engine
-from workflows.participation.opinions.errors import OpinionsUnanswered
-from workflows.participation.opinions.process.closing import open_rounds
-from workflows.participation.opinions.rounds import round_of
-from workflows.plans.models import Opinion, OpinionGroup
-from workflows.processes.definitions import bundle
-from workflows.simulation.replay import fy2570
-from workflows.simulation.replay.clock import ScriptClock
 
 RELEASED = "id, consultation_id, sector, speaker, on_what, text, channel, given_at, disposition, reason, answered_at, answered_by"
 

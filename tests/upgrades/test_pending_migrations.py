@@ -6,8 +6,8 @@ from contextlib import closing
 
 import pytest
 
-from engine import BatchedMigrations, MigrationState, Ports, ProcessEngine, open_database
-from engine.store import schema
+from saanphaen.engine import BatchedMigrations, MigrationState, Ports, ProcessEngine, open_database
+from saanphaen.engine.store import schema
 from tests.support.engine.bpmn import process
 
 WITHOUT_PROMISES = "20261231_1021"

@@ -96,7 +96,10 @@ def test_a_broken_promise_is_found(change, present) -> None:
 
 
 def test_a_documented_import_that_is_gone_or_takes_other_parameters_is_found(present) -> None:
-    imports = {"workflows.core.charts.Pie": {}, "workflows.install.open_engine": {"called": ["address"]}}
+    imports = {
+        "saanphaen.workflows.core.charts.Pie": {},
+        "saanphaen.workflows.install.open_engine": {"called": ["address"]},
+    }
 
     problems = list(broken(present | {"imports": imports}, present))
 

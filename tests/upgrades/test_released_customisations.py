@@ -4,12 +4,12 @@ import json
 from contextlib import closing
 from shutil import copytree
 
+from saanphaen.workflows.install import deploy_definitions
 from tests.upgrades import customisations
 from tests.upgrades.build import RELEASES
 from tests.upgrades.conftest import VERSIONS, on_both_databases
 from tests.upgrades.office import UNIT
 from tests.upgrades.records import ServedOffice
-from workflows.install import deploy_definitions
 
 WITH_CUSTOMISATIONS = [version for version in VERSIONS if (RELEASES / version / customisations.EXPECTED).exists()]
 

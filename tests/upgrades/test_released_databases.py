@@ -8,7 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from engine import DatabaseUnavailable, ProcessEngine, current_revision, head_revision, open_database
+from saanphaen.engine import DatabaseUnavailable, ProcessEngine, current_revision, head_revision, open_database
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.install import open_engine, rules
 from tests.support.files.letters import letters_of_all
 from tests.support.speedups.sampling import sample_cases
 from tests.upgrades import filling, planning
@@ -26,8 +28,6 @@ from tests.upgrades.conftest import (
 )
 from tests.upgrades.schema import downgrade_schema, upgrade_schema
 from tests.upgrades.story import Stage
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.install import open_engine, rules
 
 PLANNING_YEARS = ON_POSTGRESQL + sample_cases(
     (case for case in LONG_STORIES + BRIEF_ON_SQLITE if case not in ON_POSTGRESQL), "planning years", every=3
@@ -197,7 +197,7 @@ def test_what_was_deployed_once_can_be_deployed_again(release: Path) -> None:
 
 @pytest.mark.parametrize("release", VERSIONS, indirect=True)
 def test_the_product_takes_the_files_of_its_earlier_releases(release: Path) -> None:
-    from engine import Ports
+    from saanphaen.engine import Ports
 
     engine = ProcessEngine.open("sqlite://", ports=Ports(rules=rules()))
 

@@ -7,6 +7,8 @@ from contextlib import closing
 
 import pytest
 
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.participation.opinions.errors import EffectsLost
 from tests.support.budget.promises import WHY, explain, resolve, sign, submit
 from tests.support.clock import ManualClock
 from tests.support.files.letters import letters_of_all
@@ -18,8 +20,6 @@ from tests.upgrades import documents, planning
 from tests.upgrades.build import RELEASES
 from tests.upgrades.conftest import BRIEF, IN_DEPTH, on_both_databases
 from tests.upgrades.schema import downgrade_schema, upgrade_database, upgrade_schema
-from workflows.install import open_engine
-from workflows.participation.opinions.errors import EffectsLost
 
 WITH_DOCUMENTS = [version for version in IN_DEPTH if (RELEASES / version / documents.EXPECTED).exists()]
 

@@ -4,15 +4,15 @@ from contextlib import ExitStack, closing
 
 import pytest
 
+from saanphaen.workflows.install import deploy_definitions
+from saanphaen.workflows.plans.seals.certificates import read_certificate
+from saanphaen.workflows.plans.seals.errors import DocumentAltered
+from saanphaen.workflows.plans.seals.register import add_certificate
+from saanphaen.workflows.plans.seals.verification import check_file
 from tests.support.plans.paper_records import LoneOffice
 from tests.upgrades import records
 from tests.upgrades.build import RELEASES
 from tests.upgrades.conftest import MANIFESTS, VERSIONS, on_both_databases
-from workflows.install import deploy_definitions
-from workflows.plans.seals.certificates import read_certificate
-from workflows.plans.seals.errors import DocumentAltered
-from workflows.plans.seals.register import add_certificate
-from workflows.plans.seals.verification import check_file
 
 WITH_RECORDS = [version for version in VERSIONS if "records" in MANIFESTS[version]]
 WITH_CONVERSATIONS = [version for version in WITH_RECORDS if "conversations" in MANIFESTS[version]["records"]]

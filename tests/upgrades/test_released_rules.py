@@ -5,15 +5,15 @@ from contextlib import ExitStack
 import pytest
 from sqlalchemy import select
 
+from saanphaen.web.conversions.steps.step_005_changed_amounts.changed_amounts import COMPARED_AMOUNTS
+from saanphaen.workflows.budget.contracts.commands import withdraw_contract_version
+from saanphaen.workflows.budget.ledger.models import ContractVersion
+from saanphaen.workflows.install import deploy_definitions
+from saanphaen.workflows.notifications.models import Notification
 from tests.upgrades import dialog_steps, funding, spending
 from tests.upgrades.cases import waits_at
 from tests.upgrades.conftest import MANIFESTS, on_both_databases
 from tests.upgrades.office import Office
-from web.conversions.steps.step_005_changed_amounts.changed_amounts import COMPARED_AMOUNTS
-from workflows.budget.contracts.commands import withdraw_contract_version
-from workflows.budget.ledger.models import ContractVersion
-from workflows.install import deploy_definitions
-from workflows.notifications.models import Notification
 
 WITH_RULES = [version for version, manifest in MANIFESTS.items() if "steps" in manifest]
 _WITH_EARLIER_MONEY_RULES = {"2fb75b350"}  # The upgrade converts their totals and accepted offers.

@@ -8,11 +8,11 @@ from contextlib import closing
 import pytest
 from sqlalchemy import select, update
 
+from saanphaen.web.administration.backups.data_folder import connect
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.plans.models import Opinion
 from tests.integration.administration.operations.conftest import Installation
-from web.administration.backups.data_folder import connect
-from workflows.install import open_engine
-from workflows.organization.models import Person
-from workflows.plans.models import Opinion
 
 LEFT = dt.datetime(2020, 1, 1, tzinfo=dt.UTC)
 

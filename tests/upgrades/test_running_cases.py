@@ -6,7 +6,33 @@ from contextlib import closing
 
 import pytest
 
-from engine import DiagramSteps, ObstacleCode, TimeChoice
+from saanphaen.engine import DiagramSteps, ObstacleCode, TimeChoice
+from saanphaen.workflows.budget.action_plans.ministries.models import Objection
+from saanphaen.workflows.budget.evaluation.models import Evaluation
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.monitoring.reports.queries import projects_for_request
+from saanphaen.workflows.budget.monitoring.reports.tasks import REPORT
+from saanphaen.workflows.budget.monitoring.signals.commands import WARNING
+from saanphaen.workflows.budget.monitoring.visits.checks import load_completion_checks
+from saanphaen.workflows.budget.monitoring.visits.models import Visit
+from saanphaen.workflows.budget.project_changes.models import ProjectChange
+from saanphaen.workflows.install import deploy_definitions, open_engine
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.participation.committees.models import Meeting
+from saanphaen.workflows.participation.opinions.answers import groups
+from saanphaen.workflows.participation.opinions.answers.agency_tasks import assigned_offices
+from saanphaen.workflows.participation.opinions.rounds import get_round
+from saanphaen.workflows.participation.partnerships import commands as agreements
+from saanphaen.workflows.participation.partnerships.models import Offer, Partnership
+from saanphaen.workflows.plans.content.call.process import INVITATION
+from saanphaen.workflows.plans.content.models import ProposalEvent
+from saanphaen.workflows.plans.data_requests.grid import load_grid
+from saanphaen.workflows.plans.data_requests.queries import request_of_task
+from saanphaen.workflows.plans.editions.lifecycle import plan_behind
+from saanphaen.workflows.plans.models import Consultation, Cycle, Document
+from saanphaen.workflows.plans.states import Disposition
+from saanphaen.workflows.simulation.replay import fy2570
 from tests.support.budget.ledger import MILLION
 from tests.support.clock import ManualClock
 from tests.support.data.catalogue import current_numbers
@@ -19,32 +45,6 @@ from tests.upgrades import planning
 from tests.upgrades.cases import EDITS, processes_without_case, waits_at
 from tests.upgrades.conftest import BRIEF, MANIFESTS, WITH_CASES, on_both_databases, one_database_each
 from tests.upgrades.office import ACTION_PLAN, COMMENT, MEETING_STEPS, PARTNERSHIP_STEPS, PLAN, UNIT, play
-from workflows.budget.action_plans.ministries.models import Objection
-from workflows.budget.evaluation.models import Evaluation
-from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.monitoring.reports.queries import projects_for_request
-from workflows.budget.monitoring.reports.tasks import REPORT
-from workflows.budget.monitoring.signals.commands import WARNING
-from workflows.budget.monitoring.visits.checks import load_completion_checks
-from workflows.budget.monitoring.visits.models import Visit
-from workflows.budget.project_changes.models import ProjectChange
-from workflows.install import deploy_definitions, open_engine
-from workflows.notifications.models import Notification
-from workflows.participation.committees.models import Meeting
-from workflows.participation.opinions.answers import groups
-from workflows.participation.opinions.answers.agency_tasks import assigned_offices
-from workflows.participation.opinions.rounds import get_round
-from workflows.participation.partnerships import commands as agreements
-from workflows.participation.partnerships.models import Offer, Partnership
-from workflows.plans.content.call.process import INVITATION
-from workflows.plans.content.models import ProposalEvent
-from workflows.plans.data_requests.grid import load_grid
-from workflows.plans.data_requests.queries import request_of_task
-from workflows.plans.editions.lifecycle import plan_behind
-from workflows.plans.models import Consultation, Cycle, Document
-from workflows.plans.states import Disposition
-from workflows.simulation.replay import fy2570
 
 with_cases = pytest.mark.parametrize("release", WITH_CASES, indirect=True)
 NEWEST = max(WITH_CASES + BRIEF, key=lambda version: MANIFESTS[version]["revision"])

@@ -11,6 +11,8 @@ from pathlib import Path
 import pytest
 from sqlalchemy import select
 
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.plans.models import Opinion
 from tests.support.core.conversions import run_conversion
 from tests.support.imports.list_files import workbook
 from tests.support.imports.old_imports import migrate_in
@@ -21,8 +23,6 @@ from tests.support.participation.opinion_pages import DESK
 from tests.support.participation.opinions import open_hearing
 from tests.support.plans.plan_pages import LAMPANG
 from tests.support.plans.writing import form_in
-from workflows.imports.models import StoredImport
-from workflows.plans.models import Opinion
 
 FIXTURE = Path(__file__).parents[1] / "fixtures" / "stored_imports.json.gz"
 

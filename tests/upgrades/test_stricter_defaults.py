@@ -6,13 +6,13 @@ import datetime as dt
 
 from sqlalchemy import insert
 
-from engine import SYSTEM, ProcessEngine
+from saanphaen.engine import SYSTEM, ProcessEngine
+from saanphaen.web.organization.accounts.service import create_account
+from saanphaen.workflows.organization.models import Person, SecondPersonRule
+from saanphaen.workflows.organization.positions.appointments import appoint
+from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.organization.safeguards.two_person_rule import actions_needing_approval
 from tests.upgrades.conftest import Released
-from web.organization.accounts.service import create_account
-from workflows.organization.models import Person, SecondPersonRule
-from workflows.organization.positions.appointments import appoint
-from workflows.organization.roles import ADMIN
-from workflows.organization.safeguards.two_person_rule import actions_needing_approval
 
 FORMER = {"repair", "set_variables", "cancel"}
 STRICTER = {"appoint", "dismiss", "account_access", "acting_order", "reminders", "days_off", "texts"}

@@ -9,7 +9,7 @@ import pytest
 from flask import Flask
 from flask_babel import Babel
 
-from engine import Task
+from saanphaen.engine import Task
 from tests.support.engine.bpmn import process
 from tests.support.plans.drafting import open_drafting, prepare_drafting
 from tests.support.product import Product

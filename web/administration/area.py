@@ -9,18 +9,18 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.administration.access_table import blueprint as access_table_blueprint
-from web.administration.audit import blueprint as audit_blueprint
-from web.administration.first_steps import blueprint as first_steps_blueprint
-from web.administration.operations import blueprint as operations_blueprint
-from web.administration.operations.healthz import blueprint as healthz_blueprint
-from web.administration.operations.metrics import blueprint as metrics_blueprint
-from web.administration.privacy import blueprint as privacy_blueprint
-from web.administration.service_accounts.views import blueprint as service_accounts_blueprint
-from web.administration.setup import blueprint as setup_blueprint
-from web.administration.subpages import SUBPAGES
-from web.core.declarations.web_area import WebArea
-from web.core.navigation import AUDIT, INCIDENTS, PEOPLE, SETUP, NavigationPage
+from saanphaen.web.administration.access_table import blueprint as access_table_blueprint
+from saanphaen.web.administration.audit import blueprint as audit_blueprint
+from saanphaen.web.administration.first_steps import blueprint as first_steps_blueprint
+from saanphaen.web.administration.operations import blueprint as operations_blueprint
+from saanphaen.web.administration.operations.healthz import blueprint as healthz_blueprint
+from saanphaen.web.administration.operations.metrics import blueprint as metrics_blueprint
+from saanphaen.web.administration.privacy import blueprint as privacy_blueprint
+from saanphaen.web.administration.service_accounts.views import blueprint as service_accounts_blueprint
+from saanphaen.web.administration.setup import blueprint as setup_blueprint
+from saanphaen.web.administration.subpages import SUBPAGES
+from saanphaen.web.core.declarations.web_area import WebArea
+from saanphaen.web.core.navigation import AUDIT, INCIDENTS, PEOPLE, SETUP, NavigationPage
 
 AREA: Final = WebArea(
     blueprints=(

@@ -5,10 +5,10 @@ from __future__ import annotations
 from flask import Blueprint, render_template
 from flask_babel import lazy_gettext as _l
 
-from web.core.navigation import SETUP, navigation_pages
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import opens, requires_admin_or_auditor
+from saanphaen.web.core.navigation import SETUP, navigation_pages
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import opens, requires_admin_or_auditor
 
 blueprint = Blueprint("setup", __name__)
 set_access_heading(blueprint, "administration")

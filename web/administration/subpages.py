@@ -6,7 +6,7 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.search.subpages import Subpage, subpages
+from saanphaen.web.core.search.subpages import Subpage, subpages
 
 SUBPAGES: Final = (
     subpages(

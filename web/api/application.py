@@ -6,21 +6,21 @@ from flask import Flask, Response
 from flask.json.provider import DefaultJSONProvider
 from werkzeug.middleware.proxy_fix import ProxyFix
 
-from web.api import v1
-from web.api.common import oauth
-from web.api.common.authentication import install_authentication
-from web.api.common.limits import install_limits
-from web.api.common.problems import install_problems
-from web.api.v2 import routes as v2
-from web.core.composition import EXTENSION, Composition
-from web.core.http.address_log import install_address_log
-from web.core.runtime.application import Application
-from web.core.runtime.logs import install_request_logging
+from saanphaen.web.api import v1
+from saanphaen.web.api.common import oauth
+from saanphaen.web.api.common.authentication import install_authentication
+from saanphaen.web.api.common.limits import install_limits
+from saanphaen.web.api.common.problems import install_problems
+from saanphaen.web.api.v2 import routes as v2
+from saanphaen.web.core.composition import EXTENSION, Composition
+from saanphaen.web.core.http.address_log import install_address_log
+from saanphaen.web.core.runtime.application import Application
+from saanphaen.web.core.runtime.logs import install_request_logging
 
 
 def create_api(services: Composition) -> Flask:
     """Create the application. It has no secret key, so it cannot read or set a session cookie."""
-    app = Application("web.api", static_folder=None)
+    app = Application("saanphaen.web.api", static_folder=None)
     app.extensions[EXTENSION] = services
     app.json = provider = DefaultJSONProvider(app)
     provider.ensure_ascii = False

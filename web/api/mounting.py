@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Final
 
 from flask import Flask
 
-from web.core.composition import Composition
-from web.core.http.request_limits import API_PATHS
+from saanphaen.web.core.composition import Composition
+from saanphaen.web.core.http.request_limits import API_PATHS
 
 if TYPE_CHECKING:
     from _typeshed.wsgi import StartResponse, WSGIEnvironment
@@ -25,7 +25,7 @@ def mount_api(app: Flask, services: Composition) -> None:
     def api() -> Flask:
         with lock:
             if EXTENSION not in app.extensions:
-                from web.api.application import create_api
+                from saanphaen.web.api.application import create_api
 
                 app.extensions[EXTENSION] = create_api(services)
         loaded: Flask = app.extensions[EXTENSION]

@@ -9,50 +9,50 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.budget.action_plans.ministries import blueprint as ministries_blueprint
-from web.budget.action_plans.ministries import install_panels as install_ministries_panels
-from web.budget.action_plans.ministries.answers import blueprint as ministry_answers_blueprint
-from web.budget.action_plans.overview import blueprint as action_plan_overview_blueprint
-from web.budget.action_plans.overview import install_panels as install_action_plan_overview_panels
-from web.budget.action_plans.proposals import blueprint as proposals_blueprint
-from web.budget.action_plans.proposals import install_panels as install_proposals_panels
-from web.budget.action_plans.ranking import blueprint as ranking_blueprint
-from web.budget.action_plans.ranking import install_panels as install_ranking_panels
-from web.budget.action_plans.rules.views import blueprint as action_plan_rules_blueprint
-from web.budget.action_plans.rules.views import install_panels as install_action_plan_rules_panels
-from web.budget.action_plans.screening import blueprint as screening_blueprint
-from web.budget.action_plans.screening import install_panels as install_screening_panels
-from web.budget.contracts.views import blueprint as contracts_blueprint
-from web.budget.evaluation.next_plan import blueprint as next_plan_blueprint
-from web.budget.evaluation.task_page import install_panels as install_evaluation_panels
-from web.budget.evaluation.views import blueprint as evaluation_blueprint
-from web.budget.ledger.views import blueprint as ledger_blueprint
-from web.budget.ledger.views import install_panels as install_ledger_panels
-from web.budget.monitoring.indicators.views import blueprint as indicators_blueprint
-from web.budget.monitoring.overview.views import blueprint as monitoring_overview_blueprint
-from web.budget.monitoring.progress_sheet.views import blueprint as progress_sheet_blueprint
-from web.budget.monitoring.releases.views import blueprint as releases_blueprint
-from web.budget.monitoring.reports.views import blueprint as progress_reports_blueprint
-from web.budget.monitoring.reports.views import install_panels as install_progress_reports_panels
-from web.budget.monitoring.signals.views import blueprint as signals_blueprint
-from web.budget.monitoring.signals.views import install_panels as install_signals_panels
-from web.budget.monitoring.spending.views import blueprint as spending_blueprint
-from web.budget.monitoring.submissions import describe_submissions
-from web.budget.monitoring.visits.views import blueprint as visits_blueprint
-from web.budget.monitoring.visits.views import install_panels as install_visits_panels
-from web.budget.monitoring.year_end.views import blueprint as year_end_blueprint
-from web.budget.monitoring.year_end.views import install_panels as install_year_end_panels
-from web.budget.project_changes import blueprint as project_changes_blueprint
-from web.budget.project_changes import install_panels as install_project_changes_panels
-from web.budget.search import SOURCES as SEARCH_SOURCES
-from web.budget.statements.views import blueprint as statements_blueprint
-from web.budget.subpages import SUBPAGES
-from web.budget.withdrawals.ledger import LEDGER_ENTRIES
-from web.budget.withdrawals.monitoring import MONITORING_ENTRIES
-from web.budget.withdrawals.proposals import PROPOSAL_ENTRIES
-from web.core.declarations.web_area import WebArea
-from web.core.navigation import FISCAL_YEAR, NavigationPage
-from workflows.core.ordering import Ordered
+from saanphaen.web.budget.action_plans.ministries import blueprint as ministries_blueprint
+from saanphaen.web.budget.action_plans.ministries import install_panels as install_ministries_panels
+from saanphaen.web.budget.action_plans.ministries.answers import blueprint as ministry_answers_blueprint
+from saanphaen.web.budget.action_plans.overview import blueprint as action_plan_overview_blueprint
+from saanphaen.web.budget.action_plans.overview import install_panels as install_action_plan_overview_panels
+from saanphaen.web.budget.action_plans.proposals import blueprint as proposals_blueprint
+from saanphaen.web.budget.action_plans.proposals import install_panels as install_proposals_panels
+from saanphaen.web.budget.action_plans.ranking import blueprint as ranking_blueprint
+from saanphaen.web.budget.action_plans.ranking import install_panels as install_ranking_panels
+from saanphaen.web.budget.action_plans.rules.views import blueprint as action_plan_rules_blueprint
+from saanphaen.web.budget.action_plans.rules.views import install_panels as install_action_plan_rules_panels
+from saanphaen.web.budget.action_plans.screening import blueprint as screening_blueprint
+from saanphaen.web.budget.action_plans.screening import install_panels as install_screening_panels
+from saanphaen.web.budget.contracts.views import blueprint as contracts_blueprint
+from saanphaen.web.budget.evaluation.next_plan import blueprint as next_plan_blueprint
+from saanphaen.web.budget.evaluation.task_page import install_panels as install_evaluation_panels
+from saanphaen.web.budget.evaluation.views import blueprint as evaluation_blueprint
+from saanphaen.web.budget.ledger.views import blueprint as ledger_blueprint
+from saanphaen.web.budget.ledger.views import install_panels as install_ledger_panels
+from saanphaen.web.budget.monitoring.indicators.views import blueprint as indicators_blueprint
+from saanphaen.web.budget.monitoring.overview.views import blueprint as monitoring_overview_blueprint
+from saanphaen.web.budget.monitoring.progress_sheet.views import blueprint as progress_sheet_blueprint
+from saanphaen.web.budget.monitoring.releases.views import blueprint as releases_blueprint
+from saanphaen.web.budget.monitoring.reports.views import blueprint as progress_reports_blueprint
+from saanphaen.web.budget.monitoring.reports.views import install_panels as install_progress_reports_panels
+from saanphaen.web.budget.monitoring.signals.views import blueprint as signals_blueprint
+from saanphaen.web.budget.monitoring.signals.views import install_panels as install_signals_panels
+from saanphaen.web.budget.monitoring.spending.views import blueprint as spending_blueprint
+from saanphaen.web.budget.monitoring.submissions import describe_submissions
+from saanphaen.web.budget.monitoring.visits.views import blueprint as visits_blueprint
+from saanphaen.web.budget.monitoring.visits.views import install_panels as install_visits_panels
+from saanphaen.web.budget.monitoring.year_end.views import blueprint as year_end_blueprint
+from saanphaen.web.budget.monitoring.year_end.views import install_panels as install_year_end_panels
+from saanphaen.web.budget.project_changes import blueprint as project_changes_blueprint
+from saanphaen.web.budget.project_changes import install_panels as install_project_changes_panels
+from saanphaen.web.budget.search import SOURCES as SEARCH_SOURCES
+from saanphaen.web.budget.statements.views import blueprint as statements_blueprint
+from saanphaen.web.budget.subpages import SUBPAGES
+from saanphaen.web.budget.withdrawals.ledger import LEDGER_ENTRIES
+from saanphaen.web.budget.withdrawals.monitoring import MONITORING_ENTRIES
+from saanphaen.web.budget.withdrawals.proposals import PROPOSAL_ENTRIES
+from saanphaen.web.core.declarations.web_area import WebArea
+from saanphaen.web.core.navigation import FISCAL_YEAR, NavigationPage
+from saanphaen.workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
     blueprints=(

@@ -9,9 +9,9 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from workflows.budget.monitoring.project_status import ProjectStatus
-from workflows.budget.monitoring.reports.states import Milestone
-from workflows.core.money import format_baht
+from saanphaen.workflows.budget.monitoring.project_status import ProjectStatus
+from saanphaen.workflows.budget.monitoring.reports.states import Milestone
+from saanphaen.workflows.core.money import format_baht
 
 PARTS: Final[Mapping[str, LazyString]] = {
     "paid": _l("Paid"),

@@ -9,16 +9,16 @@ from flask import url_for
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import Reading, current_access, current_or_new_reading
-from web.core.navigation import Link
-from workflows.budget.ledger.balances import YearPosition, load_year_position, load_year_positions
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.ledger.permissions import BudgetAccess, readable_year
-from workflows.budget.ledger.spans import LinkedYear, Spans
-from workflows.budget.monitoring.reports.status import ReportedStatus, reported_statuses
-from workflows.budget.monitoring.year_end.leftover import LeftoverRules
-from workflows.budget.project_changes.queries import readable_changes
-from workflows.core.calendar import day_of
+from saanphaen.web.core.composition import Reading, current_access, current_or_new_reading
+from saanphaen.web.core.navigation import Link
+from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position, load_year_positions
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, readable_year
+from saanphaen.workflows.budget.ledger.spans import LinkedYear, Spans
+from saanphaen.workflows.budget.monitoring.reports.status import ReportedStatus, reported_statuses
+from saanphaen.workflows.budget.monitoring.year_end.leftover import LeftoverRules
+from saanphaen.workflows.budget.project_changes.queries import readable_changes
+from saanphaen.workflows.core.calendar import day_of
 
 
 class YearPage(NamedTuple):

@@ -7,12 +7,12 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 
-from engine import NotAuthorized
-from web.budget.layout import YearFrame
-from web.core.composition import Reading
-from web.core.withdrawals.notes import ShownNote
-from workflows.budget.ledger.models import YearProject
-from workflows.core.errors import DomainError
+from saanphaen.engine import NotAuthorized
+from saanphaen.web.budget.layout import YearFrame
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.withdrawals.notes import ShownNote
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.core.errors import DomainError
 
 
 class ProjectLink(NamedTuple):

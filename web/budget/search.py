@@ -9,21 +9,21 @@ from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy import select
 
-from web.budget.labels import EXCESSES, PARTS, STATUS_TONES, STATUSES, amount
-from web.core.composition import current_access
-from web.core.search.sources import Identity, Result, SearchRequest, SearchSource, ranked
-from web.core.text.areas import area_name
-from web.core.text.formatting import bangkok_date
-from web.core.text.years import format_year
-from workflows.budget.ledger.balances import load_year_positions
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.monitoring.project_rows import ProjectSummary
-from workflows.budget.monitoring.reports.status import reported_statuses
-from workflows.budget.search import readable_projects, searched_years
-from workflows.core.search.queries import ReadableEntries, SearchHit, find_readable, load_entries
-from workflows.core.search.terms import Rank, bare_name
-from workflows.plans.content.objects.values import Kind
+from saanphaen.web.budget.labels import EXCESSES, PARTS, STATUS_TONES, STATUSES, amount
+from saanphaen.web.core.composition import current_access
+from saanphaen.web.core.search.sources import Identity, Result, SearchRequest, SearchSource, ranked
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.web.core.text.years import format_year
+from saanphaen.workflows.budget.ledger.balances import load_year_positions
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.budget.monitoring.project_rows import ProjectSummary
+from saanphaen.workflows.budget.monitoring.reports.status import reported_statuses
+from saanphaen.workflows.budget.search import readable_projects, searched_years
+from saanphaen.workflows.core.search.queries import ReadableEntries, SearchHit, find_readable, load_entries
+from saanphaen.workflows.core.search.terms import Rank, bare_name
+from saanphaen.workflows.plans.content.objects.values import Kind
 
 
 def _years(search: SearchRequest) -> dict[int, tuple[str, int]]:

@@ -12,23 +12,31 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
-from web.budget.layout import PAGES
-from web.budget.ledger.project_actions import PROJECT_ACTIONS
-from web.core.composition import current_access
-from web.core.search.sources import SearchRequest
-from web.core.search.subpages import Subpage, SubpageTarget, named_area, own_area, position_unit, subpages, view
-from web.core.text.areas import area_name
-from web.core.text.translated_names import translated
-from web.core.text.years import format_year
-from web.plans.search import searched_plans
-from web.plans.subpages import own_plans, reads_draft
-from workflows.budget.ledger.lines import year_is_in_use
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import fiscal_year
-from workflows.organization.geography import NATION
-from workflows.plans.states import is_action_key
+from saanphaen.web.budget.layout import PAGES
+from saanphaen.web.budget.ledger.project_actions import PROJECT_ACTIONS
+from saanphaen.web.core.composition import current_access
+from saanphaen.web.core.search.sources import SearchRequest
+from saanphaen.web.core.search.subpages import (
+    Subpage,
+    SubpageTarget,
+    named_area,
+    own_area,
+    position_unit,
+    subpages,
+    view,
+)
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.text.years import format_year
+from saanphaen.web.plans.search import searched_plans
+from saanphaen.web.plans.subpages import own_plans, reads_draft
+from saanphaen.workflows.budget.ledger.lines import year_is_in_use
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.fiscal_years import fiscal_year
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.plans.states import is_action_key
 
 
 def _searched_unit(search: SearchRequest) -> str | None:

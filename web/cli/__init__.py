@@ -22,43 +22,43 @@ else:
     from typing_extensions import override
 
 COMMAND_MODULES: Final = {
-    "accept-loss": "web.cli.administration.accept_loss",
-    "analytics": "web.cli.processes.analytics",
-    "audit": "web.cli.administration.audit",
-    "backup": "web.cli.administration.backup",
-    "calendar": "web.cli.importing.calendar",
-    "clocks": "web.cli.processes.clocks",
-    "content": "web.cli.importing.content",
-    "data": "web.cli.importing.data",
-    "db": "web.cli.administration.db",
-    "decide": "web.cli.processes.decide",
-    "demo": "web.cli.demo",
-    "deploy": "web.cli.processes.deploy",
-    "doctor": "web.cli.doctor.command",
-    "documents": "web.cli.administration.documents",
-    "feel": "web.cli.processes.feel",
-    "imports": "web.cli.importing.import_history",
-    "init": "web.cli.init.command",
-    "layout": "web.cli.processes.layout",
-    "migration": "web.cli.processes.migration",
-    "opinions": "web.cli.importing.opinions",
-    "people": "web.cli.importing.people",
-    "plans": "web.cli.importing.plans",
-    "privacy": "web.cli.administration.privacy",
-    "read": "web.cli.importing.read",
-    "references": "web.cli.importing.references",
-    "replay": "web.cli.replay",
-    "restore": "web.cli.administration.restore",
-    "scope": "web.cli.administration.scope",
-    "secret": "web.cli.administration.secret",
-    "serve": "web.cli.serve",
-    "service-accounts": "web.cli.administration.service_accounts",
-    "signal": "web.cli.processes.signal",
-    "start": "web.cli.processes.start",
-    "time": "web.cli.administration.system_time",
-    "users": "web.cli.administration.users",
-    "validate": "web.cli.processes.validate",
-    "worker": "web.cli.worker",
+    "accept-loss": "saanphaen.web.cli.administration.accept_loss",
+    "analytics": "saanphaen.web.cli.processes.analytics",
+    "audit": "saanphaen.web.cli.administration.audit",
+    "backup": "saanphaen.web.cli.administration.backup",
+    "calendar": "saanphaen.web.cli.importing.calendar",
+    "clocks": "saanphaen.web.cli.processes.clocks",
+    "content": "saanphaen.web.cli.importing.content",
+    "data": "saanphaen.web.cli.importing.data",
+    "db": "saanphaen.web.cli.administration.db",
+    "decide": "saanphaen.web.cli.processes.decide",
+    "demo": "saanphaen.web.cli.demo",
+    "deploy": "saanphaen.web.cli.processes.deploy",
+    "doctor": "saanphaen.web.cli.doctor.command",
+    "documents": "saanphaen.web.cli.administration.documents",
+    "feel": "saanphaen.web.cli.processes.feel",
+    "imports": "saanphaen.web.cli.importing.import_history",
+    "init": "saanphaen.web.cli.init.command",
+    "layout": "saanphaen.web.cli.processes.layout",
+    "migration": "saanphaen.web.cli.processes.migration",
+    "opinions": "saanphaen.web.cli.importing.opinions",
+    "people": "saanphaen.web.cli.importing.people",
+    "plans": "saanphaen.web.cli.importing.plans",
+    "privacy": "saanphaen.web.cli.administration.privacy",
+    "read": "saanphaen.web.cli.importing.read",
+    "references": "saanphaen.web.cli.importing.references",
+    "replay": "saanphaen.web.cli.replay",
+    "restore": "saanphaen.web.cli.administration.restore",
+    "scope": "saanphaen.web.cli.administration.scope",
+    "secret": "saanphaen.web.cli.administration.secret",
+    "serve": "saanphaen.web.cli.serve",
+    "service-accounts": "saanphaen.web.cli.administration.service_accounts",
+    "signal": "saanphaen.web.cli.processes.signal",
+    "start": "saanphaen.web.cli.processes.start",
+    "time": "saanphaen.web.cli.administration.system_time",
+    "users": "saanphaen.web.cli.administration.users",
+    "validate": "saanphaen.web.cli.processes.validate",
+    "worker": "saanphaen.web.cli.worker",
 }
 """The module of each command.
 
@@ -124,7 +124,7 @@ class Commands(click.Group):
         except KeyboardInterrupt:
             ctx.exit(INTERRUPTED)
         except Exception as error:
-            from web.cli.errors import describe_error
+            from saanphaen.web.cli.errors import describe_error
 
             message = describe_error(error)
             if message is None:
@@ -138,7 +138,7 @@ def _print_version(ctx: click.Context, _option: click.Parameter, is_requested: o
         return
     from importlib.metadata import version
 
-    from engine import head_revision
+    from saanphaen.engine import head_revision
 
     click.echo(f"{ctx.info_name}, version {version('saanphaen')}")
     click.echo(f"database revision {head_revision()}")

@@ -11,10 +11,15 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web.core.config.databases import describe_database, ensure_installed
-from web.core.config.settings import Settings
-from web.core.config.settings_file import SettingsFile, SettingsFileError, load_settings_file, with_file_settings
-from web.core.config.system_user import (
+from saanphaen.web.core.config.databases import describe_database, ensure_installed
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.config.settings_file import (
+    SettingsFile,
+    SettingsFileError,
+    load_settings_file,
+    with_file_settings,
+)
+from saanphaen.web.core.config.system_user import (
     acting_as,
     can_access,
     effective_user_name,
@@ -22,10 +27,10 @@ from web.core.config.system_user import (
     switch_to_account,
     unreadable_program,
 )
-from web.core.outbound.proxies import PROXY_VARIABLES
+from saanphaen.web.core.outbound.proxies import PROXY_VARIABLES
 
 if TYPE_CHECKING:
-    from engine import Clock, Duty, ProcessEngine, UnitOfWork
+    from saanphaen.engine import Clock, Duty, ProcessEngine, UnitOfWork
 
 _REPORTED_DATABASE_KEY: Final = "saanphaen.database"
 _LIBRARY_VARIABLES: Final = PROXY_VARIABLES | {"REQUESTS_CA_BUNDLE", "SSL_CERT_FILE"}
@@ -108,16 +113,16 @@ def prepare_service(settings: Settings) -> None:
         SettingsFileError: The service may not read the settings file, or the program.
         DatabaseUnavailable: There is no installation, or the service may not use the database file.
     """
-    from web.administration.restores.unfinished import ensure_restore_finished
-    from web.core.config.running_processes import register_running_process, unregister_running_process
-    from web.core.runtime.logs import configure_logging, log
+    from saanphaen.web.administration.restores.unfinished import ensure_restore_finished
+    from saanphaen.web.core.config.running_processes import register_running_process, unregister_running_process
+    from saanphaen.web.core.runtime.logs import configure_logging, log
 
     account = switch_to_service_account(settings)
     ensure_installed(settings.database_url)
     ensure_restore_finished(settings.database_url)
     adopt_data_folder(settings)
     if settings.sign_in_providers:
-        from web.cli.sign_in_upgrade import upgrade_sign_in
+        from saanphaen.web.cli.sign_in_upgrade import upgrade_sign_in
 
         upgrade_sign_in(settings)
     register_running_process(settings)
@@ -129,7 +134,7 @@ def prepare_service(settings: Settings) -> None:
 
 def adopt_data_folder(settings: Settings) -> None:
     """Record the installation's identity in its data folder, before the first upload arrives there."""
-    from web.administration.backups.data_folder import DataFolder, identity_at
+    from saanphaen.web.administration.backups.data_folder import DataFolder, identity_at
 
     with suppress(OSError):  # `doctor` reports a folder that cannot be written.
         DataFolder(settings.data_dir).adopt(identity_at(settings.database_url))
@@ -162,13 +167,13 @@ def open_installation(
     Raises:
         DatabaseUnavailable: The database is missing, does not respond or has another schema version.
     """
-    from web.administration.restores.unfinished import ensure_restore_finished
-    from web.organization.accounts.account_log import access_by_others_query
-    from web.organization.accounts.models import can_sign_in_query, closed_accounts_query
-    from workflows.install import open_engine
-    from workflows.organization.safeguards.closed_accounts import register_closed_accounts_query
-    from workflows.organization.safeguards.last_administrator import protect_last_administrator
-    from workflows.plans.signing.account_access import register_access_event_query
+    from saanphaen.web.administration.restores.unfinished import ensure_restore_finished
+    from saanphaen.web.organization.accounts.account_log import access_by_others_query
+    from saanphaen.web.organization.accounts.models import can_sign_in_query, closed_accounts_query
+    from saanphaen.workflows.install import open_engine
+    from saanphaen.workflows.organization.safeguards.closed_accounts import register_closed_accounts_query
+    from saanphaen.workflows.organization.safeguards.last_administrator import protect_last_administrator
+    from saanphaen.workflows.plans.signing.account_access import register_access_event_query
 
     settings = read_settings()
     url = settings.database_url
@@ -194,8 +199,8 @@ def read_installation() -> Iterator[UnitOfWork]:
     Raises:
         DatabaseUnavailable: The database is missing, does not respond or has another schema version.
     """
-    from engine import ProcessEngine
-    from web.conversions.pending import require_converted
+    from saanphaen.engine import ProcessEngine
+    from saanphaen.web.conversions.pending import require_converted
 
     settings = read_settings()
     url = settings.database_url
@@ -215,9 +220,9 @@ def clock_of(settings: Settings) -> Clock | None:
     """
     if not settings.demo:
         return None
-    from engine import ProcessEngine
-    from web.core.demo_clock import DemoClock
-    from workflows.simulation.demo.marker import DemoRefused, is_demo
+    from saanphaen.engine import ProcessEngine
+    from saanphaen.web.core.demo_clock import DemoClock
+    from saanphaen.workflows.simulation.demo.marker import DemoRefused, is_demo
 
     with ProcessEngine.open(settings.database_url, engine_only=False) as engine:
         if not is_demo(engine):

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from contextlib import closing
 
-from engine import ProcessEngine
-from web.cli.context import clock_of
-from web.cli.output import stage_progress
-from web.conversions.pending import pending_conversions
-from web.conversions.runner import convert_old_data
-from web.core.config.settings import Settings
-from workflows.install import assemble_engine, is_prepared, prepare
+from saanphaen.engine import ProcessEngine
+from saanphaen.web.cli.context import clock_of
+from saanphaen.web.cli.output import stage_progress
+from saanphaen.web.conversions.pending import pending_conversions
+from saanphaen.web.conversions.runner import convert_old_data
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.workflows.install import assemble_engine, is_prepared, prepare
 
 
 def upgrade_data(settings: Settings) -> list[int]:

@@ -16,7 +16,7 @@ class DateParamType(click.ParamType[dt.date]):
 
     @override
     def convert(self, value: object, param: click.Parameter | None, ctx: click.Context | None) -> dt.date:
-        from workflows.core.typed_values.dates import BUDDHIST_FROM, read_date
+        from saanphaen.workflows.core.typed_values.dates import BUDDHIST_FROM, read_date
 
         if isinstance(value, dt.date):
             return value

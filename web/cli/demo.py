@@ -18,10 +18,10 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web.cli.output import print_line, progress
+from saanphaen.web.cli.output import print_line, progress
 
 if TYPE_CHECKING:
-    from web.core.config.settings import Settings
+    from saanphaen.web.core.config.settings import Settings
 
 _REPORT_SECONDS: Final = 10.0
 _POLL_SECONDS: Final = 0.1
@@ -40,7 +40,7 @@ def command(*, port: int | None, fresh: bool, prepare: bool, share: bool) -> Non
     The first start fills a database of its own (SAANPHAEN_DATA_DIR/demo.db, unless a database is named by
     SAANPHAEN_DATABASE_URL or DATABASE_URL); later starts use it. A database that the demo did not make is refused.
     """
-    from web.core.config.databases import create_sqlite_folder
+    from saanphaen.web.core.config.databases import create_sqlite_folder
 
     if prepare:
         _build_snapshot(_demo_settings(port or None), fresh=fresh)
@@ -57,7 +57,7 @@ def command(*, port: int | None, fresh: bool, prepare: bool, share: bool) -> Non
 
 def _demo_settings(port: int | None, *, share: bool = False) -> Settings:
     """Return the environment's settings in demo mode, ignoring any installation on this machine."""
-    from web.cli.context import named_file, read_environment
+    from saanphaen.web.cli.context import named_file, read_environment
 
     if named_file() is not None:
         raise click.UsageError("Expected no --settings: the demo never reads the settings of an installation.")
@@ -78,8 +78,8 @@ def _demo_settings(port: int | None, *, share: bool = False) -> Settings:
 
 def _build_snapshot(settings: Settings, *, fresh: bool) -> None:
     """Replay the demo in a temporary folder and store it as the snapshot, unless a suitable one exists."""
-    from engine import SystemClock
-    from web.cli.demo_snapshot import ARCHIVE, DATABASE, read_snapshot, write_snapshot
+    from saanphaen.engine import SystemClock
+    from saanphaen.web.cli.demo_snapshot import ARCHIVE, DATABASE, read_snapshot, write_snapshot
 
     site = settings.printed_site_url
     snapshot = None if fresh else read_snapshot()
@@ -95,15 +95,15 @@ def _build_snapshot(settings: Settings, *, fresh: bool) -> None:
 
 def _reserve_port(host: str, port: int) -> socket.socket:
     """Bind the port first, so that no other program takes it. The web server inherits the socket."""
-    from web.cli.serve.processes import open_listener
+    from saanphaen.web.cli.serve.processes import open_listener
 
     return open_listener(host, port, "Choose another one: PORT=8080 make run, or saanphaen demo --port 8080.")
 
 
 def _ensure_demo_data(settings: Settings, *, fresh: bool) -> None:
     """Load the demo data atomically, unless it already exists."""
-    from web.administration.backups.data_folder import DEMO_IDENTITY, DatabaseIdentity, DataFolder
-    from web.core.config.databases import read_schema_revision, sqlite_file
+    from saanphaen.web.administration.backups.data_folder import DEMO_IDENTITY, DatabaseIdentity, DataFolder
+    from saanphaen.web.core.config.databases import read_schema_revision, sqlite_file
 
     path = sqlite_file(settings.database_url)
     if fresh:
@@ -124,8 +124,8 @@ def _ensure_demo_data(settings: Settings, *, fresh: bool) -> None:
 
 def _upgrade(settings: Settings) -> None:
     """Upgrade a demo that an earlier version loaded."""
-    from engine import ProcessEngine
-    from web.cli.data_upgrade import upgrade_data
+    from saanphaen.engine import ProcessEngine
+    from saanphaen.web.cli.data_upgrade import upgrade_data
 
     ProcessEngine.open(settings.database_url, migrate=True, engine_only=False).close()
     upgrade_data(settings)
@@ -133,9 +133,9 @@ def _upgrade(settings: Settings) -> None:
 
 def _ensure_office_key(settings: Settings) -> None:
     """Give each demo its own key for signing PDFs, which is therefore not part of the snapshot."""
-    from engine import ProcessEngine
-    from web.core.demo_clock import DemoClock
-    from web.plans.seals.office_seal import office_seal
+    from saanphaen.engine import ProcessEngine
+    from saanphaen.web.core.demo_clock import DemoClock
+    from saanphaen.web.plans.seals.office_seal import office_seal
 
     with closing(ProcessEngine.open(settings.database_url, clock=DemoClock(settings.demo_dir))) as engine:
         seal = office_seal(engine, settings)
@@ -145,10 +145,10 @@ def _ensure_office_key(settings: Settings) -> None:
 
 def _restore(settings: Settings, database: Path, *, only_todays: bool) -> bool:
     """Unpack the snapshot and set the demo clock to its day. Return False if no snapshot suits."""
-    from engine import SystemClock
-    from web.cli.demo_snapshot import read_snapshot
-    from web.core.demo_clock import DemoClock
-    from workflows.core.calendar import day_of
+    from saanphaen.engine import SystemClock
+    from saanphaen.web.cli.demo_snapshot import read_snapshot
+    from saanphaen.web.core.demo_clock import DemoClock
+    from saanphaen.workflows.core.calendar import day_of
 
     snapshot = read_snapshot()
     now = SystemClock().now()
@@ -175,18 +175,18 @@ def _load(settings: Settings, url: str) -> None:
     """Generate the demo's records in a database unless it has them, and prepare its accounts and search index."""
     from sqlalchemy import update
 
-    from engine import SystemClock
-    from web.administration.backups.data_folder import DEMO_IDENTITY
-    from web.administration.backups.models import Installation
-    from web.cli import demo_processes
-    from web.core.demo_clock import DemoClock
-    from web.organization.accounts.demo import create_demo_accounts
-    from web.simulation.demo.sample_import import add_sample_import
-    from web.simulation.demo.sample_proposal import add_sample_proposal
-    from workflows.core.files.store import DirectoryStore
-    from workflows.install import open_engine, search_indexer
-    from workflows.simulation.demo import build
-    from workflows.simulation.demo.english import translate_text
+    from saanphaen.engine import SystemClock
+    from saanphaen.web.administration.backups.data_folder import DEMO_IDENTITY
+    from saanphaen.web.administration.backups.models import Installation
+    from saanphaen.web.cli import demo_processes
+    from saanphaen.web.core.demo_clock import DemoClock
+    from saanphaen.web.organization.accounts.demo import create_demo_accounts
+    from saanphaen.web.simulation.demo.sample_import import add_sample_import
+    from saanphaen.web.simulation.demo.sample_proposal import add_sample_proposal
+    from saanphaen.workflows.core.files.store import DirectoryStore
+    from saanphaen.workflows.install import open_engine, search_indexer
+    from saanphaen.workflows.simulation.demo import build
+    from saanphaen.workflows.simulation.demo.english import translate_text
 
     store = DirectoryStore(settings.data_dir / "files")
     gc.freeze()  # the collector need not scan the imported modules again, here or in a forked process
@@ -210,9 +210,9 @@ def _load(settings: Settings, url: str) -> None:
 
 
 def _delete_demo_database(settings: Settings, path: Path | None) -> None:
-    from engine import ProcessEngine
-    from web.administration.backups.data_folder import DEMO_IDENTITY, DataFolder, belong_together
-    from workflows.simulation.demo.marker import DemoRefused, is_demo
+    from saanphaen.engine import ProcessEngine
+    from saanphaen.web.administration.backups.data_folder import DEMO_IDENTITY, DataFolder, belong_together
+    from saanphaen.workflows.simulation.demo.marker import DemoRefused, is_demo
 
     if path is None:
         raise click.ClickException(
@@ -238,7 +238,7 @@ def _remove_sqlite_files(path: Path) -> None:
 
 def _run_services(settings: Settings, listener: socket.socket) -> None:
     """Run the web server and the worker in child processes until a signal arrives or one of them exits."""
-    from web.cli import demo_processes
+    from saanphaen.web.cli import demo_processes
 
     demo_processes.load_shared_code()
     stop_signal = _StopSignal()
@@ -277,7 +277,7 @@ def _run_services(settings: Settings, listener: socket.socket) -> None:
 
 def _merge_journal(settings: Settings) -> None:
     """Merge SQLite's write-ahead log into the database file. Two processes that close at once both skip this."""
-    from web.core.config.databases import read_schema_revision, sqlite_file
+    from saanphaen.web.core.config.databases import read_schema_revision, sqlite_file
 
     if sqlite_file(settings.database_url) is not None:
         read_schema_revision(settings.database_url)  # the last connection to close merges the journal
@@ -293,7 +293,7 @@ class _StopSignal:
 
 
 def _environment(settings: Settings) -> dict[str, str]:
-    from web.core.config.settings_file import SETTINGS_FILE_VARIABLE
+    from saanphaen.web.core.config.settings_file import SETTINGS_FILE_VARIABLE
 
     return {
         # An empty value keeps the child processes from reading a settings file.
@@ -313,7 +313,7 @@ def _environment(settings: Settings) -> dict[str, str]:
 def _is_healthy(settings: Settings) -> bool:
     import http.client
 
-    from web.simulation.demo.key_guard import KEY_NAME
+    from saanphaen.web.simulation.demo.key_guard import KEY_NAME
 
     connection = http.client.HTTPConnection(settings.local_host, settings.port, timeout=1)
     try:
@@ -329,7 +329,7 @@ def _print_links(settings: Settings) -> None:
     """Print the demo's link, and for a shared demo those that other devices can use."""
     import psutil
 
-    from web.simulation.demo.key_guard import KEY_NAME
+    from saanphaen.web.simulation.demo.key_guard import KEY_NAME
 
     key = f"/?{KEY_NAME}={settings.demo_key}" if settings.demo_key else ""
     host = settings.local_host

@@ -51,7 +51,7 @@ def _exit_with_parent() -> None:
 def load_shared_code() -> None:
     """Import the domain once, for both the web server and the worker."""
     gc.disable()  # importing leaves almost no garbage
-    importlib.import_module("workflows.install")
+    importlib.import_module("saanphaen.workflows.install")
     gc.freeze()
     gc.enable()
 

@@ -22,16 +22,16 @@ from importlib import metadata
 from pathlib import Path
 from typing import Final
 
-from web.core.runtime.prebuilt import PREBUILT, write_atomically
-from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import fiscal_year
+from saanphaen.web.core.runtime.prebuilt import PREBUILT, write_atomically
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.fiscal_years import fiscal_year
 
 ARCHIVE: Final = PREBUILT / "demo.zip"
 DATABASE: Final = "demo.db"
 _FILES: Final = "files"
 _MANIFEST: Final = "manifest.json"
 _ROOT: Final = PREBUILT.parents[1]
-_PACKAGES: Final = ("engine", "workflows", "migrations", "saanphaen_migrations")
+_PACKAGES: Final = ("engine", "workflows", "migrations")
 """Any file in these packages can affect the data. In `web`, only the modules that the replay loaded count."""
 _LIBRARIES: Final = ("geothai", "SpiffWorkflow", "typst")
 _LOCAL_SITE: Final = re.compile(r"http://127\.0\.0\.1:\d+")
@@ -80,9 +80,8 @@ def read_snapshot() -> DemoSnapshot | None:
 
 def write_snapshot(data_dir: Path, *, made_at: dt.datetime, site: str) -> None:
     """Pack the closed database and the files of a demo that this process has just loaded."""
-    loaded = (
-        getattr(module, "__file__", None) for name, module in list(sys.modules.items()) if name.startswith("web.")
-    )
+    web_modules = [module for name, module in list(sys.modules.items()) if name.startswith("saanphaen.web.")]
+    loaded = (getattr(module, "__file__", None) for module in web_modules)
     modules = sorted({Path(file).resolve().relative_to(_ROOT).as_posix() for file in loaded if file})
     manifest = {"made_at": made_at.isoformat(), "site": site, "modules": modules, "fingerprint": _fingerprint(modules)}
     packed = io.BytesIO()

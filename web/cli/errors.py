@@ -8,14 +8,14 @@ from typing import Any, Final
 from alembic.util import CommandError
 from sqlalchemy.exc import ArgumentError, DBAPIError
 
-from engine import DatabaseUnavailable, DeploymentRejected, EngineError, sqlite3
-from web.administration.backups.errors import BackupRefused
-from web.administration.operations.errors import DeletionPaused, WrongDate
-from web.cli.init.errors import InstallationRefused
-from web.core.config.settings import SettingsError
-from web.core.config.settings_file import SettingsFileError
-from web.core.http.assets import AssetsMissing
-from workflows.core.errors import DomainError
+from saanphaen.engine import DatabaseUnavailable, DeploymentRejected, EngineError, sqlite3
+from saanphaen.web.administration.backups.errors import BackupRefused
+from saanphaen.web.administration.operations.errors import DeletionPaused, WrongDate
+from saanphaen.web.cli.init.errors import InstallationRefused
+from saanphaen.web.core.config.settings import SettingsError
+from saanphaen.web.core.config.settings_file import SettingsFileError
+from saanphaen.web.core.http.assets import AssetsMissing
+from saanphaen.workflows.core.errors import DomainError
 
 
 def describe_error(error: Exception) -> str | None:

@@ -18,11 +18,11 @@ def use_language(language: str | None) -> Iterator[None]:
     """Translate messages into the given language, or the terminal's, within the block."""
     from flask import Flask
 
-    from web.core.http.extensions import babel
-    from web.core.text.years import export_years
+    from saanphaen.web.core.http.extensions import babel
+    from saanphaen.web.core.text.years import export_years
 
     locale = language or _language_of_terminal()
-    app = Flask("web")
+    app = Flask("saanphaen.web")
     babel.init_app(app, default_locale=locale, locale_selector=lambda: locale)
     with app.app_context(), export_years():
         yield

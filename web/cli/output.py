@@ -37,7 +37,7 @@ def print_table(
     from rich.table import Table
     from rich.text import Text
 
-    from workflows.core.numbers import without_exponent
+    from saanphaen.workflows.core.numbers import without_exponent
 
     rich_table = Table(title=title or None, title_justify="left", box=box.SIMPLE_HEAD, pad_edge=False)
     for heading in headings:

@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING
 
 import click
 
-from web.cli.output import ProgressCallback, print_as_json, print_line, print_table, progress
+from saanphaen.web.cli.output import ProgressCallback, print_as_json, print_line, print_table, progress
 
 if TYPE_CHECKING:
-    from workflows.simulation.replay import ReplayResult, StepLine
+    from saanphaen.workflows.simulation.replay import ReplayResult, StepLine
 
 
 @click.command("replay", short_help="Simulate a past planning cycle, or a plan's whole life.")
@@ -33,10 +33,10 @@ def command(ctx: click.Context, *, year: str, as_json: bool, database_url: str) 
     without a documented source are marked `assumed`. It then verifies the audit log, and exits with status 1 if that
     fails. With --database-url, uploads are stored in the folder named by the environment variable SAANPHAEN_DATA_DIR.
     """
-    from web.cli.context import read_environment
-    from web.core.config.databases import create_sqlite_folder, is_persistent
-    from workflows.simulation import lifecycle
-    from workflows.simulation.replay import fy2570
+    from saanphaen.web.cli.context import read_environment
+    from saanphaen.web.core.config.databases import create_sqlite_folder, is_persistent
+    from saanphaen.workflows.simulation import lifecycle
+    from saanphaen.workflows.simulation.replay import fy2570
 
     replay = lifecycle.replay if year == "lifecycle" else fy2570.replay
     create_sqlite_folder(database_url)
@@ -95,6 +95,6 @@ def _format_due_date(step: StepLine) -> str:
 
 
 def _day(moment: dt.datetime) -> str:
-    from web.core.text.formatting import bangkok_date
+    from saanphaen.web.core.text.formatting import bangkok_date
 
     return bangkok_date(moment).isoformat()

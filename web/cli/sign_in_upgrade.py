@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from contextlib import closing
 
-from engine import ProcessEngine
-from web.core.config.settings import Settings
-from web.organization.accounts.credentials import auth_time, subject_hashes
+from saanphaen.engine import ProcessEngine
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.organization.accounts.credentials import auth_time, subject_hashes
 
 
 def upgrade_sign_in(settings: Settings, *, from_revision: str | None = None) -> None:

@@ -24,9 +24,9 @@ import click
 if TYPE_CHECKING:
     from flask import Flask
 
-    from engine import Duty, ProcessEngine, Worker
-    from web.core.config.settings import Settings
-    from workflows.core.jobs.runner import Runner
+    from saanphaen.engine import Duty, ProcessEngine, Worker
+    from saanphaen.web.core.config.settings import Settings
+    from saanphaen.workflows.core.jobs.runner import Runner
 
     _Polled = Callable[[dt.datetime], object]
 
@@ -46,17 +46,17 @@ def command(*, with_parent: bool) -> None:
     Any number of workers can share one database. On SIGTERM, a worker has 9 seconds to finish its current job. When
     root starts it, it runs as the service account.
     """
-    from web import create_app
-    from web.administration.operations.worker import HeartbeatWriter
-    from web.cli.context import open_installation, prepare_service, read_settings
-    from web.cli.exit_process import exit_immediately
-    from web.core.config.databases import describe_database
-    from web.core.display.people_directory import OrganizationDirectory
-    from web.core.runtime.logs import log
-    from web.notifications.delivery.channels import transports_of
-    from web.notifications.delivery.worker import Courier
-    from web.participation.invitations.worker import InvitationMailer
-    from web.public.worker import Teller
+    from saanphaen.web import create_app
+    from saanphaen.web.administration.operations.worker import HeartbeatWriter
+    from saanphaen.web.cli.context import open_installation, prepare_service, read_settings
+    from saanphaen.web.cli.exit_process import exit_immediately
+    from saanphaen.web.core.config.databases import describe_database
+    from saanphaen.web.core.display.people_directory import OrganizationDirectory
+    from saanphaen.web.core.runtime.logs import log
+    from saanphaen.web.notifications.delivery.channels import transports_of
+    from saanphaen.web.notifications.delivery.worker import Courier
+    from saanphaen.web.participation.invitations.worker import InvitationMailer
+    from saanphaen.web.public.worker import Teller
 
     settings = read_settings()
     prepare_service(settings)
@@ -100,9 +100,9 @@ def command(*, with_parent: bool) -> None:
 
 
 def _create_worker(engine: ProcessEngine, settings: Settings, polled: list[_Polled]) -> Worker:
-    from engine import Worker
-    from web.administration.operations.deletion_guard import may_delete
-    from workflows.core.jobs.runner import poll_each
+    from saanphaen.engine import Worker
+    from saanphaen.web.administration.operations.deletion_guard import may_delete
+    from saanphaen.workflows.core.jobs.runner import poll_each
 
     may_tidy = partial(may_delete, engine, settings.data_dir, is_demo=settings.demo)
     return Worker(engine, after_beat=partial(poll_each, polled), may_tidy=may_tidy)
@@ -110,11 +110,11 @@ def _create_worker(engine: ProcessEngine, settings: Settings, polled: list[_Poll
 
 def _maintenance(engine: ProcessEngine, settings: Settings) -> list[_Polled]:
     """Return the periodic housekeeping functions, which the worker calls after each poll."""
-    from web.administration.privacy.worker import DailyPurge
-    from web.core.composition import file_store
-    from workflows.deadlines.analytics import Refresher
-    from workflows.participation.opinions.process.reminders import Reminder
-    from workflows.plans.content.storage.seal_monitor import SealWatch
+    from saanphaen.web.administration.privacy.worker import DailyPurge
+    from saanphaen.web.core.composition import file_store
+    from saanphaen.workflows.deadlines.analytics import Refresher
+    from saanphaen.workflows.participation.opinions.process.reminders import Reminder
+    from saanphaen.workflows.plans.content.storage.seal_monitor import SealWatch
 
     return [
         DailyPurge(engine, settings, file_store(settings)),
@@ -125,33 +125,33 @@ def _maintenance(engine: ProcessEngine, settings: Settings) -> list[_Polled]:
 
 
 def _search_indexer(engine: ProcessEngine, settings: Settings) -> Runner:
-    from workflows.install import search_indexer
+    from saanphaen.workflows.install import search_indexer
 
     if not settings.demo:
         return search_indexer(engine)
-    from workflows.simulation.demo.english import translate_text
+    from saanphaen.workflows.simulation.demo.english import translate_text
 
     return search_indexer(engine, translate_text)
 
 
 def _runners(engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]) -> list[Runner]:
     """Return the runners of long background jobs, such as indexing, printing and imports, which run in threads."""
-    from web.administration.audit.anchors.delivery import Deliveries
-    from web.administration.audit.verification import Verifier
-    from web.core.composition import file_store
-    from web.data.subscriptions.transport import CheckedTransport
-    from web.participation.committees.worker import PackMaker
-    from web.plans.seals.office_seal import office_seal
-    from workflows.data.imports.jobs import ImportRunner
-    from workflows.data.subscriptions.job import SubscriptionRefresher
-    from workflows.participation.documents.public_books import PublicBookPrinter
-    from workflows.participation.opinions.classification.comparison_job import Comparer
-    from workflows.plans.content.publication.worker import PublicationChecker
-    from workflows.plans.content.similarity.duplicate_search import DuplicateSearchRunner
-    from workflows.plans.documents.book_jobs import BookRenderer
-    from workflows.plans.documents.editable_forms import EditableFormRenderer
-    from workflows.plans.documents.render_job import FormRenderer
-    from workflows.plans.paper_records.exchange.print_job import ExchangePrinter
+    from saanphaen.web.administration.audit.anchors.delivery import Deliveries
+    from saanphaen.web.administration.audit.verification import Verifier
+    from saanphaen.web.core.composition import file_store
+    from saanphaen.web.data.subscriptions.transport import CheckedTransport
+    from saanphaen.web.participation.committees.worker import PackMaker
+    from saanphaen.web.plans.seals.office_seal import office_seal
+    from saanphaen.workflows.data.imports.jobs import ImportRunner
+    from saanphaen.workflows.data.subscriptions.job import SubscriptionRefresher
+    from saanphaen.workflows.participation.documents.public_books import PublicBookPrinter
+    from saanphaen.workflows.participation.opinions.classification.comparison_job import Comparer
+    from saanphaen.workflows.plans.content.publication.worker import PublicationChecker
+    from saanphaen.workflows.plans.content.similarity.duplicate_search import DuplicateSearchRunner
+    from saanphaen.workflows.plans.documents.book_jobs import BookRenderer
+    from saanphaen.workflows.plans.documents.editable_forms import EditableFormRenderer
+    from saanphaen.workflows.plans.documents.render_job import FormRenderer
+    from saanphaen.workflows.plans.paper_records.exchange.print_job import ExchangePrinter
 
     sys.setswitchinterval(_SWITCH_INTERVAL)
     return [
@@ -178,11 +178,11 @@ def _runners(engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]
 
 def _scheduled_jobs(settings: Settings) -> list[Duty]:
     """Return the jobs that the engine runs when they are due. The engine calls such a job a `Duty`."""
-    from engine import SigningKey
-    from web.administration.audit.anchors.signing_record import SigningRecord
-    from web.administration.audit.anchors.worker import Anchoring
-    from web.organization.accounts.authentication.worker import PasswordRequests
-    from workflows.participation.opinions.intake.rate_limits import Forgetting
+    from saanphaen.engine import SigningKey
+    from saanphaen.web.administration.audit.anchors.signing_record import SigningRecord
+    from saanphaen.web.administration.audit.anchors.worker import Anchoring
+    from saanphaen.web.organization.accounts.authentication.worker import PasswordRequests
+    from saanphaen.workflows.participation.opinions.intake.rate_limits import Forgetting
 
     scheduled_jobs: list[Duty] = [PasswordRequests(settings), Forgetting()]
     if settings.audit_key is not None:
@@ -192,8 +192,8 @@ def _scheduled_jobs(settings: Settings) -> list[Duty]:
 
 
 def _begin_signing_record(engine: ProcessEngine, settings: Settings) -> None:
-    from engine import SigningKey
-    from web.administration.audit.anchors.signing_record import SigningRecord
+    from saanphaen.engine import SigningKey
+    from saanphaen.web.administration.audit.anchors.signing_record import SigningRecord
 
     if settings.audit_key is not None:
         SigningRecord(settings.data_dir).begin(engine.anchors(), SigningKey.read(settings.audit_key).public)
@@ -202,7 +202,7 @@ def _begin_signing_record(engine: ProcessEngine, settings: Settings) -> None:
 def _exit_after_timeout() -> None:
     """Exit if the current job takes too long. Its transaction is rolled back, and another worker runs it."""
     time.sleep(_SHUTDOWN_TIMEOUT)
-    logging.getLogger("web.cli.worker").warning("worker_left_its_job")
+    logging.getLogger(__name__).warning("worker_left_its_job")
     os._exit(1)
 
 

@@ -7,13 +7,13 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import TYPE_CHECKING, Generic, TypeVar
 
-from engine import DatabaseUnavailable
-from web.core.composition import file_store
-from web.core.config.settings import Settings
+from saanphaen.engine import DatabaseUnavailable
+from saanphaen.web.core.composition import file_store
+from saanphaen.web.core.config.settings import Settings
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine, UnitOfWork
-    from workflows.core.files.store import DirectoryStore
+    from saanphaen.engine import ProcessEngine, UnitOfWork
+    from saanphaen.workflows.core.files.store import DirectoryStore
 
 Key = TypeVar("Key", bound=int | str | tuple[int | str, ...])
 

@@ -11,14 +11,14 @@ from typing import TYPE_CHECKING
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import DatabaseUnavailable, has_only_engine_tables, open_database
-from web.conversions import steps
-from workflows.core.models import DataConversion
-from workflows.organization.geography import NATION
-from workflows.organization.models import Unit
+from saanphaen.engine import DatabaseUnavailable, has_only_engine_tables, open_database
+from saanphaen.web.conversions import steps
+from saanphaen.workflows.core.models import DataConversion
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.models import Unit
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 
 @cache

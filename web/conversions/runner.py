@@ -12,17 +12,17 @@ from collections.abc import Callable, Sequence
 from importlib import import_module
 from typing import TYPE_CHECKING, Any, TypeAlias
 
-from engine import ConcurrentUpdate, DatabaseUnavailable, EngineError
-from web.conversions import steps
-from web.conversions.conversion import Conversion, Installation
-from web.conversions.pending import pending_conversions, step_modules
-from workflows.core.errors import DomainError
-from workflows.core.models import DataConversion
-from workflows.organization.safeguards.last_administrator import lock_administration
+from saanphaen.engine import ConcurrentUpdate, DatabaseUnavailable, EngineError
+from saanphaen.web.conversions import steps
+from saanphaen.web.conversions.conversion import Conversion, Installation
+from saanphaen.web.conversions.pending import pending_conversions, step_modules
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.models import DataConversion
+from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine, UnitOfWork
-    from web.core.config.settings import Settings
+    from saanphaen.engine import ProcessEngine, UnitOfWork
+    from saanphaen.web.core.config.settings import Settings
 
 ReportProgress: TypeAlias = Callable[[str, int, int], None]
 """Takes the title of a conversion, the number of its records that are done, and their total."""

@@ -16,19 +16,19 @@ from flask import Flask, Response, abort, current_app, g, has_request_context, r
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from engine import SYSTEM, Actor, ConcurrentUpdate, EngineError, ExpressionError, ProcessEngine, UnitOfWork
-from web.core.config.settings import Settings
-from web.core.runtime.logs import add_instances_to_log
-from web.core.task_forms.process_variables import UnreadableValue
-from web.core.task_panels.registry import Panels
-from web.core.users.current_user import SignedIn
-from web.core.users.directory_port import Directory
-from workflows.core.files.kinds import chosen_kinds
-from workflows.core.files.limits import Limits
-from workflows.core.files.store import DirectoryStore
-from workflows.core.files.virus_scan import scanner_at
-from workflows.deadlines.analytics import PAGE_BATCHES, refresh
-from workflows.organization.permissions import Access
+from saanphaen.engine import SYSTEM, Actor, ConcurrentUpdate, EngineError, ExpressionError, ProcessEngine, UnitOfWork
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.runtime.logs import add_instances_to_log
+from saanphaen.web.core.task_forms.process_variables import UnreadableValue
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.users.current_user import SignedIn
+from saanphaen.web.core.users.directory_port import Directory
+from saanphaen.workflows.core.files.kinds import chosen_kinds
+from saanphaen.workflows.core.files.limits import Limits
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.core.files.virus_scan import scanner_at
+from saanphaen.workflows.deadlines.analytics import PAGE_BATCHES, refresh
+from saanphaen.workflows.organization.permissions import Access
 
 EXTENSION = "saanphaen"
 PREFETCH_HEADER = "X-Saanphaen-Prefetch"  # sent by hover-prefetch.js

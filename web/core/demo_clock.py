@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime as dt
 from pathlib import Path
 
-from engine import SystemClock
+from saanphaen.engine import SystemClock
 
 
 class DemoClock:

@@ -10,8 +10,8 @@ import binascii
 import secrets
 from typing import Final
 
-from web.core.composition import composition
-from web.core.config.settings import Settings
+from saanphaen.web.core.composition import composition
+from saanphaen.web.core.config.settings import Settings
 
 _NONCE: Final = 12  # bytes
 

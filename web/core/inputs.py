@@ -14,8 +14,8 @@ from flask import request
 from typing_extensions import override
 from werkzeug.datastructures import MultiDict
 
-from web.core.text.typed_text import clean_text
-from workflows.core.database.ids import MAX_ID
+from saanphaen.web.core.text.typed_text import clean_text
+from saanphaen.workflows.core.database.ids import MAX_ID
 
 Value = TypeVar("Value")
 Converted = TypeVar("Converted")

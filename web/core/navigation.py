@@ -14,13 +14,13 @@ from flask import Blueprint, Flask, current_app, g, get_template_attribute, requ
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import present_user
-from web.core.http.assets import asset
-from web.core.http.url_cache import cached_url_for, with_query
-from web.core.inputs import Parameter, Query
-from web.core.permissions.installation_scope import own_unit
-from web.core.permissions.route_guards import may_open
-from web.core.text.template_texts import language
+from saanphaen.web.core.composition import present_user
+from saanphaen.web.core.http.assets import asset
+from saanphaen.web.core.http.url_cache import cached_url_for, with_query
+from saanphaen.web.core.inputs import Parameter, Query
+from saanphaen.web.core.permissions.installation_scope import own_unit
+from saanphaen.web.core.permissions.route_guards import may_open
+from saanphaen.web.core.text.template_texts import language
 
 blueprint = Blueprint("navigation", __name__)
 blueprint.add_app_template_global(own_unit)

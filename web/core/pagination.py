@@ -15,7 +15,7 @@ from urllib.parse import parse_qsl, urlencode
 from flask import abort, request, url_for
 from werkzeug.datastructures import MultiDict
 
-from workflows.core.database.ids import MAX_ID
+from saanphaen.workflows.core.database.ids import MAX_ID
 
 PAGE_SIZE: Final = 50
 _MAX_PAGE: Final = 1_000_000

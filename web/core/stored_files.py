@@ -13,21 +13,21 @@ from flask_babel import lazy_gettext as _l
 from werkzeug.exceptions import RequestedRangeNotSatisfiable
 from werkzeug.wrappers import Response as AnyResponse
 
-from web.core.composition import composition, reading
-from web.core.error_pages.error_handlers import error_page
-from web.core.error_pages.error_texts import ErrorText
-from web.core.http import downloads
-from workflows.core.files.integrity import is_intact
-from workflows.core.files.kinds import KIND_OF_TYPE
-from workflows.deadlines.conversation.models import CaseFile
-from workflows.organization.approvals.models import ApprovalFile
-from workflows.participation.partnerships.models import ProofFile
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.storage import sealing
-from workflows.plans.models import PlanFile, ReturnFile
-from workflows.plans.states import GENERATED_FILE_ROLES
+from saanphaen.web.core.composition import composition, reading
+from saanphaen.web.core.error_pages.error_handlers import error_page
+from saanphaen.web.core.error_pages.error_texts import ErrorText
+from saanphaen.web.core.http import downloads
+from saanphaen.workflows.core.files.integrity import is_intact
+from saanphaen.workflows.core.files.kinds import KIND_OF_TYPE
+from saanphaen.workflows.deadlines.conversation.models import CaseFile
+from saanphaen.workflows.organization.approvals.models import ApprovalFile
+from saanphaen.workflows.participation.partnerships.models import ProofFile
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.storage import sealing
+from saanphaen.workflows.plans.models import PlanFile, ReturnFile
+from saanphaen.workflows.plans.states import GENERATED_FILE_ROLES
 
-log = structlog.get_logger("web.plans")
+log = structlog.get_logger(__name__)
 _DAMAGED = ErrorText(
     _l("This file is missing from storage or has been altered"),
     _l("It cannot be downloaded. The plan's other data is not affected."),

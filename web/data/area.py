@@ -6,18 +6,18 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.declarations.web_area import WebArea
-from web.core.navigation import DATA, NavigationPage
-from web.data.editing.views import blueprint as editing_blueprint
-from web.data.imports import blueprint as imports_blueprint
-from web.data.pages import blueprint as pages_blueprint
-from web.data.releases.bulk import blueprint as bulk_releases_blueprint
-from web.data.releases.views import blueprint as releases_blueprint
-from web.data.search import SOURCES as SEARCH_SOURCES
-from web.data.subpages import SUBPAGES
-from web.data.subscriptions.views import blueprint as subscriptions_blueprint
-from web.data.tabs import has_data_requests, has_subscriptions
-from web.data.withdrawable import WITHDRAWABLE
+from saanphaen.web.core.declarations.web_area import WebArea
+from saanphaen.web.core.navigation import DATA, NavigationPage
+from saanphaen.web.data.editing.views import blueprint as editing_blueprint
+from saanphaen.web.data.imports import blueprint as imports_blueprint
+from saanphaen.web.data.pages import blueprint as pages_blueprint
+from saanphaen.web.data.releases.bulk import blueprint as bulk_releases_blueprint
+from saanphaen.web.data.releases.views import blueprint as releases_blueprint
+from saanphaen.web.data.search import SOURCES as SEARCH_SOURCES
+from saanphaen.web.data.subpages import SUBPAGES
+from saanphaen.web.data.subscriptions.views import blueprint as subscriptions_blueprint
+from saanphaen.web.data.tabs import has_data_requests, has_subscriptions
+from saanphaen.web.data.withdrawable import WITHDRAWABLE
 
 AREA: Final = WebArea(
     blueprints=(

@@ -9,12 +9,12 @@ from typing import Final
 
 from flask import abort
 
-from web.core.composition import Reading, current_access
-from web.core.inputs import Code, QueryOrAction
-from web.core.permissions.access_terms import CLUSTER, OVERSEERS, PROVINCE
-from workflows.data.models import Measure
-from workflows.data.permissions import DataAccess, readable_measure
-from workflows.data.queries.catalogue import readable_catalogues
+from saanphaen.web.core.composition import Reading, current_access
+from saanphaen.web.core.inputs import Code, QueryOrAction
+from saanphaen.web.core.permissions.access_terms import CLUSTER, OVERSEERS, PROVINCE
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.data.permissions import DataAccess, readable_measure
+from saanphaen.workflows.data.queries.catalogue import readable_catalogues
 
 PROVINCE_READERS: Final = PROVINCE | OVERSEERS | {"agency", "district_office", "local_government"}
 """The roles that read a province's catalogue."""

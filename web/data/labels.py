@@ -15,18 +15,18 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.areas import area_name
-from web.core.text.formatting import long_date
-from web.core.text.periods import period_label as period_label  # noqa: PLC0414 (re-exported)
-from web.core.text.template_texts import language
-from workflows.core.numbers import format_trimmed
-from workflows.data.calculations.formulas import Formula, Result
-from workflows.data.models import Batch, Series
-from workflows.data.periods import PeriodKind
-from workflows.data.queries.series import dimensions_label as dimensions_label  # noqa: PLC0414 (re-exported)
-from workflows.data.states import Aggregation, Channel, Missing, Status
-from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, thai_area_name
-from workflows.organization.geography import CAPITAL, NATION
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.text.periods import period_label as period_label  # noqa: PLC0414 (re-exported)
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.workflows.core.numbers import format_trimmed
+from saanphaen.workflows.data.calculations.formulas import Formula, Result
+from saanphaen.workflows.data.models import Batch, Series
+from saanphaen.workflows.data.periods import PeriodKind
+from saanphaen.workflows.data.queries.series import dimensions_label as dimensions_label  # noqa: PLC0414 (re-exported)
+from saanphaen.workflows.data.states import Aggregation, Channel, Missing, Status
+from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE, thai_area_name
+from saanphaen.workflows.organization.geography import CAPITAL, NATION
 
 STATUSES: Final[Mapping[str, object]] = {
     Status.FINAL: _l("Final figure"),

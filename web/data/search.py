@@ -9,18 +9,18 @@ from typing import Final
 from flask import url_for
 from flask_babel import gettext as _
 
-from web.core.composition import current_access
-from web.core.search.sources import Result, SearchRequest, SearchSource, ranked
-from web.core.text.areas import area_name
-from web.core.text.formatting import bangkok_date
-from web.core.text.periods import period_label
-from web.data.labels import series_label, with_unit
-from workflows.core.search.queries import ReadableEntries, SearchHit, find_readable
-from workflows.core.search.terms import Rank, SearchTerms
-from workflows.data.expiry import is_expired
-from workflows.data.permissions import DataAccess
-from workflows.data.queries.summaries import MeasureWithSeries, summarise_measures
-from workflows.data.search import readable_measures
+from saanphaen.web.core.composition import current_access
+from saanphaen.web.core.search.sources import Result, SearchRequest, SearchSource, ranked
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.web.core.text.periods import period_label
+from saanphaen.web.data.labels import series_label, with_unit
+from saanphaen.workflows.core.search.queries import ReadableEntries, SearchHit, find_readable
+from saanphaen.workflows.core.search.terms import Rank, SearchTerms
+from saanphaen.workflows.data.expiry import is_expired
+from saanphaen.workflows.data.permissions import DataAccess
+from saanphaen.workflows.data.queries.summaries import MeasureWithSeries, summarise_measures
+from saanphaen.workflows.data.search import readable_measures
 
 _RECENT_VALUES: Final = 5
 _DATA_WORD: Final = re.compile(r"ข้อมูล|สถิติ|ตัวเลข|\b(?:data|statistics?|figures?)\b")

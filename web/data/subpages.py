@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.core.search.subpages import Subpage, subpages
+from saanphaen.web.core.search.subpages import Subpage, subpages
 
 SUBPAGES: Final = (
     subpages(

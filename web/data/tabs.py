@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from sqlalchemy import exists, select
 
-from web.core.composition import current_or_new_reading
-from web.data.catalogues import chosen_catalogue
-from workflows.data.subscriptions.queries import count_subscriptions
-from workflows.plans.data_requests.models import DataRequest
+from saanphaen.web.core.composition import current_or_new_reading
+from saanphaen.web.data.catalogues import chosen_catalogue
+from saanphaen.workflows.data.subscriptions.queries import count_subscriptions
+from saanphaen.workflows.plans.data_requests.models import DataRequest
 
 
 def has_data_requests() -> bool:

@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from decimal import Decimal
 from typing import Final, TypeAlias
 
-from web.core.composition import Reading
-from workflows.core.hooks import Hook
-from workflows.data.models import Measure
+from saanphaen.web.core.composition import Reading
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.data.models import Measure
 
 CitedValue: TypeAlias = tuple[int, str, Decimal | None]
 """The series, period and number of a value."""

@@ -7,15 +7,15 @@ from typing import Final
 from flask import abort, url_for
 from flask_babel import gettext as _
 
-from web.core.composition import Reading
-from web.core.withdrawals.kinds import Entry, Withdrawable
-from web.data.catalogues import editable_measure
-from web.data.labels import series_label
-from workflows.data.decisions import SERIES_ENTRY, withdraw_series
-from workflows.data.models import Series
-from workflows.data.releases.commands import RELEASE_ENTRY, withdraw
-from workflows.data.releases.queries import find_release
-from workflows.data.versions import SeriesVersionHistory, current_version
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.withdrawals.kinds import Entry, Withdrawable
+from saanphaen.web.data.catalogues import editable_measure
+from saanphaen.web.data.labels import series_label
+from saanphaen.workflows.data.decisions import SERIES_ENTRY, withdraw_series
+from saanphaen.workflows.data.models import Series
+from saanphaen.workflows.data.releases.commands import RELEASE_ENTRY, withdraw
+from saanphaen.workflows.data.releases.queries import find_release
+from saanphaen.workflows.data.versions import SeriesVersionHistory, current_version
 
 
 def _series(read: Reading, series_id: int) -> Entry:

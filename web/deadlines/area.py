@@ -10,18 +10,18 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.declarations.web_area import WebArea
-from web.core.navigation import DEADLINES, NavigationPage
-from web.deadlines.analytics import blueprint as analytics_blueprint
-from web.deadlines.conversation.thread import install_thread_panel
-from web.deadlines.conversation.views import blueprint as conversation_blueprint
-from web.deadlines.conversation.withdrawable import TASK_NOTE
-from web.deadlines.due_dates import blueprint as due_dates_blueprint
-from web.deadlines.escalation import blueprint as escalation_blueprint
-from web.deadlines.holidays import blueprint as holidays_blueprint
-from web.deadlines.overview import blueprint as deadlines_blueprint
-from web.deadlines.subpages import SUBPAGES
-from workflows.core.ordering import Ordered
+from saanphaen.web.core.declarations.web_area import WebArea
+from saanphaen.web.core.navigation import DEADLINES, NavigationPage
+from saanphaen.web.deadlines.analytics import blueprint as analytics_blueprint
+from saanphaen.web.deadlines.conversation.thread import install_thread_panel
+from saanphaen.web.deadlines.conversation.views import blueprint as conversation_blueprint
+from saanphaen.web.deadlines.conversation.withdrawable import TASK_NOTE
+from saanphaen.web.deadlines.due_dates import blueprint as due_dates_blueprint
+from saanphaen.web.deadlines.escalation import blueprint as escalation_blueprint
+from saanphaen.web.deadlines.holidays import blueprint as holidays_blueprint
+from saanphaen.web.deadlines.overview import blueprint as deadlines_blueprint
+from saanphaen.web.deadlines.subpages import SUBPAGES
+from saanphaen.workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
     blueprints=(

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.core.search.subpages import Subpage, subpages, view
-from web.deadlines.analytics.labels import TABS
+from saanphaen.web.core.search.subpages import Subpage, subpages, view
+from saanphaen.web.deadlines.analytics.labels import TABS
 
 _TAB_KEYWORDS: Final = {"returns": "plans sent back returned rejected แผนถูกส่งกลับ ตีกลับ"}
 

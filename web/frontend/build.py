@@ -1,4 +1,4 @@
-"""Builds the front end: `python -m web.frontend.build`.
+"""Builds the front end: `python web/frontend/build.py`.
 
 The command installs the locked packages and runs esbuild. It does nothing if no source has changed.
 """

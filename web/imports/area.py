@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.core.declarations.web_area import WebArea
-from web.imports.views import blueprint as imports_blueprint
+from saanphaen.web.core.declarations.web_area import WebArea
+from saanphaen.web.imports.views import blueprint as imports_blueprint
 
 AREA: Final = WebArea(
     blueprints=(imports_blueprint,),

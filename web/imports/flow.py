@@ -17,27 +17,27 @@ from flask import abort, flash, make_response, redirect, request
 from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading, reading, transact
-from web.core.error_pages.error_handlers import http_status_for_error
-from web.core.error_pages.field_errors import describe_form_refusal, specific_error_message
-from web.core.http.uploads import scan_problem
-from web.core.inputs import Action, Parameter
-from web.core.text.typed_text import TooMuchText, too_long_message
-from web.imports.importer import IMPORTERS, Importer, TableImporter, current_user_office
-from web.imports.pages import import_page, upload_page
-from workflows.core.errors import DomainError
-from workflows.imports.drafts import draft_of, with_draft
-from workflows.imports.errors import PreviewOutdated, QuestionsOpen
-from workflows.imports.models import StoredImport
-from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.findings import Code
-from workflows.imports.readers.formats.format_detection import load_file
-from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.pipeline.validation import InvalidChoice
-from workflows.imports.reading import read_table, with_offer_questions
-from workflows.imports.remembered_choices import remember_choices
-from workflows.imports.store import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.error_pages.error_handlers import http_status_for_error
+from saanphaen.web.core.error_pages.field_errors import describe_form_refusal, specific_error_message
+from saanphaen.web.core.http.uploads import scan_problem
+from saanphaen.web.core.inputs import Action, Parameter
+from saanphaen.web.core.text.typed_text import TooMuchText, too_long_message
+from saanphaen.web.imports.importer import IMPORTERS, Importer, TableImporter, current_user_office
+from saanphaen.web.imports.pages import import_page, upload_page
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.imports.drafts import draft_of, with_draft
+from saanphaen.workflows.imports.errors import PreviewOutdated, QuestionsOpen
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.findings import Code
+from saanphaen.workflows.imports.readers.formats.format_detection import load_file
+from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+from saanphaen.workflows.imports.readers.pipeline.validation import InvalidChoice
+from saanphaen.workflows.imports.reading import read_table, with_offer_questions
+from saanphaen.workflows.imports.remembered_choices import remember_choices
+from saanphaen.workflows.imports.store import (
     MAX_FILE_NAME_LENGTH,
     ParsedFile,
     add_import,
@@ -50,8 +50,8 @@ from workflows.imports.store import (
     require_ready,
     stored_cells_of,
 )
-from workflows.organization.approvals.commands import ChangeCommand
-from workflows.plans.content.objects.codec import clean_content_text
+from saanphaen.workflows.organization.approvals.commands import ChangeCommand
+from saanphaen.workflows.plans.content.objects.codec import clean_content_text
 
 _JSON: Final = re.compile(rb'[\s\[]*\{\s*"')
 

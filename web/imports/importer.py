@@ -16,19 +16,19 @@ from flask_login import current_user
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading
-from web.core.forms.change_commands import submit_change
-from web.core.inputs import Action, Flag
-from web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.readers.sheets import OpenedFile
-from workflows.imports.reading import TableReader, read_table
-from workflows.imports.store import ParsedFile, find_import
-from workflows.organization.approvals.commands import ChangeCommand
-from workflows.organization.roles import split_group
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.change_commands import submit_change
+from saanphaen.web.core.inputs import Action, Flag
+from saanphaen.web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.readers.sheets import OpenedFile
+from saanphaen.workflows.imports.reading import TableReader, read_table
+from saanphaen.workflows.imports.store import ParsedFile, find_import
+from saanphaen.workflows.organization.approvals.commands import ChangeCommand
+from saanphaen.workflows.organization.roles import split_group
 
 SHEET_ENDINGS: Final = (".xlsx", ".xlsm", ".xls", ".ods", ".csv", ".tsv", ".txt", ".html", ".htm")
 TABLE_ENDINGS: Final = (*SHEET_ENDINGS, ".docx")

@@ -10,20 +10,20 @@ from flask_babel import gettext as _
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, reading
-from web.core.http.downloads import download
-from web.core.pagination import offset_page
-from web.core.text.imports.causes import file_notices
-from web.core.text.imports.spreadsheets import describe_row_location, describe_wrong_list_kind
-from web.core.text.years import export_years
-from web.imports.importer import Importer, ImportPage, TableImporter, UploadOptions
-from web.imports.undo import undo_status
-from workflows.core.files.kinds import XLSX
-from workflows.core.spreadsheets import ExportSheet, as_workbook
-from workflows.imports.codec import build, parse
-from workflows.imports.models import ImportState, StoredImport
-from workflows.imports.readers.findings import ReaderFinding, RowLocation
-from workflows.imports.store import (
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.http.downloads import download
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.text.imports.causes import file_notices
+from saanphaen.web.core.text.imports.spreadsheets import describe_row_location, describe_wrong_list_kind
+from saanphaen.web.core.text.years import export_years
+from saanphaen.web.imports.importer import Importer, ImportPage, TableImporter, UploadOptions
+from saanphaen.web.imports.undo import undo_status
+from saanphaen.workflows.core.files.kinds import XLSX
+from saanphaen.workflows.core.spreadsheets import ExportSheet, as_workbook
+from saanphaen.workflows.imports.codec import build, parse
+from saanphaen.workflows.imports.models import ImportState, StoredImport
+from saanphaen.workflows.imports.readers.findings import ReaderFinding, RowLocation
+from saanphaen.workflows.imports.store import (
     IMPORT_RETENTION,
     RECENT_PAGE_SIZE,
     choices_of,
@@ -37,7 +37,7 @@ from workflows.imports.store import (
 )
 
 if TYPE_CHECKING:
-    from web.imports.sheet import SheetPreview
+    from saanphaen.web.imports.sheet import SheetPreview
 
 
 def upload_page(importer: Importer, errors: Sequence[str] = ()) -> str:
@@ -101,7 +101,7 @@ def import_page(
 
 def build_sheet_preview(read: Reading, importer: Importer, stored: StoredImport) -> SheetPreview | None:
     """Return the sheet of a preview, if its cells and its interpretation are stored."""
-    from web.imports.sheet import SheetPreview
+    from saanphaen.web.imports.sheet import SheetPreview
 
     if (
         not isinstance(importer, TableImporter)

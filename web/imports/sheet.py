@@ -16,22 +16,28 @@ from urllib.parse import urlencode
 from flask import request
 from flask_babel import gettext as _
 
-from web.core import inputs
-from web.core.text.imports.interpretation import question_text, value_label
-from web.core.text.template_texts import language
-from web.imports.sheet_fields import ChoiceField, ChoiceFields, SubmittedChoices
-from web.imports.sheet_grid import SheetGridCell, contains, lay_out_grid
-from web.imports.sheet_measures import MeasureFields, measure_fields
-from web.imports.sheet_owners import OwnerList
-from web.imports.sheet_summary import SheetSummary, describe_figures
-from web.imports.sheet_window import WINDOW_PARAMETERS, Query, Window
-from workflows.imports.readers.findings import RowLocation
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, Choices, choice_key
-from workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion, RowRole
-from workflows.imports.readers.pipeline.found_tables import quote_first_row
-from workflows.imports.readers.sheets import OpenedFile
-from workflows.imports.reading import REMEMBERED
-from workflows.imports.remembered_choices import RecalledChoices, is_name_or_year
+from saanphaen.web.core import inputs
+from saanphaen.web.core.text.imports.interpretation import question_text, value_label
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.imports.sheet_fields import ChoiceField, ChoiceFields, SubmittedChoices
+from saanphaen.web.imports.sheet_grid import SheetGridCell, contains, lay_out_grid
+from saanphaen.web.imports.sheet_measures import MeasureFields, measure_fields
+from saanphaen.web.imports.sheet_owners import OwnerList
+from saanphaen.web.imports.sheet_summary import SheetSummary, describe_figures
+from saanphaen.web.imports.sheet_window import WINDOW_PARAMETERS, Query, Window
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    CellRef,
+    ChoiceOrigin,
+    Choices,
+    choice_key,
+)
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion, RowRole
+from saanphaen.workflows.imports.readers.pipeline.found_tables import quote_first_row
+from saanphaen.workflows.imports.readers.sheets import OpenedFile
+from saanphaen.workflows.imports.reading import REMEMBERED
+from saanphaen.workflows.imports.remembered_choices import RecalledChoices, is_name_or_year
 
 _MAX_RADIO_BUTTONS: Final = 8
 _MAX_DESCRIBED_CHOICES: Final = 12

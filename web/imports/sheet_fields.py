@@ -16,23 +16,23 @@ from typing import TYPE_CHECKING, Final
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.imports.interpretation import choice_label, origin_label, value_label
-from workflows.imports.readers.columns import IGNORE
-from workflows.imports.readers.interpretation.choices import (
+from saanphaen.web.core.text.imports.interpretation import choice_label, origin_label, value_label
+from saanphaen.workflows.imports.readers.columns import IGNORE
+from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
     ChoiceOrigin,
     Choices,
     InterpretationChoice,
     split_key,
 )
-from workflows.imports.readers.interpretation.model import Interpretation
-from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES, NONE
-from workflows.imports.readers.sheets import column_to_letters
-from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
-from workflows.imports.readers.values.amounts import read_number
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation
+from saanphaen.workflows.imports.readers.pipeline.validation import ALLOWED_VALUES, NONE
+from saanphaen.workflows.imports.readers.sheets import column_to_letters
+from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX
+from saanphaen.workflows.imports.readers.values.amounts import read_number
 
 if TYPE_CHECKING:
-    from web.imports.sheet_window import Window
+    from saanphaen.web.imports.sheet_window import Window
 
 CHOICE_FIELD_PREFIX: Final = "choice:"
 _MEASURE_ASPECTS: Final = (Aspect.MEASURE_NAME, Aspect.MEASURE_UNIT)

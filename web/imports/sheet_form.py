@@ -14,17 +14,17 @@ from urllib.parse import parse_qsl
 from flask import abort
 from flask_babel import gettext as _
 
-from web.core.text.areas import find_area
-from web.imports.sheet import SheetPreview
-from web.imports.sheet_fields import CHOICE_FIELD_PREFIX, ChoiceField, SubmittedChoices
-from web.imports.sheet_window import WINDOW_PARAMETERS, Window
-from workflows.core.thai import canonical
-from workflows.imports.readers.cells.corrections import find_cell
-from workflows.imports.readers.interpretation.choices import Aspect, choice_key, split_key
-from workflows.imports.readers.pipeline.validation import NONE, InvalidChoice, normalize, parse_rows
-from workflows.imports.readers.sheets import Sheet
-from workflows.imports.readers.values.areas import AreaLookup, province_code
-from workflows.organization.geography import provinces_overlapping
+from saanphaen.web.core.text.areas import find_area
+from saanphaen.web.imports.sheet import SheetPreview
+from saanphaen.web.imports.sheet_fields import CHOICE_FIELD_PREFIX, ChoiceField, SubmittedChoices
+from saanphaen.web.imports.sheet_window import WINDOW_PARAMETERS, Window
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.cells.corrections import find_cell
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, choice_key, split_key
+from saanphaen.workflows.imports.readers.pipeline.validation import NONE, InvalidChoice, normalize, parse_rows
+from saanphaen.workflows.imports.readers.sheets import Sheet
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup, province_code
+from saanphaen.workflows.organization.geography import provinces_overlapping
 
 _NONE_IN_THAI: Final = "ไม่มี"
 

@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from decimal import Decimal
 from typing import Final
 
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.imports.readers.sheets import CellRange, MarkKind, Sheet, SheetRow, Value, format_cell_value
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.imports.readers.sheets import CellRange, MarkKind, Sheet, SheetRow, Value, format_cell_value
 
 _MAX_TEXT_LENGTH: Final = 80
 _MAX_TITLE_LENGTH: Final = 500  # A title or note can state its unit or total at the end.

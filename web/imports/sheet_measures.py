@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Collection
 from dataclasses import dataclass
 
-from web.imports.sheet_fields import ChoiceField, ChoiceFields
-from workflows.imports.readers.interpretation.choices import Aspect
+from saanphaen.web.imports.sheet_fields import ChoiceField, ChoiceFields
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
 
 
 @dataclass(frozen=True, slots=True)

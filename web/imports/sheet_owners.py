@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from web.core.text.imports.owners import owner_label
-from web.imports.sheet_summary import describe_figures
-from workflows.imports.readers.interpretation.model import Interpretation, RowOwner
-from workflows.imports.readers.owners.report import OWNERS_QUESTION
+from saanphaen.web.core.text.imports.owners import owner_label
+from saanphaen.web.imports.sheet_summary import describe_figures
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, RowOwner
+from saanphaen.workflows.imports.readers.owners.report import OWNERS_QUESTION
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,9 +11,9 @@ from decimal import Decimal
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from web.core.text.formatting import number
-from workflows.imports.readers.interpretation.choices import Aspect
-from workflows.imports.readers.interpretation.model import Check, CheckKind, Interpretation
+from saanphaen.web.core.text.formatting import number
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
+from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind, Interpretation
 
 
 class SheetSummary:

@@ -12,12 +12,12 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Final
 
-from web.core.pagination import Page, offset_page
-from web.imports.sheet_grid import contains, visible_columns
-from workflows.imports.readers.findings import RowLocation
-from workflows.imports.readers.interpretation.choices import CellRef
-from workflows.imports.readers.interpretation.model import Interpretation, RowRole, TableLayout
-from workflows.imports.readers.sheets import CellRange, OpenedFile, column_to_letters
+from saanphaen.web.core.pagination import Page, offset_page
+from saanphaen.web.imports.sheet_grid import contains, visible_columns
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, RowRole, TableLayout
+from saanphaen.workflows.imports.readers.sheets import CellRange, OpenedFile, column_to_letters
 
 Query = Mapping[str, str | int | None]
 

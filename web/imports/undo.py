@@ -12,35 +12,35 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, directory, trying
-from web.core.display.change_authors import describe_command_line_author
-from web.core.error_pages.field_errors import specific_error_message
-from web.core.error_pages.user_messages import user_message
-from web.core.forms.change_commands import (
+from saanphaen.web.core.composition import Reading, directory, trying
+from saanphaen.web.core.display.change_authors import describe_command_line_author
+from saanphaen.web.core.error_pages.field_errors import specific_error_message
+from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.forms.change_commands import (
     presentation_of,
     register_change_command,
     register_value_kind,
     submit_change,
     translate_rows,
 )
-from web.core.inputs import Button
-from web.core.pagination import offset_page
-from web.core.text.formatting import date_time
-from web.core.text.imports.undo import dependency_sentences
-from web.core.withdrawals.kinds import Entry
-from web.core.withdrawals.preview import Preview, preview_withdrawal
-from web.core.withdrawals.views import TakeBackForm
-from web.imports.importer import Importer
-from workflows.core.database.entry_notes.queries import notes_of
-from workflows.core.errors import DomainError
-from workflows.imports.codec import parse
-from workflows.imports.models import ImportState, StoredImport
-from workflows.imports.undo import AlreadyUndone, ImportInUse, UndoUnavailable
-from workflows.install import UNDO_COMMANDS
-from workflows.organization.approvals.changes import needs_approval
-from workflows.organization.approvals.commands import command_of
-from workflows.organization.approvals.models import ChangeRequest, RequestState
-from workflows.organization.approvals.undo import UndoByWithdrawal, UndoImport, undo_command
+from saanphaen.web.core.inputs import Button
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.text.formatting import date_time
+from saanphaen.web.core.text.imports.undo import dependency_sentences
+from saanphaen.web.core.withdrawals.kinds import Entry
+from saanphaen.web.core.withdrawals.preview import Preview, preview_withdrawal
+from saanphaen.web.core.withdrawals.views import TakeBackForm
+from saanphaen.web.imports.importer import Importer
+from saanphaen.workflows.core.database.entry_notes.queries import notes_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.imports.codec import parse
+from saanphaen.workflows.imports.models import ImportState, StoredImport
+from saanphaen.workflows.imports.undo import AlreadyUndone, ImportInUse, UndoUnavailable
+from saanphaen.workflows.install import UNDO_COMMANDS
+from saanphaen.workflows.organization.approvals.changes import needs_approval
+from saanphaen.workflows.organization.approvals.commands import command_of
+from saanphaen.workflows.organization.approvals.models import ChangeRequest, RequestState
+from saanphaen.workflows.organization.approvals.undo import UndoByWithdrawal, UndoImport, undo_command
 
 _LABELS = {
     "added": _l("Added by the import"),

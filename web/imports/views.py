@@ -9,23 +9,23 @@ from flask import Blueprint, abort, flash, redirect, request
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import reading, transact
-from web.core.error_pages.field_errors import specific_error_message
-from web.core.inputs import Action, Button, Code
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.imports.flow import PreviewAction, ReadingRefused, open_import, read_again, save_draft, save_reading
-from web.imports.importer import Importer, TableImporter, current_user_office
-from web.imports.pages import build_sheet_preview, import_page, rejected_rows
-from web.imports.undo import confirmation_page, submit_undo
-from workflows.core.errors import DomainError
-from workflows.imports.errors import PreviewOutdated
-from workflows.imports.reading import with_offer_questions
-from workflows.imports.remembered_choices import RecalledChoices, forget_choices
-from workflows.imports.store import require_preview
-from workflows.organization.approvals.undo import undo_command
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.error_pages.field_errors import specific_error_message
+from saanphaen.web.core.inputs import Action, Button, Code
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.imports.flow import PreviewAction, ReadingRefused, open_import, read_again, save_draft, save_reading
+from saanphaen.web.imports.importer import Importer, TableImporter, current_user_office
+from saanphaen.web.imports.pages import build_sheet_preview, import_page, rejected_rows
+from saanphaen.web.imports.undo import confirmation_page, submit_undo
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.imports.errors import PreviewOutdated
+from saanphaen.workflows.imports.reading import with_offer_questions
+from saanphaen.workflows.imports.remembered_choices import RecalledChoices, forget_choices
+from saanphaen.workflows.imports.store import require_preview
+from saanphaen.workflows.organization.approvals.undo import undo_command
 
 blueprint = Blueprint("imports", __name__, url_prefix="/imports")
 set_access_heading(blueprint, "plans")
@@ -111,7 +111,7 @@ def undo(import_id: int) -> Response | tuple[str, int]:
 
 
 def _correct(importer: TableImporter, import_id: int, action: CorrectionAction) -> Response | tuple[str, int]:
-    from web.imports.sheet_form import parse_submitted_choices
+    from saanphaen.web.imports.sheet_form import parse_submitted_choices
 
     with reading() as read:
         stored = importer.find(read, import_id)

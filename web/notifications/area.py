@@ -6,15 +6,15 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.declarations.web_area import WebArea
-from web.core.navigation import INCIDENTS, SETUP, NavigationPage
-from web.notifications.calendar_feeds import blueprint as feeds_blueprint
-from web.notifications.channel_settings import blueprint as addresses_blueprint
-from web.notifications.delivery_log import blueprint as deliveries_blueprint
-from web.notifications.preferences import blueprint as settings_blueprint
-from web.notifications.subpages import SUBPAGES
-from web.notifications.template_editor import blueprint as message_texts_blueprint
-from web.notifications.views import blueprint as notifications_blueprint
+from saanphaen.web.core.declarations.web_area import WebArea
+from saanphaen.web.core.navigation import INCIDENTS, SETUP, NavigationPage
+from saanphaen.web.notifications.calendar_feeds import blueprint as feeds_blueprint
+from saanphaen.web.notifications.channel_settings import blueprint as addresses_blueprint
+from saanphaen.web.notifications.delivery_log import blueprint as deliveries_blueprint
+from saanphaen.web.notifications.preferences import blueprint as settings_blueprint
+from saanphaen.web.notifications.subpages import SUBPAGES
+from saanphaen.web.notifications.template_editor import blueprint as message_texts_blueprint
+from saanphaen.web.notifications.views import blueprint as notifications_blueprint
 
 AREA: Final = WebArea(
     blueprints=(

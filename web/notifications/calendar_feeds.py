@@ -14,24 +14,24 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
-from engine import SYSTEM, Actor, Task, TaskFilter, UnitOfWork
-from web.core.composition import Reading, reading, transact
-from web.core.http.downloads import download
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import public
-from web.core.text.formatting import bangkok_date, clock_time, weekday_date
-from web.core.text.template_texts import language
-from web.core.text.translated_names import load_translations, translated
-from web.core.text.years import export_years
-from web.organization.accounts.models import closed_accounts_query
-from workflows.core.calendar import end_of
-from workflows.core.calendar.icalendar_files import icalendar_bytes
-from workflows.deadlines.due_dates.revisions import Revision, due_date_revisions
-from workflows.notifications.models import Address
-from workflows.notifications.preference_commands import get_preferences
-from workflows.organization.positions.capacities import is_active
-from workflows.plans.queries import subjects
+from saanphaen.engine import SYSTEM, Actor, Task, TaskFilter, UnitOfWork
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.http.downloads import download
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.core.text.formatting import bangkok_date, clock_time, weekday_date
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.core.text.translated_names import load_translations, translated
+from saanphaen.web.core.text.years import export_years
+from saanphaen.web.organization.accounts.models import closed_accounts_query
+from saanphaen.workflows.core.calendar import end_of
+from saanphaen.workflows.core.calendar.icalendar_files import icalendar_bytes
+from saanphaen.workflows.deadlines.due_dates.revisions import Revision, due_date_revisions
+from saanphaen.workflows.notifications.models import Address
+from saanphaen.workflows.notifications.preference_commands import get_preferences
+from saanphaen.workflows.organization.positions.capacities import is_active
+from saanphaen.workflows.plans.queries import subjects
 
 if TYPE_CHECKING:
     from icalendar import Calendar, Event

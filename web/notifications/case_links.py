@@ -9,12 +9,12 @@ from flask import url_for
 from flask_login import current_user
 from sqlalchemy import select
 
-from engine import InstanceNotFound
-from web.core.composition import Reading
-from web.core.permissions.visibility import may_open_task
-from workflows.deadlines.conversation.permissions import IS_COMPLETED, TASKS
-from workflows.notifications.messages import NotificationMessage
-from workflows.notifications.models import Notification
+from saanphaen.engine import InstanceNotFound
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.permissions.visibility import may_open_task
+from saanphaen.workflows.deadlines.conversation.permissions import IS_COMPLETED, TASKS
+from saanphaen.workflows.notifications.messages import NotificationMessage
+from saanphaen.workflows.notifications.models import Notification
 
 _INSTANCE_IN_KEY: Final = re.compile(r"(?:matter|notice):(\d+):")
 _MAX_TASKS: Final = 20

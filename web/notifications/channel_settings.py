@@ -21,20 +21,25 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response as AnyResponse
 
-from engine import SYSTEM, UnitOfWork
-from web.core.composition import composition, reading, transact
-from web.core.encryption import current_cipher
-from web.core.http.extensions import csrf
-from web.core.outbound.http_client import AddressForbidden, check_url
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import public, signed_in
-from web.notifications.calendar_feeds import FEED, lookup_hash
-from web.notifications.preferences import LINE_CODE, OneTimeValues, settings_page
-from web.notifications.settings_forms import AddressRemoval, PushSubscription, WebhookForm, too_many_addresses_message
-from workflows.core.database.ids import is_valid_id
-from workflows.notifications.channels import Channel
-from workflows.notifications.preference_commands import (
+from saanphaen.engine import SYSTEM, UnitOfWork
+from saanphaen.web.core.composition import composition, reading, transact
+from saanphaen.web.core.encryption import current_cipher
+from saanphaen.web.core.http.extensions import csrf
+from saanphaen.web.core.outbound.http_client import AddressForbidden, check_url
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import public, signed_in
+from saanphaen.web.notifications.calendar_feeds import FEED, lookup_hash
+from saanphaen.web.notifications.preferences import LINE_CODE, OneTimeValues, settings_page
+from saanphaen.web.notifications.settings_forms import (
+    AddressRemoval,
+    PushSubscription,
+    WebhookForm,
+    too_many_addresses_message,
+)
+from saanphaen.workflows.core.database.ids import is_valid_id
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.preference_commands import (
     TooManyAddresses,
     add_address,
     clear_channel,
@@ -70,8 +75,8 @@ def new_feed() -> str | tuple[str, int]:
 @describe_route(_l("Forward your notifications to another system"), expect.ANY_USER.checked)
 def new_webhook() -> str | tuple[str, int]:
     """Set the webhook that receives the person's notifications, replacing any previous one."""
-    from web.notifications.delivery.http_transports import new_webhook_secret
-    from web.notifications.delivery.transports import ENCRYPTION_PURPOSES
+    from saanphaen.web.notifications.delivery.http_transports import new_webhook_secret
+    from saanphaen.web.notifications.delivery.transports import ENCRYPTION_PURPOSES
 
     form = WebhookForm()
     person = current_user.person_id
@@ -95,7 +100,7 @@ def new_webhook() -> str | tuple[str, int]:
 @describe_route(_l("Connect your LINE account, if configured"), expect.ANY_USER)
 def new_line_code() -> str | tuple[str, int] | AnyResponse:
     """Issue a code that the person sends to the installation's LINE account to link their own account."""
-    from web.notifications.line_account import line_account_url
+    from saanphaen.web.notifications.line_account import line_account_url
 
     if not composition().settings.line_token:
         return _not_set_up()
@@ -121,7 +126,7 @@ def new_line_code() -> str | tuple[str, int] | AnyResponse:
 @describe_route(_l("Enable browser notifications, if configured"), expect.ANY_USER)
 def new_browser() -> AnyResponse:
     """Register this browser for web push, with the endpoint and keys of its subscription."""
-    from web.notifications.delivery.transports import ENCRYPTION_PURPOSES
+    from saanphaen.web.notifications.delivery.transports import ENCRYPTION_PURPOSES
 
     subscription = PushSubscription()
     person = current_user.person_id
@@ -172,7 +177,7 @@ def remove() -> AnyResponse:
 @describe_route(_l("Browser notification script"), expect.ANYONE, heading="everybody")
 def push_worker() -> Response:
     """Serve the service worker that shows notifications while no page is open. It must be at the site's root."""
-    script = (files("web.notifications") / "push_worker.js").read_text("utf-8")
+    script = (files("saanphaen.web.notifications") / "push_worker.js").read_text("utf-8")
     return Response(script, content_type="text/javascript; charset=utf-8")
 
 
@@ -182,7 +187,7 @@ def push_worker() -> Response:
 @describe_route(_l("Signed LINE webhook, if configured"), expect.NO_PUBLIC_SAMPLE_RECORD, heading="everybody")
 def line_events() -> Response:
     """Receive LINE's signed webhook events for users who sent a code or unfollowed the account."""
-    from web.notifications.line_account import handle_line_event, send_replies
+    from saanphaen.web.notifications.line_account import handle_line_event, send_replies
 
     settings = composition().settings
     if not settings.line_secret:

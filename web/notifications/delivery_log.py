@@ -12,24 +12,24 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading, composition, directory, reading, transact
-from web.core.forms.date_ranges import UNTIL_TODAY
-from web.core.forms.people_picker import whole_register
-from web.core.inputs import Action, ByKey, Code, Many, OneOf, Parameter, QueryOrAction, SearchText
-from web.core.pagination import cursor_page, int_cursor
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import requires_role
-from web.core.record_forms import Day, FilterForm
-from web.core.task_forms import Hits
-from web.core.task_panels.registry import TaskSubject
-from web.core.text.notifications import DELIVERY_STATES, MESSAGE_KINDS, describe_delivery_failure
-from web.core.text.translated_names import translated
-from web.notifications.messages.sentences import CHANNELS
-from workflows.core.database.ids import is_valid_id
-from workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
-from workflows.notifications.delivery.log import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, composition, directory, reading, transact
+from saanphaen.web.core.forms.date_ranges import UNTIL_TODAY
+from saanphaen.web.core.forms.people_picker import whole_register
+from saanphaen.web.core.inputs import Action, ByKey, Code, Many, OneOf, Parameter, QueryOrAction, SearchText
+from saanphaen.web.core.pagination import cursor_page, int_cursor
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.core.record_forms import Day, FilterForm
+from saanphaen.web.core.task_forms import Hits
+from saanphaen.web.core.task_panels.registry import TaskSubject
+from saanphaen.web.core.text.notifications import DELIVERY_STATES, MESSAGE_KINDS, describe_delivery_failure
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.notifications.messages.sentences import CHANNELS
+from saanphaen.workflows.core.database.ids import is_valid_id
+from saanphaen.workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
+from saanphaen.workflows.notifications.delivery.log import (
     DeliveryNotFound,
     DeliveryStillQueued,
     LinkNotStored,
@@ -40,10 +40,10 @@ from workflows.notifications.delivery.log import (
     notification_facts_by_id,
     resend_delivery,
 )
-from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, MessageKind
-from workflows.notifications.models import Delivery
-from workflows.notifications.states import DeliveryState
-from workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, MessageKind
+from saanphaen.workflows.notifications.models import Delivery
+from saanphaen.workflows.notifications.states import DeliveryState
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
 
 PAGE_SIZE: Final = 25
 OVERDUE_AFTER: Final = dt.timedelta(minutes=5)

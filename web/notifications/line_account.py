@@ -13,16 +13,16 @@ from flask_babel import force_locale
 from flask_babel import gettext as _
 from sqlalchemy import delete, select
 
-from engine import UnitOfWork
-from web.core.config.settings import Settings
-from web.notifications.calendar_feeds import lookup_hash
-from web.notifications.delivery.line_api import LineApi, LineError
-from web.notifications.preferences import LINE_CODE, LINE_CODE_LIFETIME
-from workflows.notifications.channels import Channel
-from workflows.notifications.models import Address
-from workflows.notifications.preference_commands import add_address, enable_channel, get_preferences
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.notifications.calendar_feeds import lookup_hash
+from saanphaen.web.notifications.delivery.line_api import LineApi, LineError
+from saanphaen.web.notifications.preferences import LINE_CODE, LINE_CODE_LIFETIME
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.models import Address
+from saanphaen.workflows.notifications.preference_commands import add_address, enable_channel, get_preferences
 
-log = structlog.get_logger()
+log = structlog.get_logger(__name__)
 _LINK_CODE: Final = re.compile(r"\d{8}")
 
 

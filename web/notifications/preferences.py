@@ -13,29 +13,29 @@ from flask_login import current_user
 from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading, composition, reading, transact
-from web.core.display.qr_codes import qr_code_svg
-from web.core.http.preferences import set_session_language
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.text.notifications import MESSAGE_KINDS
-from web.notifications.messages.sentences import CHANNELS
-from web.notifications.settings_forms import HOURS, MuteForm, MuteSubject, PreferenceChoices, WebhookForm
-from workflows.notifications.channels import Channel
-from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, PROCESS_MESSAGE_KINDS, MessageKind
-from workflows.notifications.models import Address
-from workflows.notifications.preference_commands import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, composition, reading, transact
+from saanphaen.web.core.display.qr_codes import qr_code_svg
+from saanphaen.web.core.http.preferences import set_session_language
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.notifications import MESSAGE_KINDS
+from saanphaen.web.notifications.messages.sentences import CHANNELS
+from saanphaen.web.notifications.settings_forms import HOURS, MuteForm, MuteSubject, PreferenceChoices, WebhookForm
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, PROCESS_MESSAGE_KINDS, MessageKind
+from saanphaen.workflows.notifications.models import Address
+from saanphaen.workflows.notifications.preference_commands import (
     addresses_of,
     get_preferences,
     mutes_of,
     save_preferences,
     unmute,
 )
-from workflows.notifications.preferences import EVERY_KIND, NewTaskTiming, NotificationPreferences
-from workflows.organization.authority import administers
-from workflows.organization.models import Person
+from saanphaen.workflows.notifications.preferences import EVERY_KIND, NewTaskTiming, NotificationPreferences
+from saanphaen.workflows.organization.authority import administers
+from saanphaen.workflows.organization.models import Person
 
 LINE_CODE: Final = "line_code"
 """The channel name under which a pending code for linking a LINE account is stored."""
@@ -155,7 +155,7 @@ def _own_kinds() -> list[MessageKind]:
 
 def open_channels(session: Session, person: str) -> frozenset[Channel]:
     """Return the configured channels on which a person has an address."""
-    from web.notifications.delivery.channels import configured_channels
+    from saanphaen.web.notifications.delivery.channels import configured_channels
 
     with_address = {address.channel for address in addresses_of(session, person)}
     row = session.get(Person, person)
@@ -172,8 +172,8 @@ def settings_page(
     webhook_form: WebhookForm | None = None,
 ) -> str:
     """Render the settings page, with any newly created secrets or rejected input."""
-    from web.notifications.delivery.channels import configured_channels
-    from web.notifications.delivery.web_push import public_key
+    from saanphaen.web.notifications.delivery.channels import configured_channels
+    from saanphaen.web.notifications.delivery.web_push import public_key
 
     person = current_user.person_id
     settings = composition().settings

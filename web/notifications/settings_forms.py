@@ -11,19 +11,19 @@ from flask_babel import ngettext
 from flask_login import current_user
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading, composition
-from web.core.inputs import Action, Code, Many, OneOf, Parameter, QueryOrAction
-from web.core.outbound.http_client import AddressForbidden, check_url
-from web.core.record_forms import Choice, Form, Text
-from web.core.record_forms.field_set import Submission
-from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.notifications.messages import list_notifications
-from workflows.notifications.preference_commands import MAX_ADDRESSES, TooManyAddresses, mute
-from workflows.notifications.preferences import NewTaskTiming, QuietHours
-from workflows.notifications.template_syntax import LANGUAGES
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, composition
+from saanphaen.web.core.inputs import Action, Code, Many, OneOf, Parameter, QueryOrAction
+from saanphaen.web.core.outbound.http_client import AddressForbidden, check_url
+from saanphaen.web.core.record_forms import Choice, Form, Text
+from saanphaen.web.core.record_forms.field_set import Submission
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.notifications.messages import list_notifications
+from saanphaen.workflows.notifications.preference_commands import MAX_ADDRESSES, TooManyAddresses, mute
+from saanphaen.workflows.notifications.preferences import NewTaskTiming, QuietHours
+from saanphaen.workflows.notifications.template_syntax import LANGUAGES
 
 HOURS: Final = tuple(dt.time(hour) for hour in range(24))
 MUTE_DAYS: Final = (7, 14, 30, 90)

@@ -20,31 +20,36 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import Draft, DraftChanged, DraftNotEditable, DraftState, UnitOfWork
-from web.core.composition import Reading, reading
-from web.core.display.change_authors import describe_authors
-from web.core.forms.change_commands import register_change_command, register_value_kind
-from web.core.inputs import OneOf, Parameter, Query, QueryOrAction
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import requires_role
-from web.core.record_forms import Saved
-from web.core.task_panels.registry import TaskSubject
-from web.core.text.areas import area_name
-from web.core.text.escalation import role_display_name
-from web.core.text.notifications import MESSAGE_TEXTS
-from web.notifications.messages import template_language
-from web.notifications.messages.deputy_texts import DELEGATION_KINDS
-from web.notifications.messages.template_language import MessageTemplate
-from web.notifications.template_form import StoredTemplate, TemplateForm
-from workflows.core.calendar import day_of, read_calendar
-from workflows.core.fiscal_years import fiscal_year
-from workflows.notifications.channels import Channel
-from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, PROCESS_MESSAGE_KINDS, AccountChangeKind, MessageKind
-from workflows.notifications.messages import NotificationMessage
-from workflows.notifications.template_commands import ChangeMessageText
-from workflows.notifications.template_syntax import DIGEST, LANGUAGES, NEW_TASKS
-from workflows.notifications.templates import (
+from saanphaen.engine import Draft, DraftChanged, DraftNotEditable, DraftState, UnitOfWork
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.display.change_authors import describe_authors
+from saanphaen.web.core.forms.change_commands import register_change_command, register_value_kind
+from saanphaen.web.core.inputs import OneOf, Parameter, Query, QueryOrAction
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.core.record_forms import Saved
+from saanphaen.web.core.task_panels.registry import TaskSubject
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.escalation import role_display_name
+from saanphaen.web.core.text.notifications import MESSAGE_TEXTS
+from saanphaen.web.notifications.messages import template_language
+from saanphaen.web.notifications.messages.deputy_texts import DELEGATION_KINDS
+from saanphaen.web.notifications.messages.template_language import MessageTemplate
+from saanphaen.web.notifications.template_form import StoredTemplate, TemplateForm
+from saanphaen.workflows.core.calendar import day_of, read_calendar
+from saanphaen.workflows.core.fiscal_years import fiscal_year
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.kinds import (
+    ACCOUNT_MESSAGE_KINDS,
+    PROCESS_MESSAGE_KINDS,
+    AccountChangeKind,
+    MessageKind,
+)
+from saanphaen.workflows.notifications.messages import NotificationMessage
+from saanphaen.workflows.notifications.template_commands import ChangeMessageText
+from saanphaen.workflows.notifications.template_syntax import DIGEST, LANGUAGES, NEW_TASKS
+from saanphaen.workflows.notifications.templates import (
     MESSAGE,
     WordingChanged,
     lookup_order,
@@ -52,11 +57,11 @@ from workflows.notifications.templates import (
     newest_wording,
     wording_versions,
 )
-from workflows.organization.geography import NATION
-from workflows.organization.roles import ADMIN, ADMINISTRATOR
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.roles import ADMIN, ADMINISTRATOR
 
 if TYPE_CHECKING:
-    from web.notifications.messages.email_rendering import RenderedMessage
+    from saanphaen.web.notifications.messages.email_rendering import RenderedMessage
 
 _SAMPLE_KIND_BY_TEMPLATE: Final = {
     MESSAGE: MessageKind.DUE_SOON,
@@ -286,9 +291,9 @@ def effective_template(read: Reading, selection: TemplateSelection) -> MessageTe
 
 def preview_email(read: Reading, name: str, language: str, text: MessageTemplate) -> RenderedMessage:
     """Return the email that the template `name` gives for a sample plan, addressed to the signed-in user."""
-    from web.notifications.messages.account_emails import fill_account_template
-    from web.notifications.messages.email_rendering import render_with_template
-    from workflows.notifications.delivery.dispatch import Parcel
+    from saanphaen.web.notifications.messages.account_emails import fill_account_template
+    from saanphaen.web.notifications.messages.email_rendering import render_with_template
+    from saanphaen.workflows.notifications.delivery.dispatch import Parcel
 
     with force_locale(language):
         kind = _SAMPLE_KIND_BY_TEMPLATE.get(name) or MessageKind(name)

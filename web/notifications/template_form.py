@@ -9,15 +9,20 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading
-from web.core.inputs import Parameter
-from web.core.record_forms import EditForm, LongText, Text
-from web.notifications.messages import template_language
-from workflows.core.errors import DomainError
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.notifications.template_syntax import MAX_BODY_LENGTH, MAX_SUBJECT_LENGTH, InvalidTemplate, check_template
-from workflows.notifications.templates import WordingChanged
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.inputs import Parameter
+from saanphaen.web.core.record_forms import EditForm, LongText, Text
+from saanphaen.web.notifications.messages import template_language
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.notifications.template_syntax import (
+    MAX_BODY_LENGTH,
+    MAX_SUBJECT_LENGTH,
+    InvalidTemplate,
+    check_template,
+)
+from saanphaen.workflows.notifications.templates import WordingChanged
 
 
 class StoredTemplate(NamedTuple):

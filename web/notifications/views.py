@@ -20,43 +20,43 @@ from flask_login import current_user
 from sqlalchemy import select
 from werkzeug.wrappers import Response as AnyResponse
 
-from engine import MigrationState, TaskList
-from web.core.composition import Reading, composition, reading, unit_of_work
-from web.core.inputs import Action, Button, Code, Parameter, Query
-from web.core.pagination import cursor_page, int_cursor
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import background, signed_in
-from web.core.permissions.visibility import count_to_do, may_open_task, sight
-from web.core.task_panels.registry import TaskSubject
-from web.core.text.formatting import bangkok_date
-from web.core.users.current_user import Capacity
-from web.notifications.case_links import case_url
-from web.notifications.messages.deputy_texts import with_display_names
-from web.notifications.messages.sentences import (
+from saanphaen.engine import MigrationState, TaskList
+from saanphaen.web.core.composition import Reading, composition, reading, unit_of_work
+from saanphaen.web.core.inputs import Action, Button, Code, Parameter, Query
+from saanphaen.web.core.pagination import cursor_page, int_cursor
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import background, signed_in
+from saanphaen.web.core.permissions.visibility import count_to_do, may_open_task, sight
+from saanphaen.web.core.task_panels.registry import TaskSubject
+from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.web.core.users.current_user import Capacity
+from saanphaen.web.notifications.case_links import case_url
+from saanphaen.web.notifications.messages.deputy_texts import with_display_names
+from saanphaen.web.notifications.messages.sentences import (
     NotificationView,
     deduplication_key,
     describe_group,
     describe_message,
     is_owner,
 )
-from workflows.core.database.ids import MAX_ID
-from workflows.deadlines.due_dates.models import TaskDeadline
-from workflows.deadlines.overview.visibility import find_visible_units
-from workflows.notifications.channels import Channel
-from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, PROCESS_MESSAGE_KINDS, MessageKind
-from workflows.notifications.messages import (
+from saanphaen.workflows.core.database.ids import MAX_ID
+from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.workflows.deadlines.overview.visibility import find_visible_units
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, PROCESS_MESSAGE_KINDS, MessageKind
+from saanphaen.workflows.notifications.messages import (
     NotificationMessage,
     list_notifications,
     load_message_groups,
     mark_all_read,
     mark_read,
 )
-from workflows.organization.authority import administers, appointing_positions
-from workflows.organization.custom_cases import parse_case_key
-from workflows.organization.roles import ADMIN
-from workflows.plans.queries.acting_steps import last_task_done_in_capacity
-from workflows.plans.tracking.decision_notifications import NextAction
+from saanphaen.workflows.organization.authority import administers, appointing_positions
+from saanphaen.workflows.organization.custom_cases import parse_case_key
+from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.plans.queries.acting_steps import last_task_done_in_capacity
+from saanphaen.workflows.plans.tracking.decision_notifications import NextAction
 
 blueprint = Blueprint("notifications", __name__, url_prefix="/notifications")
 set_access_heading(blueprint, "account")

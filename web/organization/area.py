@@ -6,16 +6,16 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.declarations.web_area import WebArea
-from web.core.navigation import PEOPLE, NavigationPage
-from web.organization.accounts import BLUEPRINTS as ACCOUNTS_BLUEPRINTS
-from web.organization.accounts import install_accounts
-from web.organization.approvals import blueprint as approvals_blueprint
-from web.organization.search import SOURCES as SEARCH_SOURCES
-from web.organization.staffing import blueprint as staffing_blueprint
-from web.organization.subpages import SUBPAGES
-from web.organization.substitutes import blueprint as substitutes_blueprint
-from web.organization.withdrawable import WITHDRAWABLE
+from saanphaen.web.core.declarations.web_area import WebArea
+from saanphaen.web.core.navigation import PEOPLE, NavigationPage
+from saanphaen.web.organization.accounts import BLUEPRINTS as ACCOUNTS_BLUEPRINTS
+from saanphaen.web.organization.accounts import install_accounts
+from saanphaen.web.organization.approvals import blueprint as approvals_blueprint
+from saanphaen.web.organization.search import SOURCES as SEARCH_SOURCES
+from saanphaen.web.organization.staffing import blueprint as staffing_blueprint
+from saanphaen.web.organization.subpages import SUBPAGES
+from saanphaen.web.organization.substitutes import blueprint as substitutes_blueprint
+from saanphaen.web.organization.withdrawable import WITHDRAWABLE
 
 AREA: Final = WebArea(
     blueprints=(*ACCOUNTS_BLUEPRINTS, staffing_blueprint, substitutes_blueprint, approvals_blueprint),

@@ -13,24 +13,24 @@ from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy import select
 
-from web.core.composition import current_access, directory, present_user
-from web.core.search.sources import Result, SearchRequest, SearchSource
-from web.core.text.areas import area_name
-from web.core.text.labels import UNIT_KINDS, label
-from web.core.text.template_texts import language
-from workflows.core.search.terms import Rank, normalised_name
-from workflows.core.search.typing_errors import TypedWord
-from workflows.organization.directory.search_scope import (
+from saanphaen.web.core.composition import current_access, directory, present_user
+from saanphaen.web.core.search.sources import Result, SearchRequest, SearchSource
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.labels import UNIT_KINDS, label
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.workflows.core.search.terms import Rank, normalised_name
+from saanphaen.workflows.core.search.typing_errors import TypedWord
+from saanphaen.workflows.organization.directory.search_scope import (
     DirectoryAccess,
     find_units,
     matches_any_unit,
     similar_unit_names,
 )
-from workflows.organization.models import Person, Unit
-from workflows.organization.people_search import SelectablePerson, find_people, similar_people_texts
-from workflows.organization.positions.titles import unit_name
-from workflows.organization.roles import find_role, split_group
-from workflows.organization.staffing.rules import POLICY
+from saanphaen.workflows.organization.models import Person, Unit
+from saanphaen.workflows.organization.people_search import SelectablePerson, find_people, similar_people_texts
+from saanphaen.workflows.organization.positions.titles import unit_name
+from saanphaen.workflows.organization.roles import find_role, split_group
+from saanphaen.workflows.organization.staffing.rules import POLICY
 
 
 def unit_result(unit: Unit, url: str) -> Result:

@@ -6,11 +6,11 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.permissions.installation_scope import own_unit
-from web.core.search.sources import SearchRequest
-from web.core.search.subpages import Subpage, SubpageTarget, own_area, position_unit, subpages, view
-from web.core.text.areas import area_name
-from workflows.organization.geography import NATION, provinces
+from saanphaen.web.core.permissions.installation_scope import own_unit
+from saanphaen.web.core.search.sources import SearchRequest
+from saanphaen.web.core.search.subpages import Subpage, SubpageTarget, own_area, position_unit, subpages, view
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.workflows.organization.geography import NATION, provinces
 
 _IMPORT_KEYWORDS: Final = "upload staff list users Excel CSV อัปโหลด เจ้าหน้าที่ ผู้ใช้"
 

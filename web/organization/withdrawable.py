@@ -7,20 +7,25 @@ from typing import Any, Final
 from flask import abort, url_for
 from flask_babel import gettext as _
 
-from engine import UnitOfWork
-from web.core.composition import Reading
-from web.core.error_pages.user_messages import user_message
-from web.core.forms.change_commands import submit_change
-from web.core.withdrawals.kinds import Entry, Withdrawable
-from web.organization.staffing.confirmations import confirm_applied, describe_return, name_of, title_of
-from web.organization.staffing.forms import staffing_field_error
-from web.organization.staffing.permissions import rules_for_current_user
-from workflows.core.database.entry_notes.errors import NothingToWithdraw
-from workflows.organization.approvals.lifecycle import as_requester
-from workflows.organization.models import PositionAppointment
-from workflows.organization.positions.reversals import displaced_predecessor, transfer_origins
-from workflows.organization.staffing.preview import StaffingCommand
-from workflows.organization.staffing.term_commands import APPOINTMENT_ENTRY, TERM_END_ENTRY, UndoAppointment, UndoEnd
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.forms.change_commands import submit_change
+from saanphaen.web.core.withdrawals.kinds import Entry, Withdrawable
+from saanphaen.web.organization.staffing.confirmations import confirm_applied, describe_return, name_of, title_of
+from saanphaen.web.organization.staffing.forms import staffing_field_error
+from saanphaen.web.organization.staffing.permissions import rules_for_current_user
+from saanphaen.workflows.core.database.entry_notes.errors import NothingToWithdraw
+from saanphaen.workflows.organization.approvals.lifecycle import as_requester
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.organization.positions.reversals import displaced_predecessor, transfer_origins
+from saanphaen.workflows.organization.staffing.preview import StaffingCommand
+from saanphaen.workflows.organization.staffing.term_commands import (
+    APPOINTMENT_ENTRY,
+    TERM_END_ENTRY,
+    UndoAppointment,
+    UndoEnd,
+)
 
 
 def _changeable_appointment(read: Reading, appointment_id: int) -> PositionAppointment:

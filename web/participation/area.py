@@ -10,27 +10,27 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.declarations.web_area import WebArea
-from web.core.navigation import PARTICIPATION, PLANS, NavigationPage
-from web.participation.committees.page import install_panels as install_committees_panels
-from web.participation.committees.views import blueprint as committees_blueprint
-from web.participation.invitations import blueprint as invitations_blueprint
-from web.participation.invitations import install_panels as install_invitations_panels
-from web.participation.next_action import meeting_action
-from web.participation.opinions import install_panels as install_opinions_panels
-from web.participation.opinions.blueprint import blueprint as opinions_blueprint
-from web.participation.opinions.views import has_consultations
-from web.participation.partnerships.panels import install_panels as install_partnerships_panels
-from web.participation.partnerships.views import blueprint as partnerships_blueprint
-from web.participation.search import SOURCES as SEARCH_SOURCES
-from web.participation.stakeholders.invitees import install_panels as install_stakeholders_panels
-from web.participation.stakeholders.views import blueprint as stakeholders_blueprint
-from web.participation.subpages import SUBPAGES
-from web.participation.surveys import install_panels as install_surveys_panels
-from web.participation.surveys.blueprint import blueprint as surveys_blueprint
-from web.participation.withdrawable import WITHDRAWABLE
-from web.plans.plan_page.next_action import MEETING_ACTION
-from workflows.core.ordering import Ordered
+from saanphaen.web.core.declarations.web_area import WebArea
+from saanphaen.web.core.navigation import PARTICIPATION, PLANS, NavigationPage
+from saanphaen.web.participation.committees.page import install_panels as install_committees_panels
+from saanphaen.web.participation.committees.views import blueprint as committees_blueprint
+from saanphaen.web.participation.invitations import blueprint as invitations_blueprint
+from saanphaen.web.participation.invitations import install_panels as install_invitations_panels
+from saanphaen.web.participation.next_action import meeting_action
+from saanphaen.web.participation.opinions import install_panels as install_opinions_panels
+from saanphaen.web.participation.opinions.blueprint import blueprint as opinions_blueprint
+from saanphaen.web.participation.opinions.views import has_consultations
+from saanphaen.web.participation.partnerships.panels import install_panels as install_partnerships_panels
+from saanphaen.web.participation.partnerships.views import blueprint as partnerships_blueprint
+from saanphaen.web.participation.search import SOURCES as SEARCH_SOURCES
+from saanphaen.web.participation.stakeholders.invitees import install_panels as install_stakeholders_panels
+from saanphaen.web.participation.stakeholders.views import blueprint as stakeholders_blueprint
+from saanphaen.web.participation.subpages import SUBPAGES
+from saanphaen.web.participation.surveys import install_panels as install_surveys_panels
+from saanphaen.web.participation.surveys.blueprint import blueprint as surveys_blueprint
+from saanphaen.web.participation.withdrawable import WITHDRAWABLE
+from saanphaen.web.plans.plan_page.next_action import MEETING_ACTION
+from saanphaen.workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
     blueprints=(

@@ -5,25 +5,25 @@ from __future__ import annotations
 from flask import url_for
 from flask_babel import gettext as _
 
-from web.core.composition import Reading, current_access
-from web.core.text.formatting import long_date
-from web.core.text.translated_names import translated
-from web.participation.opinions.task_panels import register_of
-from web.plans.plan_page.next_action import NextAction
-from workflows.core.calendar import day_of
-from workflows.participation.committees.models import Meeting
-from workflows.participation.committees.process import HOLD, MEETING
-from workflows.participation.committees.task_items import undecided_item_of_task
-from workflows.participation.invitations.queries import list_invitees
-from workflows.participation.opinions.process.unanswered_check import tally_opinions
-from workflows.participation.stakeholders.permissions import ParticipationAccess
-from workflows.plans.editions.required_files import HOLD_MEETING_STEP
-from workflows.plans.models import Document
-from workflows.plans.paper_records.wet_signatures import secretary_of
-from workflows.plans.queries import PlanPage, StepView
-from workflows.plans.queries.rounds import RoundView
-from workflows.plans.tracking.plan_status import COMMENT_PERIOD_STEP
-from workflows.processes.bindings.waiting import load_waiting_states
+from saanphaen.web.core.composition import Reading, current_access
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.participation.opinions.task_panels import register_of
+from saanphaen.web.plans.plan_page.next_action import NextAction
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.participation.committees.models import Meeting
+from saanphaen.workflows.participation.committees.process import HOLD, MEETING
+from saanphaen.workflows.participation.committees.task_items import undecided_item_of_task
+from saanphaen.workflows.participation.invitations.queries import list_invitees
+from saanphaen.workflows.participation.opinions.process.unanswered_check import tally_opinions
+from saanphaen.workflows.participation.stakeholders.permissions import ParticipationAccess
+from saanphaen.workflows.plans.editions.required_files import HOLD_MEETING_STEP
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.paper_records.wet_signatures import secretary_of
+from saanphaen.workflows.plans.queries import PlanPage, StepView
+from saanphaen.workflows.plans.queries.rounds import RoundView
+from saanphaen.workflows.plans.tracking.plan_status import COMMENT_PERIOD_STEP
+from saanphaen.workflows.processes.bindings.waiting import load_waiting_states
 
 
 def meeting_action(read: Reading, document: Document, page: PlanPage, step: StepView | None) -> NextAction | None:

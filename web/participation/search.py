@@ -14,41 +14,46 @@ from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy import ColumnElement, select
 
-from web.core.composition import current_access, present_user
-from web.core.search.sources import Result, SearchRequest, SearchSource, index_source, ranked
-from web.core.text.areas import area_name
-from web.core.text.formatting import short_date
-from web.core.text.labels import DISPOSITIONS, label
-from web.core.text.translated_names import translated
-from web.organization.search import unit_result
-from web.participation.committees.labels import STAGES
-from web.participation.opinions.labels import STATES as OPINION_STATES
-from web.participation.partnerships.labels import STATES as AGREEMENT_STATES
-from web.plans.search import searched_plans
-from web.plans.working_copy import plan_url_arguments
-from workflows.core.search.models import SearchEntry
-from workflows.core.search.queries import ReadableEntries, SearchHit, find_entries, load_entries
-from workflows.core.search.terms import MAX_LENGTH, Rank, SearchTerms, normalised
-from workflows.core.search.typing_errors import TypedWord
-from workflows.organization.directory.search_scope import (
+from saanphaen.web.core.composition import current_access, present_user
+from saanphaen.web.core.search.sources import Result, SearchRequest, SearchSource, index_source, ranked
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.formatting import short_date
+from saanphaen.web.core.text.labels import DISPOSITIONS, label
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.organization.search import unit_result
+from saanphaen.web.participation.committees.labels import STAGES
+from saanphaen.web.participation.opinions.labels import STATES as OPINION_STATES
+from saanphaen.web.participation.partnerships.labels import STATES as AGREEMENT_STATES
+from saanphaen.web.plans.search import searched_plans
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.workflows.core.search.models import SearchEntry
+from saanphaen.workflows.core.search.queries import ReadableEntries, SearchHit, find_entries, load_entries
+from saanphaen.workflows.core.search.terms import MAX_LENGTH, Rank, SearchTerms, normalised
+from saanphaen.workflows.core.search.typing_errors import TypedWord
+from saanphaen.workflows.organization.directory.search_scope import (
     DirectoryAccess,
     find_units,
     matches_any_unit,
     readable_units,
     similar_unit_names,
 )
-from workflows.organization.geography import provinces
-from workflows.organization.models import Unit
-from workflows.organization.permissions import PlanningOfficeAccess
-from workflows.participation.committees.models import Meeting, MeetingStage
-from workflows.participation.partnerships.models import Partnership
-from workflows.participation.partnerships.states import State
-from workflows.participation.search.opinions import OpinionSearchHit, find_opinions, opinion_text, unmasked_opinions
-from workflows.participation.search.records import MEETINGS
-from workflows.participation.stakeholders.permissions import ParticipationAccess
-from workflows.plans.access.edition_access import Reader
-from workflows.plans.models import Consultation, Opinion
-from workflows.plans.states import OpinionState
+from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.permissions import PlanningOfficeAccess
+from saanphaen.workflows.participation.committees.models import Meeting, MeetingStage
+from saanphaen.workflows.participation.partnerships.models import Partnership
+from saanphaen.workflows.participation.partnerships.states import State
+from saanphaen.workflows.participation.search.opinions import (
+    OpinionSearchHit,
+    find_opinions,
+    opinion_text,
+    unmasked_opinions,
+)
+from saanphaen.workflows.participation.search.records import MEETINGS
+from saanphaen.workflows.participation.stakeholders.permissions import ParticipationAccess
+from saanphaen.workflows.plans.access.edition_access import Reader
+from saanphaen.workflows.plans.models import Consultation, Opinion
+from saanphaen.workflows.plans.states import OpinionState
 
 _MINUTES: Final = re.compile(r"(?:signed )?\bminutes\b|(?:รายงาน|บันทึก)(?:การ)?ประชุม")
 

@@ -11,14 +11,14 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
-from web.core.search.sources import SearchRequest
-from web.core.search.subpages import Subpage, SubpageTarget, own_area, position_unit, subpages, view
-from web.core.text.translated_names import translated
-from web.participation.opinions.labels import QUEUES, RELEASES
-from web.plans.subpages import own_plans
-from web.plans.working_copy import plan_url_arguments
-from workflows.organization.geography import provinces
-from workflows.plans.models import Consultation
+from saanphaen.web.core.search.sources import SearchRequest
+from saanphaen.web.core.search.subpages import Subpage, SubpageTarget, own_area, position_unit, subpages, view
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.participation.opinions.labels import QUEUES, RELEASES
+from saanphaen.web.plans.subpages import own_plans
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.plans.models import Consultation
 
 
 def _own_province(search: SearchRequest) -> SubpageTarget | None:

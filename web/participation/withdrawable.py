@@ -7,16 +7,16 @@ from typing import Final
 from flask import abort, url_for
 from flask_babel import gettext as _
 
-from web.core.composition import Reading, current_access
-from web.core.text.formatting import long_date
-from web.core.withdrawals.kinds import Entry, Withdrawable
-from web.participation.committees.page import load_meeting
-from workflows.core.money import format_baht
-from workflows.organization.permissions import PlanningOfficeAccess
-from workflows.participation.committees import meetings
-from workflows.participation.partnerships import commands, deliveries
-from workflows.participation.partnerships.models import Commitment, PartnerDelivery
-from workflows.participation.partnerships.queries import readable_partnership
+from saanphaen.web.core.composition import Reading, current_access
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.withdrawals.kinds import Entry, Withdrawable
+from saanphaen.web.participation.committees.page import load_meeting
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.organization.permissions import PlanningOfficeAccess
+from saanphaen.workflows.participation.committees import meetings
+from saanphaen.workflows.participation.partnerships import commands, deliveries
+from saanphaen.workflows.participation.partnerships.models import Commitment, PartnerDelivery
+from saanphaen.workflows.participation.partnerships.queries import readable_partnership
 
 
 def _agreement(read: Reading, partnership_id: int) -> Entry:

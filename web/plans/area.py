@@ -9,52 +9,52 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.declarations.web_area import WebArea
-from web.core.navigation import PLANS, SETUP, NavigationPage
-from web.core.task_panels.registry import Panels
-from web.data.uses import CITING_USES, MEASURE_USES
-from web.plans.attachments.agency_files import agency_files_panel
-from web.plans.attachments.publication.task_panel import private_files_slots
-from web.plans.checks import install_panels as install_checks_panels
-from web.plans.checks.blueprint import blueprint as checks_blueprint
-from web.plans.correction_notes.template_globals import install_correction_notes
-from web.plans.correction_notes.views import blueprint as corrections_blueprint
-from web.plans.cycles import blueprint as cycles_blueprint
-from web.plans.cycles.cancellation import CANCELLABLE
-from web.plans.cycles.undo_reschedule import RESCHEDULING
-from web.plans.data_requests.task_page import install_panels as install_data_requests_panels
-from web.plans.data_requests.views import blueprint as data_requests_blueprint
-from web.plans.documents import blueprint as documents_blueprint
-from web.plans.documents import install_panels as install_documents_panels
-from web.plans.editions.measure_uses import citing_uses, measure_uses
-from web.plans.exchange.task_panel import exchange_slots
-from web.plans.exchange.views import blueprint as exchange_blueprint
-from web.plans.needs.views import blueprint as needs_blueprint
-from web.plans.panels.agendas import register as register_agendas
-from web.plans.panels.circulars import circular_slots
-from web.plans.panels.covering_letter import covering_letter_slots
-from web.plans.panels.invitation_letter import invitation_letter_panel, send_invitation_panel
-from web.plans.panels.notice_period import notice_slots
-from web.plans.panels.review_dossiers import dossier_rows, dossier_slots
-from web.plans.panels.task_panels import register as register_task_panels
-from web.plans.panels.texts_for_partners import register as register_texts_for_partners
-from web.plans.paper_records import blueprint as paper_records_blueprint
-from web.plans.paper_records import install_panels as install_paper_records_panels
-from web.plans.projects import install_panels as install_projects_panels
-from web.plans.projects.blueprint import blueprint as projects_blueprint
-from web.plans.projects.blueprint import sealed as sealed_projects_blueprint
-from web.plans.projects.call.task_panel import call_slots
-from web.plans.references import blueprint as references_blueprint
-from web.plans.registration import blueprint as registration_blueprint
-from web.plans.required_files import blueprint as required_files_blueprint
-from web.plans.routes import blueprint as plans_blueprint
-from web.plans.seals.views import blueprint as seals_blueprint
-from web.plans.search import SOURCES as SEARCH_SOURCES
-from web.plans.subpages import SUBPAGES
-from web.plans.withdrawable import WITHDRAWABLE
-from web.plans.writing import blueprint as writing_blueprint
-from web.plans.writing import install_panels as install_writing_panels
-from workflows.core.ordering import Ordered
+from saanphaen.web.core.declarations.web_area import WebArea
+from saanphaen.web.core.navigation import PLANS, SETUP, NavigationPage
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.data.uses import CITING_USES, MEASURE_USES
+from saanphaen.web.plans.attachments.agency_files import agency_files_panel
+from saanphaen.web.plans.attachments.publication.task_panel import private_files_slots
+from saanphaen.web.plans.checks import install_panels as install_checks_panels
+from saanphaen.web.plans.checks.blueprint import blueprint as checks_blueprint
+from saanphaen.web.plans.correction_notes.template_globals import install_correction_notes
+from saanphaen.web.plans.correction_notes.views import blueprint as corrections_blueprint
+from saanphaen.web.plans.cycles import blueprint as cycles_blueprint
+from saanphaen.web.plans.cycles.cancellation import CANCELLABLE
+from saanphaen.web.plans.cycles.undo_reschedule import RESCHEDULING
+from saanphaen.web.plans.data_requests.task_page import install_panels as install_data_requests_panels
+from saanphaen.web.plans.data_requests.views import blueprint as data_requests_blueprint
+from saanphaen.web.plans.documents import blueprint as documents_blueprint
+from saanphaen.web.plans.documents import install_panels as install_documents_panels
+from saanphaen.web.plans.editions.measure_uses import citing_uses, measure_uses
+from saanphaen.web.plans.exchange.task_panel import exchange_slots
+from saanphaen.web.plans.exchange.views import blueprint as exchange_blueprint
+from saanphaen.web.plans.needs.views import blueprint as needs_blueprint
+from saanphaen.web.plans.panels.agendas import register as register_agendas
+from saanphaen.web.plans.panels.circulars import circular_slots
+from saanphaen.web.plans.panels.covering_letter import covering_letter_slots
+from saanphaen.web.plans.panels.invitation_letter import invitation_letter_panel, send_invitation_panel
+from saanphaen.web.plans.panels.notice_period import notice_slots
+from saanphaen.web.plans.panels.review_dossiers import dossier_rows, dossier_slots
+from saanphaen.web.plans.panels.task_panels import register as register_task_panels
+from saanphaen.web.plans.panels.texts_for_partners import register as register_texts_for_partners
+from saanphaen.web.plans.paper_records import blueprint as paper_records_blueprint
+from saanphaen.web.plans.paper_records import install_panels as install_paper_records_panels
+from saanphaen.web.plans.projects import install_panels as install_projects_panels
+from saanphaen.web.plans.projects.blueprint import blueprint as projects_blueprint
+from saanphaen.web.plans.projects.blueprint import sealed as sealed_projects_blueprint
+from saanphaen.web.plans.projects.call.task_panel import call_slots
+from saanphaen.web.plans.references import blueprint as references_blueprint
+from saanphaen.web.plans.registration import blueprint as registration_blueprint
+from saanphaen.web.plans.required_files import blueprint as required_files_blueprint
+from saanphaen.web.plans.routes import blueprint as plans_blueprint
+from saanphaen.web.plans.seals.views import blueprint as seals_blueprint
+from saanphaen.web.plans.search import SOURCES as SEARCH_SOURCES
+from saanphaen.web.plans.subpages import SUBPAGES
+from saanphaen.web.plans.withdrawable import WITHDRAWABLE
+from saanphaen.web.plans.writing import blueprint as writing_blueprint
+from saanphaen.web.plans.writing import install_panels as install_writing_panels
+from saanphaen.workflows.core.ordering import Ordered
 
 
 def _install_plans_panels(panels: Panels) -> None:

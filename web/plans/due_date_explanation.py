@@ -5,14 +5,14 @@ from __future__ import annotations
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from web.core.composition import reading
-from web.core.display.due_date_explanations import find_task_deadline, render_due_date_explanation
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.plans.plan_page.page import visible_document
-from web.plans.views import blueprint
-from workflows.plans.schedule.cycles import plan_key
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.display.due_date_explanations import find_task_deadline, render_due_date_explanation
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.plans.plan_page.page import visible_document
+from saanphaen.web.plans.views import blueprint
+from saanphaen.workflows.plans.schedule.cycles import plan_key
 
 
 @blueprint.get("/<cycle>/<unit>/due/<task_id>")

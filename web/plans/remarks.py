@@ -13,21 +13,21 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response as AnyResponse
 
-from engine import NotAuthorized, UnitOfWork
-from web.core.composition import Reading, reading
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Choice, Form, LongText
-from web.core.text import labels
-from web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.plans import commands
-from workflows.plans.errors import ObservationClosed, PlanNotFound
-from workflows.plans.models import Document, Observation
-from workflows.plans.review.answering_editions import find_answering_editions
-from workflows.plans.rules.plan_types import remark_concerns_plan
-from workflows.plans.schedule.cycles import plan_key
+from saanphaen.engine import NotAuthorized, UnitOfWork
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import Choice, Form, LongText
+from saanphaen.web.core.text import labels
+from saanphaen.web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.errors import ObservationClosed, PlanNotFound
+from saanphaen.workflows.plans.models import Document, Observation
+from saanphaen.workflows.plans.review.answering_editions import find_answering_editions
+from saanphaen.workflows.plans.rules.plan_types import remark_concerns_plan
+from saanphaen.workflows.plans.schedule.cycles import plan_key
 
 remarks = Blueprint("observations", __name__)
 

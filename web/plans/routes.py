@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-import web.plans.due_date_explanation  # noqa: F401  # It adds its route to the blueprint.
-from web.plans.attachments.agency_files import returns
-from web.plans.attachments.files import files
-from web.plans.attachments.publication.views import publication
-from web.plans.attachments.read_log import readers
-from web.plans.attachments.withholding import withholding
-from web.plans.editions.views import contents
-from web.plans.remarks import remarks
-from web.plans.views import blueprint
+import saanphaen.web.plans.due_date_explanation  # noqa: F401  # It adds its route to the blueprint.
+from saanphaen.web.plans.attachments.agency_files import returns
+from saanphaen.web.plans.attachments.files import files
+from saanphaen.web.plans.attachments.publication.views import publication
+from saanphaen.web.plans.attachments.read_log import readers
+from saanphaen.web.plans.attachments.withholding import withholding
+from saanphaen.web.plans.editions.views import contents
+from saanphaen.web.plans.remarks import remarks
+from saanphaen.web.plans.views import blueprint
 
 blueprint.register_blueprint(files)
 blueprint.register_blueprint(contents)

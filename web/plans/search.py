@@ -17,34 +17,34 @@ from flask_babel import force_locale
 from flask_babel import gettext as _
 from sqlalchemy import Select, bindparam, select
 
-from web.core.composition import present_user
-from web.core.permissions.visibility import sight
-from web.core.search.sources import LANGUAGES, Identity, Result, SearchRequest, SearchSource, ranked
-from web.core.text.formatting import short_date
-from web.core.text.labels import CYCLE_STATES, label
-from web.core.text.plan_content import KINDS
-from web.core.text.translated_names import in_both_languages, translated
-from web.plans.documents.letter_page import LETTER_NAMES, letters_url
-from web.plans.plan_page.status import plan_status_label
-from web.plans.working_copy import content_edit_url, plan_url_arguments, reads_working_copy
-from workflows.core.database.read_cache import once_per_reading, shared_row
-from workflows.core.search.keywords import common_era_years
-from workflows.core.search.models import SearchEntry
-from workflows.core.search.queries import ReadableEntries, SearchHit, find_readable, load_entries
-from workflows.core.search.terms import Rank, SearchTerms, bare_name, normalised, normalised_name
-from workflows.organization.directory.search_scope import unit_keywords
-from workflows.plans.access.edition_access import Reader
-from workflows.plans.content.objects.issue_numbers import item_label
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.queries import load_working_copy
-from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.models import Cycle, Document
-from workflows.plans.rules.steps import STAGE_NAMES
-from workflows.plans.search.content import DRAFTS, PASSAGE, PROJECT, ReadableContent
-from workflows.plans.search.letters import readable_letters
-from workflows.plans.search.scope import VisiblePlan, visible_plans
-from workflows.plans.states import DocumentState
-from workflows.plans.tracking.plan_status import first_day_of, pending_steps_by_plan, plan_statuses, status_at
+from saanphaen.web.core.composition import present_user
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.search.sources import LANGUAGES, Identity, Result, SearchRequest, SearchSource, ranked
+from saanphaen.web.core.text.formatting import short_date
+from saanphaen.web.core.text.labels import CYCLE_STATES, label
+from saanphaen.web.core.text.plan_content import KINDS
+from saanphaen.web.core.text.translated_names import in_both_languages, translated
+from saanphaen.web.plans.documents.letter_page import LETTER_NAMES, letters_url
+from saanphaen.web.plans.plan_page.status import plan_status_label
+from saanphaen.web.plans.working_copy import content_edit_url, plan_url_arguments, reads_working_copy
+from saanphaen.workflows.core.database.read_cache import once_per_reading, shared_row
+from saanphaen.workflows.core.search.keywords import common_era_years
+from saanphaen.workflows.core.search.models import SearchEntry
+from saanphaen.workflows.core.search.queries import ReadableEntries, SearchHit, find_readable, load_entries
+from saanphaen.workflows.core.search.terms import Rank, SearchTerms, bare_name, normalised, normalised_name
+from saanphaen.workflows.organization.directory.search_scope import unit_keywords
+from saanphaen.workflows.plans.access.edition_access import Reader
+from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.queries import load_working_copy
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.rules.steps import STAGE_NAMES
+from saanphaen.workflows.plans.search.content import DRAFTS, PASSAGE, PROJECT, ReadableContent
+from saanphaen.workflows.plans.search.letters import readable_letters
+from saanphaen.workflows.plans.search.scope import VisiblePlan, visible_plans
+from saanphaen.workflows.plans.states import DocumentState
+from saanphaen.workflows.plans.tracking.plan_status import first_day_of, pending_steps_by_plan, plan_statuses, status_at
 
 _working_copy: Final = once_per_reading(load_working_copy)
 # The style of the status badge for each plan state: "due" is a warning and "late" an error.

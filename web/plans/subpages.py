@@ -10,15 +10,15 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.search.sources import SearchRequest
-from web.core.search.subpages import Subpage, SubpageTarget, named_area, subpages, view
-from web.core.text.translated_names import translated
-from web.plans.search import searched_plans
-from web.plans.working_copy import plan_url_arguments, reads_working_copy
-from workflows.plans.access.edition_access import Reader
-from workflows.plans.models import Cycle, Document
-from workflows.plans.search.scope import VisiblePlan
-from workflows.plans.states import DocumentState, is_action_key
+from saanphaen.web.core.search.sources import SearchRequest
+from saanphaen.web.core.search.subpages import Subpage, SubpageTarget, named_area, subpages, view
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.plans.search import searched_plans
+from saanphaen.web.plans.working_copy import plan_url_arguments, reads_working_copy
+from saanphaen.workflows.plans.access.edition_access import Reader
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.search.scope import VisiblePlan
+from saanphaen.workflows.plans.states import DocumentState, is_action_key
 
 _NOT_SUBMITTED: Final = {DocumentState.PLANNED, DocumentState.DRAFTING, DocumentState.CANCELLED}
 

@@ -11,22 +11,22 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response as AnyResponse
 
-from web.core.composition import Reading, directory, reading
-from web.core.display.skipped_step_labels import skipped_step_labels_by_plan
-from web.core.inputs import Code, Query, SearchText
-from web.core.pagination import Page, page_number
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.partner_masking import hidden_office_label, is_partner
-from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import sight
-from web.core.task_panels.briefing import Concern, Fact, Severity
-from web.core.text.areas import cluster_name, is_within, region_name
-from web.core.text.escalation import diagram_for_reader
-from web.core.text.labels import pending_step_label
-from web.plans.plan_page.header import plan_header
-from web.plans.plan_page.overview import edition_to_display, find_file
-from web.plans.plan_page.page import (
+from saanphaen.web.core.composition import Reading, directory, reading
+from saanphaen.web.core.display.skipped_step_labels import skipped_step_labels_by_plan
+from saanphaen.web.core.inputs import Code, Query, SearchText
+from saanphaen.web.core.pagination import Page, page_number
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.partner_masking import hidden_office_label, is_partner
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.task_panels.briefing import Concern, Fact, Severity
+from saanphaen.web.core.text.areas import cluster_name, is_within, region_name
+from saanphaen.web.core.text.escalation import diagram_for_reader
+from saanphaen.web.core.text.labels import pending_step_label
+from saanphaen.web.plans.plan_page.header import plan_header
+from saanphaen.web.plans.plan_page.overview import edition_to_display, find_file
+from saanphaen.web.plans.plan_page.page import (
     ALL_PARTS_TAB,
     CONTENT_TABS,
     EVIDENCE,
@@ -35,19 +35,19 @@ from web.plans.plan_page.page import (
     render_page,
     visible_document,
 )
-from web.plans.plan_page.process_instances import list_plan_instances, select_instance
-from web.plans.plan_page.status import describe_wait_due_date, describe_waiting_time
-from web.plans.plan_page.tabs import describe_replies, overview_views, plan_tabs
-from workflows.core.money import to_million_baht
-from workflows.plans.editions.lifecycle import find_documents
-from workflows.plans.editions.required_files import GIVE_OPINION_STEP
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.queries import PlanFilter, PlanList, PlanRow, choices, cycles, list_plans, next_dues
-from workflows.plans.queries.listing import SKIPPED_STATES, without_side_tasks
-from workflows.plans.rules.steps import STAGE_NAMES
-from workflows.plans.schedule.cycle_permissions import may_open_cycle
-from workflows.plans.schedule.cycles import plan_key
-from workflows.plans.states import CycleState, DocumentState, FileRole, intake_key
+from saanphaen.web.plans.plan_page.process_instances import list_plan_instances, select_instance
+from saanphaen.web.plans.plan_page.status import describe_wait_due_date, describe_waiting_time
+from saanphaen.web.plans.plan_page.tabs import describe_replies, overview_views, plan_tabs
+from saanphaen.workflows.core.money import to_million_baht
+from saanphaen.workflows.plans.editions.lifecycle import find_documents
+from saanphaen.workflows.plans.editions.required_files import GIVE_OPINION_STEP
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.queries import PlanFilter, PlanList, PlanRow, choices, cycles, list_plans, next_dues
+from saanphaen.workflows.plans.queries.listing import SKIPPED_STATES, without_side_tasks
+from saanphaen.workflows.plans.rules.steps import STAGE_NAMES
+from saanphaen.workflows.plans.schedule.cycle_permissions import may_open_cycle
+from saanphaen.workflows.plans.schedule.cycles import plan_key
+from saanphaen.workflows.plans.states import CycleState, DocumentState, FileRole, intake_key
 
 LATE = "late"
 ARRIVED_OVERDUE = "came_late"

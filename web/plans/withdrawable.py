@@ -9,20 +9,20 @@ from flask_babel import gettext as _
 from flask_login import current_user
 from sqlalchemy import select
 
-from web.core.composition import Reading, directory
-from web.core.withdrawals.kinds import Entry, Withdrawable
-from web.plans.projects.call.page import find_open_call
-from web.plans.projects.cluster_offers.access import open_proposal
-from web.plans.working_copy import plan_to_write, plan_url_arguments
-from workflows.plans.content.assignments.assign_parts import withdraw_assignment
-from workflows.plans.content.models import ContentAssignment, Offer
-from workflows.plans.content.offers.permissions import acting_side, may_withdraw
-from workflows.plans.content.offers.queries import is_from_office
-from workflows.plans.content.offers.record import Position, Proposal
-from workflows.plans.content.offers.sending import OFFER_ENTRY, withdraw
-from workflows.plans.content.ownership.withdrawals import ASSIGNMENT_ENTRY
-from workflows.plans.content.queries import working_copy
-from workflows.plans.models import Document
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.withdrawals.kinds import Entry, Withdrawable
+from saanphaen.web.plans.projects.call.page import find_open_call
+from saanphaen.web.plans.projects.cluster_offers.access import open_proposal
+from saanphaen.web.plans.working_copy import plan_to_write, plan_url_arguments
+from saanphaen.workflows.plans.content.assignments.assign_parts import withdraw_assignment
+from saanphaen.workflows.plans.content.models import ContentAssignment, Offer
+from saanphaen.workflows.plans.content.offers.permissions import acting_side, may_withdraw
+from saanphaen.workflows.plans.content.offers.queries import is_from_office
+from saanphaen.workflows.plans.content.offers.record import Position, Proposal
+from saanphaen.workflows.plans.content.offers.sending import OFFER_ENTRY, withdraw
+from saanphaen.workflows.plans.content.ownership.withdrawals import ASSIGNMENT_ENTRY
+from saanphaen.workflows.plans.content.queries import working_copy
+from saanphaen.workflows.plans.models import Document
 
 
 def _assignment(read: Reading, instance_id: int) -> Entry:

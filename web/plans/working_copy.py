@@ -13,19 +13,23 @@ from flask import url_for
 from flask_login import current_user
 from sqlalchemy import ColumnElement
 
-from engine import NotAuthorized
-from web.core.composition import Reading
-from web.plans.plan_page.page import are_drafts_hidden_from, may_draft, require_visible_plan
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.ownership.assigned_parts import assigned_parts
-from workflows.plans.content.queries import load_full_and_assigned_content, load_working_copy
-from workflows.plans.content.storage.working_copy import POLICY, get_writable_plan, get_writable_plan_and_share
-from workflows.plans.editions.lifecycle import get_document, latest_edition_status, plan_behind
-from workflows.plans.errors import PlanClosed
-from workflows.plans.models import Document
-from workflows.plans.schedule.cycles import plan_key
-from workflows.plans.states import FINAL_STATES
+from saanphaen.engine import NotAuthorized
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.plans.plan_page.page import are_drafts_hidden_from, may_draft, require_visible_plan
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.ownership.assigned_parts import assigned_parts
+from saanphaen.workflows.plans.content.queries import load_full_and_assigned_content, load_working_copy
+from saanphaen.workflows.plans.content.storage.working_copy import (
+    POLICY,
+    get_writable_plan,
+    get_writable_plan_and_share,
+)
+from saanphaen.workflows.plans.editions.lifecycle import get_document, latest_edition_status, plan_behind
+from saanphaen.workflows.plans.errors import PlanClosed
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.schedule.cycles import plan_key
+from saanphaen.workflows.plans.states import FINAL_STATES
 
 PROJECT_PAGE_KINDS: Final = frozenset({Kind.PROJECT_SET, Kind.PROJECT, Kind.ACTIVITY})
 """The kinds of object that are edited on the project pages, together with their descendants."""

@@ -10,23 +10,23 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.declarations.web_area import WebArea
-from web.core.navigation import PEOPLE, PROCESSES, WORK, NavigationPage
-from web.core.task_forms.schema import UPLOAD
-from web.core.task_panels.registry import Panels
-from web.organization.approvals.refusals import MARK_REFUSAL
-from web.processes.instances.case_status import case_status_slots
-from web.processes.instances.case_withdrawal import OWN_CASE
-from web.processes.instances.earlier_answers import earlier_answers_panel
-from web.processes.routes import blueprint as processes_blueprint
-from web.processes.search import SOURCES as SEARCH_SOURCES
-from web.processes.start import find_case_subjects
-from web.processes.subpages import SUBPAGES
-from web.processes.tasks import blueprint as tasks_blueprint
-from web.processes.tasks.completion.error_display import attach_error_to_form
-from web.processes.tasks.completion.reopen import COMPLETED_TASK
-from web.processes.tasks.uploads import readable_file_options, submitted_files_slots
-from workflows.core.ordering import Ordered
+from saanphaen.web.core.declarations.web_area import WebArea
+from saanphaen.web.core.navigation import PEOPLE, PROCESSES, WORK, NavigationPage
+from saanphaen.web.core.task_forms.schema import UPLOAD
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.organization.approvals.refusals import MARK_REFUSAL
+from saanphaen.web.processes.instances.case_status import case_status_slots
+from saanphaen.web.processes.instances.case_withdrawal import OWN_CASE
+from saanphaen.web.processes.instances.earlier_answers import earlier_answers_panel
+from saanphaen.web.processes.routes import blueprint as processes_blueprint
+from saanphaen.web.processes.search import SOURCES as SEARCH_SOURCES
+from saanphaen.web.processes.start import find_case_subjects
+from saanphaen.web.processes.subpages import SUBPAGES
+from saanphaen.web.processes.tasks import blueprint as tasks_blueprint
+from saanphaen.web.processes.tasks.completion.error_display import attach_error_to_form
+from saanphaen.web.processes.tasks.completion.reopen import COMPLETED_TASK
+from saanphaen.web.processes.tasks.uploads import readable_file_options, submitted_files_slots
+from saanphaen.workflows.core.ordering import Ordered
 
 
 def _install_processes_panels(panels: Panels) -> None:

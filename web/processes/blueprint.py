@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from flask import Blueprint
 
-from web.core.permissions.access_expectations import set_access_heading
+from saanphaen.web.core.permissions.access_expectations import set_access_heading
 
 blueprint = Blueprint("processes", __name__)
 set_access_heading(blueprint, "administration")

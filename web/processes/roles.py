@@ -16,38 +16,38 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from engine import DraftState, Process, UnitOfWork
-from web.core.composition import Reading, directory, reading
-from web.core.inputs import Code, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.core.record_forms import Choice, EditForm, Form, LongText, Text
-from web.core.text.escalation import current_role_names, lane_display_name, role_display_name
-from web.core.text.template_texts import language
-from web.core.text.translated_names import translated
-from web.processes.blueprint import blueprint
-from web.processes.text.choices import MAX_CHOICES
-from workflows.core.errors import DomainError
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.deadlines.due_dates.escalation_policy import ROLE
-from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
-from workflows.organization.directory.vacancies import units_with_too_few_people, units_with_vacant_role
-from workflows.organization.positions.lane_roles import role_named
-from workflows.organization.positions.role_names import (
+from saanphaen.engine import DraftState, Process, UnitOfWork
+from saanphaen.web.core.composition import Reading, directory, reading
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.core.record_forms import Choice, EditForm, Form, LongText, Text
+from saanphaen.web.core.text.escalation import current_role_names, lane_display_name, role_display_name
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.text.choices import MAX_CHOICES
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import ROLE
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
+from saanphaen.workflows.organization.directory.vacancies import units_with_too_few_people, units_with_vacant_role
+from saanphaen.workflows.organization.positions.lane_roles import role_named
+from saanphaen.workflows.organization.positions.role_names import (
     UNIT_PLACEHOLDER,
     RoleNameTaken,
     has_unit_in_title,
     rename_role,
     renamings_of,
 )
-from workflows.organization.positions.substitute_rules import substitutes_at
-from workflows.organization.positions.titles import unit_name
-from workflows.organization.roles import ADMINISTRATOR, UnitKind, is_custom_role
-from workflows.organization.safeguards.last_administrator import lock_administration
-from workflows.organization.staffing.added_roles import MAX_ROLE_NAME, RoleInvalid, add_role
-from workflows.organization.units import unit_names
-from workflows.processes.deploy_rules.added_roles import roles_of
+from saanphaen.workflows.organization.positions.substitute_rules import substitutes_at
+from saanphaen.workflows.organization.positions.titles import unit_name
+from saanphaen.workflows.organization.roles import ADMINISTRATOR, UnitKind, is_custom_role
+from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
+from saanphaen.workflows.organization.staffing.added_roles import MAX_ROLE_NAME, RoleInvalid, add_role
+from saanphaen.workflows.organization.units import unit_names
+from saanphaen.workflows.processes.deploy_rules.added_roles import roles_of
 
 MAX_SHOWN: Final = 50
 LEVELS: Final = {

@@ -17,7 +17,7 @@ from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy import case, false, or_, select, true
 
-from engine import (
+from saanphaen.engine import (
     Cache,
     Condition,
     Draft,
@@ -32,24 +32,24 @@ from engine import (
     TaskList,
     find_subjects,
 )
-from web.core.composition import composition, present_user
-from web.core.permissions.partner_masking import hides_opinion_author
-from web.core.permissions.route_guards import opens
-from web.core.permissions.visibility import task_filter
-from web.core.search.sources import Result, SearchRequest, SearchSource
-from web.core.text.formatting import format_due_date, short_date
-from web.core.text.labels import INSTANCE_STATES, TASK_STATES, label
-from web.core.text.translated_names import in_both_languages, translated
-from web.processes.drafts.labels import STATES
-from web.processes.start import find_startable_process
-from web.processes.tasks.page_sections.case_numbers import subject_of_cited_case
-from web.processes.text.choices import MAX_CHOICES
-from workflows.core.search.keywords import era_variants
-from workflows.core.search.statements import has_similar_word
-from workflows.core.search.terms import Rank, SearchTerms, normalised, normalised_name
-from workflows.core.search.typing_errors import TypedWord
-from workflows.organization.custom_cases import is_custom_case
-from workflows.organization.directory.task_search import match_people_and_positions
+from saanphaen.web.core.composition import composition, present_user
+from saanphaen.web.core.permissions.partner_masking import hides_opinion_author
+from saanphaen.web.core.permissions.route_guards import opens
+from saanphaen.web.core.permissions.visibility import task_filter
+from saanphaen.web.core.search.sources import Result, SearchRequest, SearchSource
+from saanphaen.web.core.text.formatting import format_due_date, short_date
+from saanphaen.web.core.text.labels import INSTANCE_STATES, TASK_STATES, label
+from saanphaen.web.core.text.translated_names import in_both_languages, translated
+from saanphaen.web.processes.drafts.labels import STATES
+from saanphaen.web.processes.start import find_startable_process
+from saanphaen.web.processes.tasks.page_sections.case_numbers import subject_of_cited_case
+from saanphaen.web.processes.text.choices import MAX_CHOICES
+from saanphaen.workflows.core.search.keywords import era_variants
+from saanphaen.workflows.core.search.statements import has_similar_word
+from saanphaen.workflows.core.search.terms import Rank, SearchTerms, normalised, normalised_name
+from saanphaen.workflows.core.search.typing_errors import TypedWord
+from saanphaen.workflows.organization.custom_cases import is_custom_case
+from saanphaen.workflows.organization.directory.task_search import match_people_and_positions
 
 _INSTANCES: Final = EngineTables.instances.c
 _SUBJECTS: Final = EngineTables.subjects.c

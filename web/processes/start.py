@@ -15,21 +15,21 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import InstanceState, Process, ProcessDefinition, TaskFilter, UnitOfWork
-from web.core.composition import Reading, current_or_new_reading, reading, transact
-from web.core.http.double_submit import submission_key
-from web.core.inputs import Code, Parameter, QueryOrAction
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.installation_scope import served_area_choices
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Choice, Form, Text
-from web.core.task_panels.registry import TaskSubject
-from web.core.text.translated_names import translated
-from web.processes.blueprint import blueprint
-from web.processes.text.choices import MAX_CHOICES
-from workflows.core.process_ids import SHIPPED
-from workflows.organization.custom_cases import (
+from saanphaen.engine import InstanceState, Process, ProcessDefinition, TaskFilter, UnitOfWork
+from saanphaen.web.core.composition import Reading, current_or_new_reading, reading, transact
+from saanphaen.web.core.http.double_submit import submission_key
+from saanphaen.web.core.inputs import Code, Parameter, QueryOrAction
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.installation_scope import served_area_choices
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import Choice, Form, Text
+from saanphaen.web.core.task_panels.registry import TaskSubject
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.text.choices import MAX_CHOICES
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.organization.custom_cases import (
     MAX_SUBJECT_LENGTH,
     NewCase,
     areas_for,
@@ -39,8 +39,8 @@ from workflows.organization.custom_cases import (
     start_case,
     starters_area,
 )
-from workflows.organization.geography import NATION
-from workflows.organization.translations.catalogue import is_generated_subject
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.translations.catalogue import is_generated_subject
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.core.search.subpages import Subpage, subpages, view
-from web.processes.tasks.inbox_page.lists import TABS
+from saanphaen.web.core.search.subpages import Subpage, subpages, view
+from saanphaen.web.processes.tasks.inbox_page.lists import TABS
 
 SUBPAGES: Final = (
     subpages(

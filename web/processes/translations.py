@@ -12,24 +12,24 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import Draft, UnitOfWork
-from web.core.composition import Reading, directory, reading, transact
-from web.core.error_pages.user_messages import user_message
-from web.core.inputs import Parameter, Query
-from web.core.pagination import CursorPage, int_cursor
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.core.task_forms.bound_form import FormError
-from web.core.text.translated_names import translated
-from web.processes.blueprint import blueprint
-from web.processes.text.choices import MAX_CHOICES
-from workflows.core.errors import DomainError
-from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.organization.translations import custom
-from workflows.organization.translations.catalogue import has_thai, source_key
-from workflows.organization.translations.sources import source_texts
+from saanphaen.engine import Draft, UnitOfWork
+from saanphaen.web.core.composition import Reading, directory, reading, transact
+from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.inputs import Parameter, Query
+from saanphaen.web.core.pagination import CursorPage, int_cursor
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.core.task_forms.bound_form import FormError
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.text.choices import MAX_CHOICES
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.organization.translations import custom
+from saanphaen.workflows.organization.translations.catalogue import has_thai, source_key
+from saanphaen.workflows.organization.translations.sources import source_texts
 
 PAGE_SIZE: Final = 20
 

@@ -7,18 +7,22 @@ from typing import Final
 
 from flask import Response, abort, render_template, url_for
 
-from engine import Task
-from web.core.composition import Reading, reading
-from web.core.task_panels.registry import Panels
-from web.plans.working_copy import plan_url_arguments
-from web.public.blueprint import cacheable_response, full_address, public_site
-from web.public.labels import format_public_amount
-from web.public.paging import paginate_by_length
-from workflows.budget.action_plans.screening.results import supported_by_project
-from workflows.budget.monitoring.releases.plan_progress import released_progress
-from workflows.participation.opinions.public_queries import public_unit
-from workflows.plans.content.annual.ranked_list import ranked_list
-from workflows.plans.content.publication.editions import announced_action_plans, approved_edition, find_public_content
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.web.public.blueprint import cacheable_response, full_address, public_site
+from saanphaen.web.public.labels import format_public_amount
+from saanphaen.web.public.paging import paginate_by_length
+from saanphaen.workflows.budget.action_plans.screening.results import supported_by_project
+from saanphaen.workflows.budget.monitoring.releases.plan_progress import released_progress
+from saanphaen.workflows.participation.opinions.public_queries import public_unit
+from saanphaen.workflows.plans.content.annual.ranked_list import ranked_list
+from saanphaen.workflows.plans.content.publication.editions import (
+    announced_action_plans,
+    approved_edition,
+    find_public_content,
+)
 
 _ANNOUNCING_PROCESSES: Final = ("provincial-plan", "cluster-plan", "action-plan")
 # Task forms prefix their input names with "v:".

@@ -10,23 +10,23 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response as AnyResponse
 
-from web.core.composition import Reading, reading
-from web.core.http.downloads import download
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import public
-from web.core.text.plan_content import KINDS
-from web.public.blueprint import PLAN_PATH, blueprint, cacheable_response, private_file_response
-from web.public.outline import PublicPlanOutline, outline_of
-from web.public.output_masking import masked
-from web.public.paging import paginate_by_length
-from web.public.pictures import picture_response
-from web.public.topics import TopicQuery, chosen_topic
-from workflows.participation.documents.public_books import has_printing_failed, public_book
-from workflows.participation.opinions import public_queries
-from workflows.participation.opinions.public_queries import PublicPlan
-from workflows.plans.content.publication.rule import Book, private_pictures_of
-from workflows.plans.documents.models import PublicBook
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.http.downloads import download
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.core.text.plan_content import KINDS
+from saanphaen.web.public.blueprint import PLAN_PATH, blueprint, cacheable_response, private_file_response
+from saanphaen.web.public.outline import PublicPlanOutline, outline_of
+from saanphaen.web.public.output_masking import masked
+from saanphaen.web.public.paging import paginate_by_length
+from saanphaen.web.public.pictures import picture_response
+from saanphaen.web.public.topics import TopicQuery, chosen_topic
+from saanphaen.workflows.participation.documents.public_books import has_printing_failed, public_book
+from saanphaen.workflows.participation.opinions import public_queries
+from saanphaen.workflows.participation.opinions.public_queries import PublicPlan
+from saanphaen.workflows.plans.content.publication.rule import Book, private_pictures_of
+from saanphaen.workflows.plans.documents.models import PublicBook
 
 
 @dataclass(frozen=True, slots=True)

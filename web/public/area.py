@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.core.declarations.web_area import WebArea
-from web.public.action_plans import install_panels as install_announcement_panels
-from web.public.blueprint import blueprint as public_blueprint
-from workflows.core.ordering import Ordered
+from saanphaen.web.core.declarations.web_area import WebArea
+from saanphaen.web.public.action_plans import install_panels as install_announcement_panels
+from saanphaen.web.public.blueprint import blueprint as public_blueprint
+from saanphaen.workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
     blueprints=(public_blueprint,),

@@ -8,12 +8,18 @@ from typing import Final
 
 from flask import Blueprint, Response, abort, make_response, render_template, request, url_for
 
-from web.core.composition import Reading, composition
-from web.core.http.public_site import PREFIX
-from web.core.permissions.access_expectations import set_access_heading
-from web.public.output_masking import OTHER_PUBLIC_PAGES, mask_response, masked, masked_markup, public_on_purpose
-from workflows.organization.models import Unit
-from workflows.plans.models import Document
+from saanphaen.web.core.composition import Reading, composition
+from saanphaen.web.core.http.public_site import PREFIX
+from saanphaen.web.core.permissions.access_expectations import set_access_heading
+from saanphaen.web.public.output_masking import (
+    OTHER_PUBLIC_PAGES,
+    mask_response,
+    masked,
+    masked_markup,
+    public_on_purpose,
+)
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.plans.models import Document
 
 PLAN_PATH: Final = "/<unit>/<cycle>"
 ROUND_PATH: Final = f"{PLAN_PATH}/<int:number>"

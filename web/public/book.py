@@ -6,14 +6,14 @@ from flask import abort
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import reading
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import public
-from web.core.stored_files import damaged_file_response, open_stored, send_bytes
-from web.public.blueprint import PLAN_PATH, blueprint, private_file_response
-from workflows.core.files.kinds import KIND_OF_TYPE
-from workflows.participation.opinions import public_queries
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.core.stored_files import damaged_file_response, open_stored, send_bytes
+from saanphaen.web.public.blueprint import PLAN_PATH, blueprint, private_file_response
+from saanphaen.workflows.core.files.kinds import KIND_OF_TYPE
+from saanphaen.workflows.participation.opinions import public_queries
 
 
 @blueprint.get(f"{PLAN_PATH}/book/<int:file_id>")

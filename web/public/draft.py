@@ -10,20 +10,20 @@ from flask import Response, abort, render_template
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response as AnyResponse
 
-from web.core.composition import reading
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import public
-from web.core.text.plan_content import KINDS
-from web.public.blueprint import ROUND_PATH, blueprint, cacheable_response
-from web.public.outline import outline_of
-from web.public.paging import ListQuery, paginate_by_length
-from web.public.pictures import picture_response
-from web.public.topics import TopicQuery, chosen_topic
-from workflows.participation.opinions import public_queries
-from workflows.participation.opinions.process.unanswered_check import tally_opinions
-from workflows.plans.content.objects.issue_numbers import item_label
-from workflows.plans.content.publication.rule import private_pictures_of
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.core.text.plan_content import KINDS
+from saanphaen.web.public.blueprint import ROUND_PATH, blueprint, cacheable_response
+from saanphaen.web.public.outline import outline_of
+from saanphaen.web.public.paging import ListQuery, paginate_by_length
+from saanphaen.web.public.pictures import picture_response
+from saanphaen.web.public.topics import TopicQuery, chosen_topic
+from saanphaen.workflows.participation.opinions import public_queries
+from saanphaen.workflows.participation.opinions.process.unanswered_check import tally_opinions
+from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
+from saanphaen.workflows.plans.content.publication.rule import private_pictures_of
 
 
 @blueprint.get(f"{ROUND_PATH}/draft")

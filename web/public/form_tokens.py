@@ -14,7 +14,7 @@ from typing import Any, Final, NamedTuple
 from altcha import Challenge, Payload, Solution, create_challenge, verify_solution
 from itsdangerous import BadData, URLSafeSerializer
 
-from workflows.participation.opinions.intake.rate_limits import Doubt
+from saanphaen.workflows.participation.opinions.intake.rate_limits import Doubt
 
 _COST: Final = 1_000  # rounds of PBKDF2 for one try
 # the range for the number of tries that a solution takes

@@ -7,12 +7,12 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.inputs import Action, Button, Code, Parameter
-from web.core.text.formatting import number
-from web.core.text.labels import SECTORS
-from web.core.text.typed_text import normalize_line_endings
-from workflows.imports.readers.values.areas import AreaLookup, names_within
-from workflows.imports.readers.values.emails import read_typed_addresses
+from saanphaen.web.core.inputs import Action, Button, Code, Parameter
+from saanphaen.web.core.text.formatting import number
+from saanphaen.web.core.text.labels import SECTORS
+from saanphaen.web.core.text.typed_text import normalize_line_endings
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup, names_within
+from saanphaen.workflows.imports.readers.values.emails import read_typed_addresses
 
 _MIN_TEXT_LENGTH = 4
 _MAX_TEXT_LENGTH = 4_000

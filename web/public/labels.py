@@ -10,15 +10,15 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import current_or_new_reading
-from web.core.display.correction_notes import describe_correction
-from web.core.text.formatting import clock_time, number, short_date, weekday_date
-from web.core.text.labels import BODIES, FORUM_NOTES, label
-from web.public.output_masking import public_on_purpose
-from workflows.core.money import MILLION_BAHT, format_baht, to_million_baht
-from workflows.participation.opinions.public_queries import Forum, PublicPlan
-from workflows.participation.opinions.public_stages import FORUM, PublicStage, StageProgress
-from workflows.plans.states import DocumentState
+from saanphaen.web.core.composition import current_or_new_reading
+from saanphaen.web.core.display.correction_notes import describe_correction
+from saanphaen.web.core.text.formatting import clock_time, number, short_date, weekday_date
+from saanphaen.web.core.text.labels import BODIES, FORUM_NOTES, label
+from saanphaen.web.public.output_masking import public_on_purpose
+from saanphaen.workflows.core.money import MILLION_BAHT, format_baht, to_million_baht
+from saanphaen.workflows.participation.opinions.public_queries import Forum, PublicPlan
+from saanphaen.workflows.participation.opinions.public_stages import FORUM, PublicStage, StageProgress
+from saanphaen.workflows.plans.states import DocumentState
 
 STAGES: Final = {
     PublicStage.GATHERING: _l("Gather problems and facts"),

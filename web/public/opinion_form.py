@@ -18,37 +18,37 @@ from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 from werkzeug import Response
 
-from engine import SYSTEM
-from web.core.composition import Reading, composition, reading, transact
-from web.core.http import address_log
-from web.core.http.extensions import csrf
-from web.core.inputs import Parameter, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import public
-from web.organization.accounts.credentials.lockout import network_of
-from web.organization.accounts.invites.link_emails import has_mail
-from web.public.blueprint import ROUND_PATH, blueprint, cacheable_response, private_response
-from web.public.form_tokens import TicketCheck, TicketIssuer
-from web.public.forms import OpinionForm, places_in
-from web.public.outline import OutlineEntry, outline_of
-from workflows.core.calendar import day_of
-from workflows.core.personal_data.masking import PUBLIC_OUTPUT
-from workflows.core.richtext.blocks import TEXT_KINDS
-from workflows.core.thai import shortened
-from workflows.organization.units import cluster_members_at
-from workflows.participation.opinions import public_queries
-from workflows.participation.opinions.contacts import has_contacts
-from workflows.participation.opinions.errors import RoundNotOpen
-from workflows.participation.opinions.intake import public_submission
-from workflows.participation.opinions.intake.rate_limits import SubmissionSource
-from workflows.participation.opinions.intake.receipts import code_from
-from workflows.participation.opinions.register import NewOpinion
-from workflows.participation.opinions.rounds import Round
-from workflows.plans.states import OpinionChannel, PlanLevel
+from saanphaen.engine import SYSTEM
+from saanphaen.web.core.composition import Reading, composition, reading, transact
+from saanphaen.web.core.http import address_log
+from saanphaen.web.core.http.extensions import csrf
+from saanphaen.web.core.inputs import Parameter, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.organization.accounts.credentials.lockout import network_of
+from saanphaen.web.organization.accounts.invites.link_emails import has_mail
+from saanphaen.web.public.blueprint import ROUND_PATH, blueprint, cacheable_response, private_response
+from saanphaen.web.public.form_tokens import TicketCheck, TicketIssuer
+from saanphaen.web.public.forms import OpinionForm, places_in
+from saanphaen.web.public.outline import OutlineEntry, outline_of
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.personal_data.masking import PUBLIC_OUTPUT
+from saanphaen.workflows.core.richtext.blocks import TEXT_KINDS
+from saanphaen.workflows.core.thai import shortened
+from saanphaen.workflows.organization.units import cluster_members_at
+from saanphaen.workflows.participation.opinions import public_queries
+from saanphaen.workflows.participation.opinions.contacts import has_contacts
+from saanphaen.workflows.participation.opinions.errors import RoundNotOpen
+from saanphaen.workflows.participation.opinions.intake import public_submission
+from saanphaen.workflows.participation.opinions.intake.rate_limits import SubmissionSource
+from saanphaen.workflows.participation.opinions.intake.receipts import code_from
+from saanphaen.workflows.participation.opinions.register import NewOpinion
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.plans.states import OpinionChannel, PlanLevel
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _MAX_SUBJECT_LENGTH: Final = 200
 
@@ -157,7 +157,7 @@ def find_entry(
 
 def _store_opinion(uow: UnitOfWork, round_: Round, form: OpinionForm) -> str | None:
     """Store the submitted opinion and return its receipt code, or return None if the form has errors."""
-    from web.public.worker import encrypt_contact
+    from saanphaen.web.public.worker import encrypt_contact
 
     settings = composition().settings
     tickets, ticket_check = _check_ticket(round_, uow.now)

@@ -17,23 +17,23 @@ from weakref import WeakKeyDictionary
 from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
-from web.core.display.richtext import BlockView, block_name, block_views, book_numbers
-from web.core.text.formatting import number
-from web.core.text.years import reader_year
-from web.plans.editions.baselines import baseline_period
-from web.public.labels import format_public_amount
-from web.public.search_words import searchable, spellings, without_tones
-from workflows.core.personal_data.masking import PUBLIC_OUTPUT
-from workflows.core.richtext.blocks import TEXT_KINDS
-from workflows.core.richtext.walk import run_text
-from workflows.core.thai import shortened
-from workflows.imports.readers.values.areas import DISTRICT
-from workflows.participation.opinions.public_queries import format_places
-from workflows.plans.content.checks.alignment import load_reference_trees
-from workflows.plans.content.diff.block_text import block_lines
-from workflows.plans.content.diff.word_diff import split_into_tokens
-from workflows.plans.content.objects.issue_numbers import item_label
-from workflows.plans.content.objects.kinds import (
+from saanphaen.web.core.display.richtext import BlockView, block_name, block_views, book_numbers
+from saanphaen.web.core.text.formatting import number
+from saanphaen.web.core.text.years import reader_year
+from saanphaen.web.plans.editions.baselines import baseline_period
+from saanphaen.web.public.labels import format_public_amount
+from saanphaen.web.public.search_words import searchable, spellings, without_tones
+from saanphaen.workflows.core.personal_data.masking import PUBLIC_OUTPUT
+from saanphaen.workflows.core.richtext.blocks import TEXT_KINDS
+from saanphaen.workflows.core.richtext.walk import run_text
+from saanphaen.workflows.core.thai import shortened
+from saanphaen.workflows.imports.readers.values.areas import DISTRICT
+from saanphaen.workflows.participation.opinions.public_queries import format_places
+from saanphaen.workflows.plans.content.checks.alignment import load_reference_trees
+from saanphaen.workflows.plans.content.diff.block_text import block_lines
+from saanphaen.workflows.plans.content.diff.word_diff import split_into_tokens
+from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
+from saanphaen.workflows.plans.content.objects.kinds import (
     Activity,
     Body,
     Indicator,
@@ -44,14 +44,14 @@ from workflows.plans.content.objects.kinds import (
     Section,
     Target,
 )
-from workflows.plans.content.objects.linked_goals import linked_items
-from workflows.plans.content.objects.name_matching import is_link_target
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Horizon, Kind
-from workflows.plans.content.projects.project_issues import issue_ids_of
-from workflows.plans.documents.rendering import layout
-from workflows.plans.documents.rendering.style import shipped_layout
-from workflows.plans.references.names import ReferenceNames
+from saanphaen.workflows.plans.content.objects.linked_goals import linked_items
+from saanphaen.workflows.plans.content.objects.name_matching import is_link_target
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Horizon, Kind
+from saanphaen.workflows.plans.content.projects.project_issues import issue_ids_of
+from saanphaen.workflows.plans.documents.rendering import layout
+from saanphaen.workflows.plans.documents.rendering.style import shipped_layout
+from saanphaen.workflows.plans.references.names import ReferenceNames
 
 # Pairs of a label and a text.
 Facts = tuple[tuple[str, str], ...]
@@ -170,7 +170,7 @@ class PublicPlanOutline:
 
     def _generated_parts(self, content: Content) -> dict[str, list[OutlineEntry]]:
         """Return the entries that the default book layout adds to written chapters, by the chapter's UID."""
-        from workflows.plans.documents.plan_book.contents import is_host
+        from saanphaen.workflows.plans.documents.plan_book.contents import is_host
 
         sources: dict[str, Sequence[Item[Body]]] = {
             layout.BOOK_INDICATORS: content.parts(None, Indicator),

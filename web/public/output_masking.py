@@ -23,9 +23,9 @@ from urllib.parse import unquote, unquote_plus
 from flask import Response, g, request
 from markupsafe import Markup, escape
 
-from engine import mended
-from workflows.core.personal_data.citizen_numbers import find_citizen_numbers
-from workflows.core.personal_data.masking import PUBLIC_OUTPUT
+from saanphaen.engine import mended
+from saanphaen.workflows.core.personal_data.citizen_numbers import find_citizen_numbers
+from saanphaen.workflows.core.personal_data.masking import PUBLIC_OUTPUT
 
 PUBLIC_ON_PURPOSE: Final = {
     "dataset_contact": "The office publishes its email address with its data.",

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from typing import Final, Generic, TypeVar
 from urllib.parse import urlencode
 
-from web.core.inputs import Code, Parameter, Query
-from web.core.pagination import Page, offset_page
+from saanphaen.web.core.inputs import Code, Parameter, Query
+from saanphaen.web.core.pagination import Page, offset_page
 
 MAX_ROWS: Final = 20
 _MAX_CHARACTERS: Final = 15_000

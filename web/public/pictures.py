@@ -5,11 +5,11 @@ from __future__ import annotations
 from flask import abort
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading
-from web.plans.attachments.images import send_image
-from web.public.blueprint import CACHE_SECONDS, private_file_response
-from workflows.plans.content.publication.rule import pictures_of, private_pictures
-from workflows.plans.models import Document
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.plans.attachments.images import send_image
+from saanphaen.web.public.blueprint import CACHE_SECONDS, private_file_response
+from saanphaen.workflows.plans.content.publication.rule import pictures_of, private_pictures
+from saanphaen.workflows.plans.models import Document
 
 
 def picture_response(read: Reading, document: Document, edition: int | None, sha256: str) -> Response:

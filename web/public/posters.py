@@ -15,28 +15,28 @@ from flask import Response, abort, current_app, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import Cache
-from web.core.composition import Reading, reading
-from web.core.display.provenance import public_provenance
-from web.core.inputs import Parameter, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import public
-from web.core.runtime.cpu_slots import heavy_computation
-from web.public import labels
-from web.public.blueprint import blueprint, cacheable_response, full_address
-from web.public.outline import outline_of
-from web.public.output_masking import masked
-from workflows.core.calendar import BANGKOK
-from workflows.core.thai import shortened
-from workflows.participation.opinions import public_queries
-from workflows.participation.opinions.public_stages import StageProgress
-from workflows.plans.content.publication.editions import find_public_content
-from workflows.plans.documents.errors import NotPrinted
-from workflows.plans.documents.posters import Notice, NoticeKind, NoticeSection, render_notice
-from workflows.plans.process.correction_notes.related import corrections_of_public_plan
+from saanphaen.engine import Cache
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.display.provenance import public_provenance
+from saanphaen.web.core.inputs import Parameter, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.core.runtime.cpu_slots import heavy_computation
+from saanphaen.web.public import labels
+from saanphaen.web.public.blueprint import blueprint, cacheable_response, full_address
+from saanphaen.web.public.outline import outline_of
+from saanphaen.web.public.output_masking import masked
+from saanphaen.workflows.core.calendar import BANGKOK
+from saanphaen.workflows.core.thai import shortened
+from saanphaen.workflows.participation.opinions import public_queries
+from saanphaen.workflows.participation.opinions.public_stages import StageProgress
+from saanphaen.workflows.plans.content.publication.editions import find_public_content
+from saanphaen.workflows.plans.documents.errors import NotPrinted
+from saanphaen.workflows.plans.documents.posters import Notice, NoticeKind, NoticeSection, render_notice
+from saanphaen.workflows.plans.process.correction_notes.related import corrections_of_public_plan
 
-log = structlog.get_logger("web")
+log = structlog.get_logger(__name__)
 MAX_RENDERS_PER_MINUTE: Final = 20
 _CACHE_SIZE: Final = 300  # three for each province and cluster
 _MAX_TOPICS: Final = 8

@@ -11,20 +11,20 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 
-from web.core.composition import reading
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import public
-from web.public.blueprint import PLAN_PATH, blueprint, cacheable_response
-from web.public.labels import format_public_amount
-from web.public.outline import OutlineEntry, outline_of
-from web.public.paging import ListQuery, paginate_by_length
-from web.public.support.queries import supported_uids
-from workflows.budget.monitoring.releases.plan_progress import released_progress
-from workflows.imports.readers.values.areas import PROVINCE, thai_area_name
-from workflows.participation.opinions import public_queries
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.states import PlanLevel
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.public.blueprint import PLAN_PATH, blueprint, cacheable_response
+from saanphaen.web.public.labels import format_public_amount
+from saanphaen.web.public.outline import OutlineEntry, outline_of
+from saanphaen.web.public.paging import ListQuery, paginate_by_length
+from saanphaen.web.public.support.queries import supported_uids
+from saanphaen.workflows.budget.monitoring.releases.plan_progress import released_progress
+from saanphaen.workflows.imports.readers.values.areas import PROVINCE, thai_area_name
+from saanphaen.workflows.participation.opinions import public_queries
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.states import PlanLevel
 
 _NO_DISTRICT: Final = "none"
 

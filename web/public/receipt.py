@@ -11,32 +11,32 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug import Response
 
-from engine import SYSTEM
-from web.core.composition import Reading, composition, reading, transact
-from web.core.http.extensions import csrf
-from web.core.inputs import Action, Code, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import public
-from web.organization.accounts.invites.link_emails import has_mail
-from web.public.blueprint import blueprint, private_response
-from web.public.forms import OpinionForm
-from web.public.opinion_form import find_entry, form_page
-from workflows.budget.monitoring.releases.queries import released_promises
-from workflows.core.personal_data.masking import PUBLIC
-from workflows.imports.readers.values.areas import thai_area_name
-from workflows.participation.opinions import contacts, public_queries
-from workflows.participation.opinions.answers.report import answer_rows
-from workflows.participation.opinions.errors import RoundNotOpen
-from workflows.participation.opinions.intake import public_submission
-from workflows.participation.opinions.intake.receipts import find_opinion, format_code
-from workflows.participation.opinions.public_stages import PublicStage, stage_progress_of
-from workflows.participation.opinions.rounds import Round
-from workflows.plans.models import OpinionGroup
-from workflows.plans.states import FINAL_STATES
+from saanphaen.engine import SYSTEM
+from saanphaen.web.core.composition import Reading, composition, reading, transact
+from saanphaen.web.core.http.extensions import csrf
+from saanphaen.web.core.inputs import Action, Code, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.organization.accounts.invites.link_emails import has_mail
+from saanphaen.web.public.blueprint import blueprint, private_response
+from saanphaen.web.public.forms import OpinionForm
+from saanphaen.web.public.opinion_form import find_entry, form_page
+from saanphaen.workflows.budget.monitoring.releases.queries import released_promises
+from saanphaen.workflows.core.personal_data.masking import PUBLIC
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.participation.opinions import contacts, public_queries
+from saanphaen.workflows.participation.opinions.answers.report import answer_rows
+from saanphaen.workflows.participation.opinions.errors import RoundNotOpen
+from saanphaen.workflows.participation.opinions.intake import public_submission
+from saanphaen.workflows.participation.opinions.intake.receipts import find_opinion, format_code
+from saanphaen.workflows.participation.opinions.public_stages import PublicStage, stage_progress_of
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.plans.models import OpinionGroup
+from saanphaen.workflows.plans.states import FINAL_STATES
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _MAX_INPUT_LENGTH: Final = 500
 
@@ -110,7 +110,7 @@ def change(code: str, act: str) -> Response:
 
 
 def _apply_action(uow: UnitOfWork, code: str, action: str, form: OpinionForm) -> None:
-    from web.public.worker import encrypt_contact
+    from saanphaen.web.public.worker import encrypt_contact
 
     session = uow.session
     settings = composition().settings

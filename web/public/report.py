@@ -11,21 +11,25 @@ from collections import Counter
 from flask import Response, abort, make_response, render_template
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import Reading, reading
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import public
-from web.participation.opinions.report_files import REPORT_FILE_RULE, load_report_content, report_download
-from web.public.blueprint import ROUND_PATH, blueprint, cacheable_response
-from web.public.output_masking import masked
-from web.public.paging import ListQuery, paginate_by_length
-from workflows.budget.monitoring.releases.queries import released_promises
-from workflows.participation.opinions import public_queries
-from workflows.participation.opinions.answers.groups import get_group
-from workflows.participation.opinions.answers.lost_effects import list_lost_effects
-from workflows.participation.opinions.answers.report import answer_row_index, answer_rows, released_text_lengths
-from workflows.participation.opinions.process.unanswered_check import tally_opinions
-from workflows.plans.models import OpinionGroup
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.participation.opinions.report_files import REPORT_FILE_RULE, load_report_content, report_download
+from saanphaen.web.public.blueprint import ROUND_PATH, blueprint, cacheable_response
+from saanphaen.web.public.output_masking import masked
+from saanphaen.web.public.paging import ListQuery, paginate_by_length
+from saanphaen.workflows.budget.monitoring.releases.queries import released_promises
+from saanphaen.workflows.participation.opinions import public_queries
+from saanphaen.workflows.participation.opinions.answers.groups import get_group
+from saanphaen.workflows.participation.opinions.answers.lost_effects import list_lost_effects
+from saanphaen.workflows.participation.opinions.answers.report import (
+    answer_row_index,
+    answer_rows,
+    released_text_lengths,
+)
+from saanphaen.workflows.participation.opinions.process.unanswered_check import tally_opinions
+from saanphaen.workflows.plans.models import OpinionGroup
 
 
 @blueprint.get(f"{ROUND_PATH}/report")

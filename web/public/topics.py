@@ -6,10 +6,10 @@ from flask import abort
 from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
-from web.core.inputs import Parameter
-from web.public.outline import OutlineTopic, outline_of
-from web.public.paging import ListQuery
-from workflows.plans.content.objects.tree import Content
+from saanphaen.web.core.inputs import Parameter
+from saanphaen.web.public.outline import OutlineTopic, outline_of
+from saanphaen.web.public.paging import ListQuery
+from saanphaen.workflows.plans.content.objects.tree import Content
 
 
 class TopicQuery(ListQuery):

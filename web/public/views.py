@@ -10,26 +10,26 @@ from flask import Response, redirect, render_template, url_for
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response as AnyResponse
 
-from web.core.composition import reading
-from web.core.help.guide import pages
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.installation_scope import own_unit
-from web.core.permissions.route_guards import public
-from web.public import labels
-from web.public.action_plans import action_plan_page
-from web.public.approved_plan import approved_plan
-from web.public.blueprint import PLAN_PATH, ROUND_PATH, blueprint, cacheable_response
-from web.public.outline import outline_of
-from web.public.support.queries import supported_uids
-from workflows.budget.monitoring.releases.queries import released_years
-from workflows.data.releases.queries import count_releases
-from workflows.participation.opinions import public_queries
-from workflows.participation.opinions.process.unanswered_check import tally_opinions
-from workflows.participation.surveys.queries import open_surveys
-from workflows.plans.content.publication.editions import announced_action_plans
-from workflows.plans.registration.queries import find_registered
-from workflows.plans.states import is_action_key
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.help.guide import pages
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.installation_scope import own_unit
+from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.public import labels
+from saanphaen.web.public.action_plans import action_plan_page
+from saanphaen.web.public.approved_plan import approved_plan
+from saanphaen.web.public.blueprint import PLAN_PATH, ROUND_PATH, blueprint, cacheable_response
+from saanphaen.web.public.outline import outline_of
+from saanphaen.web.public.support.queries import supported_uids
+from saanphaen.workflows.budget.monitoring.releases.queries import released_years
+from saanphaen.workflows.data.releases.queries import count_releases
+from saanphaen.workflows.participation.opinions import public_queries
+from saanphaen.workflows.participation.opinions.process.unanswered_check import tally_opinions
+from saanphaen.workflows.participation.surveys.queries import open_surveys
+from saanphaen.workflows.plans.content.publication.editions import announced_action_plans
+from saanphaen.workflows.plans.registration.queries import find_registered
+from saanphaen.workflows.plans.states import is_action_key
 
 
 @blueprint.get("/", strict_slashes=False)

@@ -19,18 +19,18 @@ from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.config.settings import Settings
-from web.core.encryption import cipher_for_settings
-from web.core.outbound.smtp import compose_email
-from web.notifications.delivery.email_queue import EmailQueue, Outcome
-from web.organization.accounts.invites.link_emails import has_mail
-from web.public.blueprint import full_address
-from workflows.participation.opinions import contacts
-from workflows.participation.opinions.public_queries import as_public
-from workflows.participation.opinions.rounds import round_of
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.encryption import cipher_for_settings
+from saanphaen.web.core.outbound.smtp import compose_email
+from saanphaen.web.notifications.delivery.email_queue import EmailQueue, Outcome
+from saanphaen.web.organization.accounts.invites.link_emails import has_mail
+from saanphaen.web.public.blueprint import full_address
+from saanphaen.workflows.participation.opinions import contacts
+from saanphaen.workflows.participation.opinions.public_queries import as_public
+from saanphaen.workflows.participation.opinions.rounds import round_of
 
-log = structlog.get_logger("web.public")
+log = structlog.get_logger(__name__)
 _PURPOSE: Final = "contact for an opinion"
 
 

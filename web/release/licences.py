@@ -16,7 +16,7 @@ from typing import Any, Final
 from license_expression import ExpressionError, get_spdx_licensing
 from packaging.utils import canonicalize_name
 
-from web.release.parts import NPM_LOCKS, ROOT, LockedPackage, front_end_packages, python_packages
+from saanphaen.web.release.parts import NPM_LOCKS, ROOT, LockedPackage, front_end_packages, python_packages
 
 PAGE: Final = ROOT / "docs" / "reference" / "licences.md"
 _PERMISSIVE: Final = "Permissive terms allow use and redistribution"

@@ -1,4 +1,4 @@
-"""Writes the software bill of materials: `python -m web.release.sbom FILE`.
+"""Writes the software bill of materials: `python -m saanphaen.web.release.sbom FILE`.
 
 The file lists all shipped packages with their hashes and licences, in CycloneDX 1.6 format.
 """
@@ -18,8 +18,8 @@ from cyclonedx.model.component import Component, ComponentType
 from cyclonedx.output.json import JsonV1Dot6
 from packageurl import PackageURL
 
-from web.release.licences import LicensedPackage, front_end_licences, python_licences
-from web.release.parts import PRODUCT
+from saanphaen.web.release.licences import LicensedPackage, front_end_licences, python_licences
+from saanphaen.web.release.parts import PRODUCT
 
 _FILE: Final = "sbom.cdx.json"
 _licences = LicenseFactory()

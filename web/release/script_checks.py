@@ -1,4 +1,4 @@
-"""Checks new JavaScript files with ESLint and TypeScript: `python -m web.release.script_checks`.
+"""Checks new JavaScript files with ESLint and TypeScript: `python -m saanphaen.web.release.script_checks`.
 
 A script is new unless `web/frontend/checks/unchecked-scripts.txt` lists it. It must start with `// @ts-check`, because
 TypeScript reports only on such files. A new script can therefore import an older one without getting its errors.
@@ -15,8 +15,8 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Final
 
-from web.frontend import build
-from web.release.parts import ROOT, SCRIPT_CHECKS
+from saanphaen.web.frontend import build
+from saanphaen.web.release.parts import ROOT, SCRIPT_CHECKS
 
 UNCHECKED: Final = SCRIPT_CHECKS / "unchecked-scripts.txt"
 TYPE_CHECK_MARK: Final = "// @ts-check"

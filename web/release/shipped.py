@@ -1,6 +1,6 @@
 """Generates the lock files for installing and building the product, without development tools.
 
-`python -m web.release.shipped` derives them from the complete lock file. `make lock` runs it.
+`python -m saanphaen.web.release.shipped` derives them from the complete lock file. `make lock` runs it.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from typing import Final
 from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 
-from web.release.parts import ROOT, LockedPackage, python_packages
+from saanphaen.web.release.parts import ROOT, LockedPackage, python_packages
 
 PRODUCT_LOCK: Final = ROOT / "constraints-product.txt"
 BUILD_LOCK: Final = ROOT / "constraints-build.txt"

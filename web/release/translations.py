@@ -1,4 +1,4 @@
-"""Maintains the translation catalogues: `python -m web.release.translations COMMAND`.
+"""Maintains the translation catalogues: `python -m saanphaen.web.release.translations COMMAND`.
 
 `update` extracts the messages from the sources, `check` reports gaps, and `compile` builds the .mo files.
 """
@@ -19,10 +19,10 @@ from babel.messages.frontend import parse_mapping_cfg
 from babel.messages.mofile import write_mo
 from babel.messages.pofile import read_po, write_po
 
-from engine import GATE_RULES
-from web.processes.text.editor_labels import TEXTS
-from web.processes.text.parser_reasons import REASONS
-from workflows.processes.deploy_rules.validation import DOMAIN_RULES
+from saanphaen.engine import GATE_RULES
+from saanphaen.web.processes.text.editor_labels import TEXTS
+from saanphaen.web.processes.text.parser_reasons import REASONS
+from saanphaen.workflows.processes.deploy_rules.validation import DOMAIN_RULES
 
 HERE = Path(__file__).resolve().parents[1]
 WORKFLOWS = HERE.parent / "workflows"
@@ -36,7 +36,7 @@ def main(arguments: list[str]) -> int:
     """Run one of the three commands."""
     commands = {"compile": compile_all, "check": check_all, "update": update_all}
     if len(arguments) != 1 or arguments[0] not in commands:
-        sys.stderr.write(f"usage: python -m web.release.translations {{{'|'.join(commands)}}}\n")
+        sys.stderr.write(f"usage: python -m saanphaen.web.release.translations {{{'|'.join(commands)}}}\n")
         return 2
     return commands[arguments[0]]()
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.core.declarations.web_area import WebArea
-from web.simulation.demo import register as install_demo_tools
+from saanphaen.web.core.declarations.web_area import WebArea
+from saanphaen.web.simulation.demo import register as install_demo_tools
 
 AREA: Final = WebArea(
     set_up=(install_demo_tools,),

@@ -8,8 +8,8 @@ from typing import NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.imports.models import StoredImport
-from workflows.organization.approvals.undo import undo_command
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.organization.approvals.undo import undo_command
 
 
 class AppliedImport(NamedTuple):

@@ -10,49 +10,49 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
-from workflows.budget.action_plans.ministries.answers import RecordAnswer
-from workflows.budget.action_plans.ministries.objections import OBJECTION, OBJECTION_COMMANDS, has_objections
-from workflows.budget.action_plans.process.contracts import ACTION_CYCLE, ACTION_PLAN
-from workflows.budget.action_plans.process.handlers import with_action_plans
-from workflows.budget.action_plans.proposals.copy_projects import link_new_proposals
-from workflows.budget.action_plans.rules.checks import build_rules_record, find_content_errors
-from workflows.budget.action_plans.screening.letters import unrecorded_letter
-from workflows.budget.action_plans.screening.undo import UndoScreeningImport
-from workflows.budget.evaluation.carried_results import funded_one_offs, latest_actuals
-from workflows.budget.evaluation.chapter import build_results_chapter
-from workflows.budget.evaluation.commands import REPEATED_EVALUATION, YEAR_EVALUATION
-from workflows.budget.evaluation.next_plan import count_open_lessons
-from workflows.budget.ledger.follow_up import YEAR, StartFollowUp
-from workflows.budget.ledger.owners import link_years
-from workflows.budget.ledger.undo import UndoBudgetImport
-from workflows.budget.monitoring.reports import periods
-from workflows.budget.monitoring.reports.tasks import REPORT, ReportTasks
-from workflows.budget.monitoring.signals.commands import WARNING
-from workflows.budget.monitoring.signals.recompute import RecomputeSignals
-from workflows.budget.monitoring.undo_progress import UndoProgressImport
-from workflows.budget.monitoring.undo_spending import UndoSpendingImport
-from workflows.budget.monitoring.visits.tasks import CHECK_REQUEST, VISIT, CheckTasks
-from workflows.budget.project_changes.decisions import CHANGE
-from workflows.budget.project_changes.paper_resolution import RecordChangeDecision
-from workflows.budget.search import PROJECTS
-from workflows.core.ordering import Ordered
-from workflows.organization.authority import Authority
-from workflows.plans.consultation.parties import Parties
-from workflows.plans.content.linking.offices import LEDGER_LINKER
-from workflows.plans.content.linking.planned_projects import PROPOSAL_LINKER
-from workflows.plans.content.new_plan.previous_results import RESULT_SOURCE, ResultSource
-from workflows.plans.content.storage.sealing import ACTION_PLAN_CHECKER
-from workflows.plans.declarations import HandlerTable, PlanningArea
-from workflows.plans.documents.annual_editions import READ_ANNUAL_EDITION, AnnualEdition
-from workflows.plans.editions.generated_files import FILE_VALIDATORS
-from workflows.plans.models import Document, Edition
-from workflows.plans.paper_records.external_decisions import SCREENING_LETTER
-from workflows.plans.process.cancellation import HAS_OBJECTIONS
-from workflows.plans.process.undo_handlers import only_reads
-from workflows.plans.states import FileRole
+from saanphaen.workflows.budget.action_plans.ministries.answers import RecordAnswer
+from saanphaen.workflows.budget.action_plans.ministries.objections import OBJECTION, OBJECTION_COMMANDS, has_objections
+from saanphaen.workflows.budget.action_plans.process.contracts import ACTION_CYCLE, ACTION_PLAN
+from saanphaen.workflows.budget.action_plans.process.handlers import with_action_plans
+from saanphaen.workflows.budget.action_plans.proposals.copy_projects import link_new_proposals
+from saanphaen.workflows.budget.action_plans.rules.checks import build_rules_record, find_content_errors
+from saanphaen.workflows.budget.action_plans.screening.letters import unrecorded_letter
+from saanphaen.workflows.budget.action_plans.screening.undo import UndoScreeningImport
+from saanphaen.workflows.budget.evaluation.carried_results import funded_one_offs, latest_actuals
+from saanphaen.workflows.budget.evaluation.chapter import build_results_chapter
+from saanphaen.workflows.budget.evaluation.commands import REPEATED_EVALUATION, YEAR_EVALUATION
+from saanphaen.workflows.budget.evaluation.next_plan import count_open_lessons
+from saanphaen.workflows.budget.ledger.follow_up import YEAR, StartFollowUp
+from saanphaen.workflows.budget.ledger.owners import link_years
+from saanphaen.workflows.budget.ledger.undo import UndoBudgetImport
+from saanphaen.workflows.budget.monitoring.reports import periods
+from saanphaen.workflows.budget.monitoring.reports.tasks import REPORT, ReportTasks
+from saanphaen.workflows.budget.monitoring.signals.commands import WARNING
+from saanphaen.workflows.budget.monitoring.signals.recompute import RecomputeSignals
+from saanphaen.workflows.budget.monitoring.undo_progress import UndoProgressImport
+from saanphaen.workflows.budget.monitoring.undo_spending import UndoSpendingImport
+from saanphaen.workflows.budget.monitoring.visits.tasks import CHECK_REQUEST, VISIT, CheckTasks
+from saanphaen.workflows.budget.project_changes.decisions import CHANGE
+from saanphaen.workflows.budget.project_changes.paper_resolution import RecordChangeDecision
+from saanphaen.workflows.budget.search import PROJECTS
+from saanphaen.workflows.core.ordering import Ordered
+from saanphaen.workflows.organization.authority import Authority
+from saanphaen.workflows.plans.consultation.parties import Parties
+from saanphaen.workflows.plans.content.linking.offices import LEDGER_LINKER
+from saanphaen.workflows.plans.content.linking.planned_projects import PROPOSAL_LINKER
+from saanphaen.workflows.plans.content.new_plan.previous_results import RESULT_SOURCE, ResultSource
+from saanphaen.workflows.plans.content.storage.sealing import ACTION_PLAN_CHECKER
+from saanphaen.workflows.plans.declarations import HandlerTable, PlanningArea
+from saanphaen.workflows.plans.documents.annual_editions import READ_ANNUAL_EDITION, AnnualEdition
+from saanphaen.workflows.plans.editions.generated_files import FILE_VALIDATORS
+from saanphaen.workflows.plans.models import Document, Edition
+from saanphaen.workflows.plans.paper_records.external_decisions import SCREENING_LETTER
+from saanphaen.workflows.plans.process.cancellation import HAS_OBJECTIONS
+from saanphaen.workflows.plans.process.undo_handlers import only_reads
+from saanphaen.workflows.plans.states import FileRole
 
 if TYPE_CHECKING:
-    from engine import Duty
+    from saanphaen.engine import Duty
 
 
 def _handlers(base_handlers: HandlerTable, _parties: Parties) -> HandlerTable:
@@ -70,7 +70,7 @@ def _scheduled_jobs(_authority: Authority) -> list[Ordered[Duty]]:
 
 def _read_annual_edition(session: Session, document: Document, edition: Edition, file: bytes) -> AnnualEdition:
     """Import the renderers on first use, so that a command that prints nothing starts without them."""
-    from workflows.budget.documents.annual.documents import read_edition
+    from saanphaen.workflows.budget.documents.annual.documents import read_edition
 
     return read_edition(session, document, edition, file)
 

@@ -9,23 +9,23 @@ from dataclasses import dataclass
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from engine import NotAuthorized, UnitOfWork
-from workflows.budget.evaluation.models import Evaluation
-from workflows.budget.ledger import follow_up
-from workflows.budget.ledger.command_support import checked_text, log_year_event
-from workflows.budget.ledger.models import BudgetYear, Movement, YearActivity, YearEnd, YearProject
-from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
-from workflows.budget.ledger.spans import load_spans
-from workflows.budget.ledger.states import LedgerAction
-from workflows.budget.monitoring.releases.notifications import notify_of_outdated_release
-from workflows.budget.monitoring.reports.models import ProgressReport
-from workflows.budget.monitoring.reports.recording import append_withdrawals
-from workflows.budget.monitoring.reports.status import reports_in_force
-from workflows.budget.monitoring.reports.tasks import lock_report_tasks, update_report_tasks
-from workflows.budget.monitoring.signals.models import Signal, SignalDecision
-from workflows.budget.monitoring.visits.models import Visit
-from workflows.core.errors import N_, DomainError
-from workflows.organization.positions.capacities import split_capacity
+from saanphaen.engine import NotAuthorized, UnitOfWork
+from saanphaen.workflows.budget.evaluation.models import Evaluation
+from saanphaen.workflows.budget.ledger import follow_up
+from saanphaen.workflows.budget.ledger.command_support import checked_text, log_year_event
+from saanphaen.workflows.budget.ledger.models import BudgetYear, Movement, YearActivity, YearEnd, YearProject
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
+from saanphaen.workflows.budget.ledger.spans import load_spans
+from saanphaen.workflows.budget.ledger.states import LedgerAction
+from saanphaen.workflows.budget.monitoring.releases.notifications import notify_of_outdated_release
+from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
+from saanphaen.workflows.budget.monitoring.reports.recording import append_withdrawals
+from saanphaen.workflows.budget.monitoring.reports.status import reports_in_force
+from saanphaen.workflows.budget.monitoring.reports.tasks import lock_report_tasks, update_report_tasks
+from saanphaen.workflows.budget.monitoring.signals.models import Signal, SignalDecision
+from saanphaen.workflows.budget.monitoring.visits.models import Visit
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.organization.positions.capacities import split_capacity
 
 
 class ReportInUse(DomainError):

@@ -9,17 +9,17 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.core.search.keywords import common_era_years
-from workflows.core.search.models import SearchEntry
-from workflows.core.search.queries import ReadableEntries
-from workflows.core.search.sources import Changes, IndexableEntry, IndexSource
-from workflows.imports.readers.values.areas import thai_area_name
-from workflows.organization.directory.search_scope import unit_keywords
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.core.search.keywords import common_era_years
+from saanphaen.workflows.core.search.models import SearchEntry
+from saanphaen.workflows.core.search.queries import ReadableEntries
+from saanphaen.workflows.core.search.sources import Changes, IndexableEntry, IndexSource
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.organization.directory.search_scope import unit_keywords
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def searched_years(session: Session, access: BudgetAccess) -> dict[int, tuple[str, int]]:

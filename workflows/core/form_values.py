@@ -12,9 +12,9 @@ from decimal import Decimal
 from enum import StrEnum
 from typing import Final, TypeVar
 
-from workflows.core.calendar import day_of
-from workflows.core.errors import ValueRefused
-from workflows.core.thai import trimmed
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import ValueRefused
+from saanphaen.workflows.core.thai import trimmed
 
 MAX_REASON_LENGTH: Final = 5_000
 """The most characters of a reason that somebody gives for an action, anywhere in the product."""

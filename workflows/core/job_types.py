@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from workflows.core.process_ids import PLAN_PROCESSES
+from saanphaen.workflows.core.process_ids import PLAN_PROCESSES
 
 EXTERNAL_PREFIX: Final = "external."
 """The prefix that an office's job types need in a shipped process."""

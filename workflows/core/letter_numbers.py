@@ -10,7 +10,7 @@ import re
 import unicodedata
 from typing import Final
 
-from workflows.core.thai import tidy
+from saanphaen.workflows.core.thai import tidy
 
 _HALF_A_YEAR: Final = dt.timedelta(days=183)
 _INVISIBLE_CATEGORIES: Final = frozenset({"Cc", "Cf"})

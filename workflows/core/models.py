@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base
-from workflows.core.database.columns import Moment, Txt
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import Moment, Txt
 
 
 class Setting(Base):

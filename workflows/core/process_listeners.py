@@ -9,7 +9,7 @@ from functools import partial
 
 from sqlalchemy.orm import Session
 
-import engine
+from saanphaen import engine
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,7 +11,9 @@ NATION: Final = "TH"
 
 def province_rows() -> list[dict[str, str]]:
     """Return one row per province."""
-    return list(csv.DictReader(files("workflows.core").joinpath("provinces.csv").read_text("utf-8").splitlines()))
+    return list(
+        csv.DictReader(files("saanphaen.workflows.core").joinpath("provinces.csv").read_text("utf-8").splitlines())
+    )
 
 
 def region_code(name: str) -> str:

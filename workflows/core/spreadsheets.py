@@ -19,9 +19,9 @@ from itertools import chain, count, islice
 from tempfile import TemporaryDirectory
 from typing import IO, TYPE_CHECKING, Final, TypeAlias
 
-from workflows.core.calendar.local_time import BANGKOK
-from workflows.core.files.xml_characters import INVALID_IN_XML
-from workflows.core.numbers import format_plain
+from saanphaen.workflows.core.calendar.local_time import BANGKOK
+from saanphaen.workflows.core.files.xml_characters import INVALID_IN_XML
+from saanphaen.workflows.core.numbers import format_plain
 
 if TYPE_CHECKING:
     from xlsxwriter import Workbook

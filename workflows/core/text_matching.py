@@ -9,7 +9,7 @@ from collections.abc import Mapping, Sequence
 from operator import add, mul
 from typing import Final
 
-from engine import fold
+from saanphaen.engine import fold
 
 _MAX_SUGGESTIONS: Final = 3
 _MIN_SIMILARITY: Final = 0.1  # cosine

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from engine import mended
+from saanphaen.engine import mended
 
 MONTHS: Final = (
     "มกราคม",

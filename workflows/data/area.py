@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from workflows.data.imports.undo_command import UndoDataImport
-from workflows.data.search import MEASURES
-from workflows.organization.declarations import AreaDeclarations
+from saanphaen.workflows.data.imports.undo_command import UndoDataImport
+from saanphaen.workflows.data.search import MEASURES
+from saanphaen.workflows.organization.declarations import AreaDeclarations
 
 AREA: Final = AreaDeclarations(commands=(UndoDataImport,), search_index=(MEASURES,))

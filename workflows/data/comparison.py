@@ -15,14 +15,27 @@ from decimal import Decimal
 from operator import itemgetter
 from typing import Final
 
-from workflows.data.areas import ESTABLISHED
-from workflows.data.errors import InvalidField, InvalidNumber
-from workflows.data.matching import TargetSeries
-from workflows.data.models import number_text
-from workflows.data.observations import Changes, Observation, ObservationChange, ObservationOrigin, RecordingOutcome
-from workflows.data.periods import first_day
-from workflows.data.states import Channel, Missing, Status, VersionKind
-from workflows.data.versions import BatchFacts, SeriesVersionHistory, Version, current_version, source_key, text_key
+from saanphaen.workflows.data.areas import ESTABLISHED
+from saanphaen.workflows.data.errors import InvalidField, InvalidNumber
+from saanphaen.workflows.data.matching import TargetSeries
+from saanphaen.workflows.data.models import number_text
+from saanphaen.workflows.data.observations import (
+    Changes,
+    Observation,
+    ObservationChange,
+    ObservationOrigin,
+    RecordingOutcome,
+)
+from saanphaen.workflows.data.periods import first_day
+from saanphaen.workflows.data.states import Channel, Missing, Status, VersionKind
+from saanphaen.workflows.data.versions import (
+    BatchFacts,
+    SeriesVersionHistory,
+    Version,
+    current_version,
+    source_key,
+    text_key,
+)
 
 JUMP_FACTOR: Final = 10
 _MAX_DIGITS: Final = 20

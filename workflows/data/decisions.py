@@ -16,18 +16,18 @@ from typing import Final, NamedTuple
 from sqlalchemy import literal_column, select
 from sqlalchemy.orm import Session
 
-from engine import Actor
-from workflows.core.database.entry_notes.commands import note_withdrawal
-from workflows.core.database.handler_context import ActorContext
-from workflows.data import expiry
-from workflows.data.errors import DataChanged, MeasureNotFound
-from workflows.data.measures import lock_measure, set_archived
-from workflows.data.models import Batch, Measure, Series, SeriesValue, is_in_use
-from workflows.data.observations import ObservationOrigin
-from workflows.data.permissions import access_of
-from workflows.data.queries.series import get_series
-from workflows.data.states import Channel, Missing, VersionKind
-from workflows.data.versions import (
+from saanphaen.engine import Actor
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.data import expiry
+from saanphaen.workflows.data.errors import DataChanged, MeasureNotFound
+from saanphaen.workflows.data.measures import lock_measure, set_archived
+from saanphaen.workflows.data.models import Batch, Measure, Series, SeriesValue, is_in_use
+from saanphaen.workflows.data.observations import ObservationOrigin
+from saanphaen.workflows.data.permissions import access_of
+from saanphaen.workflows.data.queries.series import get_series
+from saanphaen.workflows.data.states import Channel, Missing, VersionKind
+from saanphaen.workflows.data.versions import (
     SeriesVersionHistory,
     Version,
     add_batch,

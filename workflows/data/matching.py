@@ -17,22 +17,22 @@ from typing import Final
 from sqlalchemy import insert, select
 from sqlalchemy.orm import Session
 
-from engine import Actor
-from workflows.core.thai import tidy
-from workflows.data.areas import level_of, parent_of
-from workflows.data.errors import InvalidField, MeasureNotFound
-from workflows.data.measures import (
+from saanphaen.engine import Actor
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.data.areas import level_of, parent_of
+from saanphaen.workflows.data.errors import InvalidField, MeasureNotFound
+from saanphaen.workflows.data.measures import (
     MeasureDescription,
     insert_measures,
     name_key,
     owner_for_source,
     validate_description,
 )
-from workflows.data.models import Measure, MeasureName, Series
-from workflows.data.observations import Observation, ObservationOrigin
-from workflows.data.periods import period_kind_of, require_period_kind
-from workflows.data.states import Channel
-from workflows.data.versions import chunks, storable_text, text_key
+from saanphaen.workflows.data.models import Measure, MeasureName, Series
+from saanphaen.workflows.data.observations import Observation, ObservationOrigin
+from saanphaen.workflows.data.periods import period_kind_of, require_period_kind
+from saanphaen.workflows.data.states import Channel
+from saanphaen.workflows.data.versions import chunks, storable_text, text_key
 
 _MAX_PLACE_LENGTH: Final = 300
 _Identity = tuple[int | str, str, str, str, str, str]

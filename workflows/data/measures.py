@@ -14,22 +14,22 @@ from typing import Final
 from sqlalchemy import insert, select
 from sqlalchemy.orm import Session
 
-from engine import Actor
-from workflows.core.thai import tidy
-from workflows.data import expiry
-from workflows.data.errors import InvalidField, MeasureExists
-from workflows.data.models import Measure, MeasureChange, MeasureName
-from workflows.data.periods import PeriodKind
-from workflows.data.permissions import access_of, readable_measure
-from workflows.data.states import Aggregation, Direction
-from workflows.data.versions import lock_catalogue, storable_text, text_key
-from workflows.organization.geography import provinces, provinces_overlapping
-from workflows.organization.models import Unit
-from workflows.organization.permissions import OWNER_ROLES
-from workflows.organization.roles import group
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.organization.structure.office_names import unique_office_key
-from workflows.organization.units import units_below
+from saanphaen.engine import Actor
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.data import expiry
+from saanphaen.workflows.data.errors import InvalidField, MeasureExists
+from saanphaen.workflows.data.models import Measure, MeasureChange, MeasureName
+from saanphaen.workflows.data.periods import PeriodKind
+from saanphaen.workflows.data.permissions import access_of, readable_measure
+from saanphaen.workflows.data.states import Aggregation, Direction
+from saanphaen.workflows.data.versions import lock_catalogue, storable_text, text_key
+from saanphaen.workflows.organization.geography import provinces, provinces_overlapping
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.permissions import OWNER_ROLES
+from saanphaen.workflows.organization.roles import group
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.organization.structure.office_names import unique_office_key
+from saanphaen.workflows.organization.units import units_below
 
 MAX_LENGTHS: Final = {"name": 1000, "unit": 200, "meaning": 4000, "method": 4000}
 RANGES: Final = {"every": (1, 120), "delay_days": (0, 1825), "grace_days": (0, 365)}

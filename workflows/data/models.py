@@ -28,11 +28,11 @@ from sqlalchemy import (
 from sqlalchemy.orm import Mapped, mapped_column
 from typing_extensions import override
 
-from engine import Base
-from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
-from workflows.core.numbers import format_trimmed
-from workflows.data.states import Direction, VersionKind
-from workflows.organization.models import Unit
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import Day, Key, Moment, Ref, Txt
+from saanphaen.workflows.core.numbers import format_trimmed
+from saanphaen.workflows.data.states import Direction, VersionKind
+from saanphaen.workflows.organization.models import Unit
 
 _ALTERNATIVE = text("kind = 'alternative'")
 

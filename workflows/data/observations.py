@@ -15,7 +15,7 @@ from enum import StrEnum
 from types import MappingProxyType
 from typing import NamedTuple
 
-from workflows.data.states import Channel, Missing, Status
+from saanphaen.workflows.data.states import Channel, Missing, Status
 
 
 class Observation(NamedTuple):

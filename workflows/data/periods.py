@@ -11,7 +11,7 @@ from enum import StrEnum
 from functools import lru_cache
 from typing import Final
 
-from workflows.data.errors import InvalidPeriod, PeriodMismatch
+from saanphaen.workflows.data.errors import InvalidPeriod, PeriodMismatch
 
 
 class PeriodKind(StrEnum):

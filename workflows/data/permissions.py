@@ -10,14 +10,14 @@ import datetime as dt
 
 from sqlalchemy.orm import Session
 
-from engine import Actor, NotAuthorized
-from workflows.core.database.ids import is_valid_id
-from workflows.data.errors import MeasureNotFound
-from workflows.data.models import Measure
-from workflows.organization.authority import administers, is_auditor
-from workflows.organization.geography import cluster_of, clusters, province_of, provinces
-from workflows.organization.permissions import Access
-from workflows.organization.roles import split_group
+from saanphaen.engine import Actor, NotAuthorized
+from saanphaen.workflows.core.database.ids import is_valid_id
+from saanphaen.workflows.data.errors import MeasureNotFound
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.organization.authority import administers, is_auditor
+from saanphaen.workflows.organization.geography import cluster_of, clusters, province_of, provinces
+from saanphaen.workflows.organization.permissions import Access
+from saanphaen.workflows.organization.roles import split_group
 
 
 class DataAccess(Access):

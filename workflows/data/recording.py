@@ -13,18 +13,18 @@ from dataclasses import replace
 
 from sqlalchemy.orm import Session
 
-from engine import Actor
-from workflows.core.calendar import day_of
-from workflows.core.numbers import without_exponent
-from workflows.data import expiry
-from workflows.data.comparison import ObservationComparer
-from workflows.data.errors import InvalidLink, UnconfirmedJump
-from workflows.data.matching import SeriesMatcher, TargetSeries
-from workflows.data.measures import set_archived
-from workflows.data.models import Measure
-from workflows.data.observations import Changes, Observation, ObservationOrigin
-from workflows.data.permissions import DataAccess, access_of
-from workflows.data.versions import SeriesVersionHistory, Version, add_batch, append_versions, lock_catalogue
+from saanphaen.engine import Actor
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.numbers import without_exponent
+from saanphaen.workflows.data import expiry
+from saanphaen.workflows.data.comparison import ObservationComparer
+from saanphaen.workflows.data.errors import InvalidLink, UnconfirmedJump
+from saanphaen.workflows.data.matching import SeriesMatcher, TargetSeries
+from saanphaen.workflows.data.measures import set_archived
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.data.observations import Changes, Observation, ObservationOrigin
+from saanphaen.workflows.data.permissions import DataAccess, access_of
+from saanphaen.workflows.data.versions import SeriesVersionHistory, Version, add_batch, append_versions, lock_catalogue
 
 
 def preview(

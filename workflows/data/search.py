@@ -7,14 +7,14 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from workflows.core.search.queries import ReadableEntries
-from workflows.core.search.sources import Changes, IndexableEntry, IndexSource
-from workflows.data.models import Measure
-from workflows.data.permissions import DataAccess
-from workflows.organization.directory.search_scope import readable_units, unit_keywords
+from saanphaen.workflows.core.search.queries import ReadableEntries
+from saanphaen.workflows.core.search.sources import Changes, IndexableEntry, IndexSource
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.data.permissions import DataAccess
+from saanphaen.workflows.organization.directory.search_scope import readable_units, unit_keywords
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def readable_measures(access: DataAccess) -> ReadableEntries:

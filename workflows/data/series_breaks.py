@@ -9,9 +9,9 @@ from typing import Literal, NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.data.areas import SPLITS
-from workflows.data.models import Measure, Series
-from workflows.data.periods import first_day, last_day
+from saanphaen.workflows.data.areas import SPLITS
+from saanphaen.workflows.data.models import Measure, Series
+from saanphaen.workflows.data.periods import first_day, last_day
 
 
 class Break(NamedTuple):

@@ -16,11 +16,11 @@ from typing import Final, NamedTuple, TypeVar
 from sqlalchemy import Text, func, select, update
 from sqlalchemy.orm import Session
 
-from engine import Actor, fold
-from workflows.core.thai import canonical
-from workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
-from workflows.data.observations import ObservationOrigin
-from workflows.data.states import VersionKind
+from saanphaen.engine import Actor, fold
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
+from saanphaen.workflows.data.observations import ObservationOrigin
+from saanphaen.workflows.data.states import VersionKind
 
 T = TypeVar("T")
 _CHUNK_SIZE: Final = 5_000

@@ -8,27 +8,27 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from workflows.core.calendar.commands import CALENDAR_GUARD
-from workflows.core.ordering import Ordered
-from workflows.deadlines.conversation.listener import close_unanswered_notes
-from workflows.deadlines.conversation.return_requests import pass_on_return_requests
-from workflows.deadlines.due_dates import DeadlineListener, EscalationActionJob, EscalationJob
-from workflows.deadlines.due_dates.escalation_commands import AssignPolicy, SavePolicy
-from workflows.deadlines.holidays.commands import ChangeCalendar, refuse_unapproved_calendar_change
-from workflows.deadlines.holidays.undo import UndoHolidayImport
-from workflows.deadlines.recalculation import Recounting
-from workflows.deadlines.recalculation.reissues import update_rescheduled_deadlines
-from workflows.organization.authority import Authority
-from workflows.organization.declarations import AreaDeclarations
-from workflows.organization.directory.position_holders import OrganizationPositions
-from workflows.organization.structure.calendar_areas import areas_of
-from workflows.plans.process.completion import AFTER_COMPLETION
-from workflows.plans.queries.provenance import finished_at
-from workflows.plans.schedule.rescheduling import DATE_REISSUED
-from workflows.processes.definitions import legal_basis_of
+from saanphaen.workflows.core.calendar.commands import CALENDAR_GUARD
+from saanphaen.workflows.core.ordering import Ordered
+from saanphaen.workflows.deadlines.conversation.listener import close_unanswered_notes
+from saanphaen.workflows.deadlines.conversation.return_requests import pass_on_return_requests
+from saanphaen.workflows.deadlines.due_dates import DeadlineListener, EscalationActionJob, EscalationJob
+from saanphaen.workflows.deadlines.due_dates.escalation_commands import AssignPolicy, SavePolicy
+from saanphaen.workflows.deadlines.holidays.commands import ChangeCalendar, refuse_unapproved_calendar_change
+from saanphaen.workflows.deadlines.holidays.undo import UndoHolidayImport
+from saanphaen.workflows.deadlines.recalculation import Recounting
+from saanphaen.workflows.deadlines.recalculation.reissues import update_rescheduled_deadlines
+from saanphaen.workflows.organization.authority import Authority
+from saanphaen.workflows.organization.declarations import AreaDeclarations
+from saanphaen.workflows.organization.directory.position_holders import OrganizationPositions
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.plans.process.completion import AFTER_COMPLETION
+from saanphaen.workflows.plans.queries.provenance import finished_at
+from saanphaen.workflows.plans.schedule.rescheduling import DATE_REISSUED
+from saanphaen.workflows.processes.definitions import legal_basis_of
 
 if TYPE_CHECKING:
-    from engine import Duty, EventListener
+    from saanphaen.engine import Duty, EventListener
 
 
 def calendar_recalculation_job() -> Recounting:

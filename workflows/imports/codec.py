@@ -14,7 +14,7 @@ from decimal import Decimal
 from functools import cache
 from typing import TYPE_CHECKING, Any, TypeVar, get_args, get_origin
 
-from workflows.imports.readers.sheets import ThreeDecimals, Value
+from saanphaen.workflows.imports.readers.sheets import ThreeDecimals, Value
 
 if TYPE_CHECKING:
     from cattrs import Converter

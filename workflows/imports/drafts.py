@@ -8,10 +8,10 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from typing import Any
 
-from workflows.imports.codec import dump
-from workflows.imports.models import StoredImport
-from workflows.imports.readers.findings import RowLocation
-from workflows.imports.store import ParsedFile, options_of
+from saanphaen.workflows.imports.codec import dump
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.store import ParsedFile, options_of
 
 
 def draft_of(stored: StoredImport) -> dict[str, Any]:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from workflows.core.errors import N_, DomainError
-from workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion
 
 
 class QuestionsOpen(DomainError):

@@ -11,11 +11,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.imports.readers.interpretation.model import Interpretation, TableLayout
-from workflows.imports.readers.merged_cells import horizontal_merges
-from workflows.imports.readers.sheets import OpenedFile, Sheet, Value, column_to_letters, format_cell_value
-from workflows.imports.readers.tables import plain_heading
-from workflows.imports.readers.values.years import split_years
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, TableLayout
+from saanphaen.workflows.imports.readers.merged_cells import horizontal_merges
+from saanphaen.workflows.imports.readers.sheets import OpenedFile, Sheet, Value, column_to_letters, format_cell_value
+from saanphaen.workflows.imports.readers.tables import plain_heading
+from saanphaen.workflows.imports.readers.values.years import split_years
 
 _MAX_HEADING_LENGTH: Final = 200
 _SEARCHED_ROWS: Final = 50

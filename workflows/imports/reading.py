@@ -16,14 +16,14 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
-from workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, Choices
-from workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion
-from workflows.imports.readers.masking import mask_cells
-from workflows.imports.readers.pipeline.validation import InvalidChoice
-from workflows.imports.readers.sheets import OpenedFile
-from workflows.imports.remembered_choices import RecalledChoices, is_name_or_year, recall_choices
-from workflows.imports.store import ParsedFile
+from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, Choices
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion
+from saanphaen.workflows.imports.readers.masking import mask_cells
+from saanphaen.workflows.imports.readers.pipeline.validation import InvalidChoice
+from saanphaen.workflows.imports.readers.sheets import OpenedFile
+from saanphaen.workflows.imports.remembered_choices import RecalledChoices, is_name_or_year, recall_choices
+from saanphaen.workflows.imports.store import ParsedFile
 
 REMEMBERED: Final = "remembered"
 """The reason of a question that offers an earlier choice."""

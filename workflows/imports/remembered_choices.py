@@ -22,10 +22,10 @@ from sqlalchemy import delete, select
 from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
-from workflows.core.thai import canonical
-from workflows.imports.layouts import HeaderLayout, header_candidates, header_layouts
-from workflows.imports.models import RememberedChoice
-from workflows.imports.readers.interpretation.choices import (
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.layouts import HeaderLayout, header_candidates, header_layouts
+from saanphaen.workflows.imports.models import RememberedChoice
+from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
     ChoiceOrigin,
     Choices,
@@ -33,10 +33,10 @@ from workflows.imports.readers.interpretation.choices import (
     choice_key,
     split_key,
 )
-from workflows.imports.readers.interpretation.model import Interpretation, RowRole
-from workflows.imports.readers.pipeline.validation import NONE, parse_rows
-from workflows.imports.readers.sheets import OpenedFile
-from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, RowRole
+from saanphaen.workflows.imports.readers.pipeline.validation import NONE, parse_rows
+from saanphaen.workflows.imports.readers.sheets import OpenedFile
+from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX
 
 Interpret = Callable[[Choices], Interpretation]
 _Layouts = Mapping[str | None, HeaderLayout]

@@ -15,17 +15,17 @@ from typing import TYPE_CHECKING, Any, Final
 from sqlalchemy import Select, func, select
 from sqlalchemy.orm import Session
 
-from workflows.imports.codec import build, dump, parse
-from workflows.imports.errors import PreviewOutdated, require_answered
-from workflows.imports.models import ImportKind, ImportState, StoredImport
-from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.interpretation.model import Interpretation
-from workflows.imports.readers.sheets import OpenedFile
-from workflows.imports.remembered_choices import RecalledChoices
+from saanphaen.workflows.imports.codec import build, dump, parse
+from saanphaen.workflows.imports.errors import PreviewOutdated, require_answered
+from saanphaen.workflows.imports.models import ImportKind, ImportState, StoredImport
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation
+from saanphaen.workflows.imports.readers.sheets import OpenedFile
+from saanphaen.workflows.imports.remembered_choices import RecalledChoices
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 IMPORT_RETENTION: Final = dt.timedelta(days=30)
 """How long an import is kept after its last change."""

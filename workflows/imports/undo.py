@@ -12,12 +12,12 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from sqlalchemy import delete
 
-from workflows.core.errors import N_, DomainError
-from workflows.imports.codec import dump
-from workflows.imports.models import ImportState, RememberedChoice, StoredImport
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.imports.codec import dump
+from saanphaen.workflows.imports.models import ImportState, RememberedChoice, StoredImport
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 UNDO_REASON: Final = "ยกเลิกการนำเข้าไฟล์"
 """The reason that is logged for each change of an undo. Later staff imports recognise undone rows by it."""

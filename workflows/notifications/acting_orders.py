@@ -13,13 +13,13 @@ import uuid
 from sqlalchemy import Select, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.organization.delegation.absences import orders_for_absences, positions_held_by
-from workflows.organization.models import Absence, ActingOrder, PositionAppointment
-from workflows.organization.positions.capacities import holders_of_any
-from workflows.organization.positions.term_history import TermCut
-from workflows.organization.roles import office_manager_of
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.organization.delegation.absences import orders_for_absences, positions_held_by
+from saanphaen.workflows.organization.models import Absence, ActingOrder, PositionAppointment
+from saanphaen.workflows.organization.positions.capacities import holders_of_any
+from saanphaen.workflows.organization.positions.term_history import TermCut
+from saanphaen.workflows.organization.roles import office_manager_of
 
 
 def notify_of_order(session: Session, order: ActingOrder, *, now: dt.datetime) -> None:

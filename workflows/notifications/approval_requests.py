@@ -9,15 +9,15 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-import engine
-from engine import SYSTEM
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.notifications.models import Notification
-from workflows.notifications.muting import dismiss_notifications
-from workflows.organization.approvals.models import RequestState
-from workflows.organization.approvals.notices import RequestNotice, approvers
-from workflows.organization.roles import ADMIN
+from saanphaen import engine
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.notifications.muting import dismiss_notifications
+from saanphaen.workflows.organization.approvals.models import RequestState
+from saanphaen.workflows.organization.approvals.notices import RequestNotice, approvers
+from saanphaen.workflows.organization.roles import ADMIN
 
 SETTLED: Final = "settled"
 """The reason in the delivery log for a notification whose request no longer needs a decision."""

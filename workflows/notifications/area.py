@@ -5,30 +5,34 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
-from workflows.core.ordering import Ordered
-from workflows.imports.subscription_notices import SUBSCRIPTION_NOTIFIER, SubscriptionNotifier
-from workflows.notifications.acting_orders import notify_of_early_end, notify_of_moved_end, notify_of_order
-from workflows.notifications.approval_requests import ProposalNotices, notify_of_request, withdraw_request_notices
-from workflows.notifications.new_tasks import TaskEventRecorder
-from workflows.notifications.new_tasks.exclusions import track_exclusions
-from workflows.notifications.new_tasks.unassignable import notify_vacated_positions
-from workflows.notifications.staff_departures import (
+from saanphaen.workflows.core.ordering import Ordered
+from saanphaen.workflows.imports.subscription_notices import SUBSCRIPTION_NOTIFIER, SubscriptionNotifier
+from saanphaen.workflows.notifications.acting_orders import notify_of_early_end, notify_of_moved_end, notify_of_order
+from saanphaen.workflows.notifications.approval_requests import (
+    ProposalNotices,
+    notify_of_request,
+    withdraw_request_notices,
+)
+from saanphaen.workflows.notifications.new_tasks import TaskEventRecorder
+from saanphaen.workflows.notifications.new_tasks.exclusions import track_exclusions
+from saanphaen.workflows.notifications.new_tasks.unassignable import notify_vacated_positions
+from saanphaen.workflows.notifications.staff_departures import (
     notify_of_dismissal,
     notify_of_reinstatement,
     notify_of_service_change,
 )
-from workflows.notifications.subscriptions import dismiss_refresh_notice, notify_of_refresh
-from workflows.notifications.template_commands import ChangeMessageText
-from workflows.notifications.unmigrated_cases import MigrationJob
-from workflows.organization.approvals.notices import NOTIFY_OF_REQUEST, WITHDRAW_REQUEST_NOTICES
-from workflows.organization.authority import Authority
-from workflows.organization.declarations import AreaDeclarations
-from workflows.organization.delegation.dependent_terms import listen_for_term_changes
-from workflows.organization.delegation.task_reassignment import TaskReassignmentJob
-from workflows.organization.staffing.notices import STAFF_NOTIFIER, StaffNotifier
+from saanphaen.workflows.notifications.subscriptions import dismiss_refresh_notice, notify_of_refresh
+from saanphaen.workflows.notifications.template_commands import ChangeMessageText
+from saanphaen.workflows.notifications.unmigrated_cases import MigrationJob
+from saanphaen.workflows.organization.approvals.notices import NOTIFY_OF_REQUEST, WITHDRAW_REQUEST_NOTICES
+from saanphaen.workflows.organization.authority import Authority
+from saanphaen.workflows.organization.declarations import AreaDeclarations
+from saanphaen.workflows.organization.delegation.dependent_terms import listen_for_term_changes
+from saanphaen.workflows.organization.delegation.task_reassignment import TaskReassignmentJob
+from saanphaen.workflows.organization.staffing.notices import STAFF_NOTIFIER, StaffNotifier
 
 if TYPE_CHECKING:
-    from engine import Duty, EventListener
+    from saanphaen.engine import Duty, EventListener
 
 
 def _listeners() -> list[Ordered[EventListener]]:

@@ -14,9 +14,9 @@ import orjson
 from sqlalchemy import ColumnElement, and_, exists, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
-from workflows.notifications.kinds import Audience, MessageKind, NewTaskCause
-from workflows.notifications.models import IS_GROUPED, Notification
-from workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.notifications.kinds import Audience, MessageKind, NewTaskCause
+from saanphaen.workflows.notifications.models import IS_GROUPED, Notification
+from saanphaen.workflows.organization.bodies import DecisionOutcome
 
 _NOTIFICATION: Final = Notification.__table__.c
 _TICK: Final = dt.timedelta(microseconds=1)

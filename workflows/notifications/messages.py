@@ -16,13 +16,18 @@ from sqlalchemy import Select, and_, bindparam, func, insert, or_, select, tuple
 from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session, aliased
 
-from engine import Prepared
-from workflows.notifications.grouping import IS_ANNOUNCEMENT, IS_NEWS, find_groups, is_newest, topic_of
-from workflows.notifications.kinds import MessageKind, is_sent_after_departure
-from workflows.notifications.models import UNREAD_NEW_TASK, Delivery, Notification
-from workflows.notifications.preferences import IN_APP_ONLY, NewTaskTiming, RecipientSettings, load_recipient_settings
-from workflows.notifications.scheduling import schedule_deliveries
-from workflows.notifications.states import DeliveryState
+from saanphaen.engine import Prepared
+from saanphaen.workflows.notifications.grouping import IS_ANNOUNCEMENT, IS_NEWS, find_groups, is_newest, topic_of
+from saanphaen.workflows.notifications.kinds import MessageKind, is_sent_after_departure
+from saanphaen.workflows.notifications.models import UNREAD_NEW_TASK, Delivery, Notification
+from saanphaen.workflows.notifications.preferences import (
+    IN_APP_ONLY,
+    NewTaskTiming,
+    RecipientSettings,
+    load_recipient_settings,
+)
+from saanphaen.workflows.notifications.scheduling import schedule_deliveries
+from saanphaen.workflows.notifications.states import DeliveryState
 
 MAX_PAGE_SIZE: Final = 200
 MAX_GROUPED_MESSAGES: Final = 2_000

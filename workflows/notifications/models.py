@@ -5,9 +5,9 @@ from __future__ import annotations
 from sqlalchemy import Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base
-from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
-from workflows.core.database.running_command import FromRequest
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import Day, Key, Moment, Ref, Txt
+from saanphaen.workflows.core.database.running_command import FromRequest
 
 # These are literals because a partial index serves only queries that contain the same condition.
 WAITING = text("due_at IS NOT NULL")

@@ -10,8 +10,8 @@ from typing import Final
 from sqlalchemy import ColumnElement, Select, exists, select, update
 from sqlalchemy.orm import Session
 
-from workflows.notifications.models import Delivery, Notification
-from workflows.notifications.states import DeliveryState
+from saanphaen.workflows.notifications.models import Delivery, Notification
+from saanphaen.workflows.notifications.states import DeliveryState
 
 MUTED: Final = "muted"
 WITHDRAWN: Final = "withdrawn"

@@ -6,12 +6,12 @@ from uuid import uuid4
 
 from sqlalchemy import select
 
-from engine import HandlerContext
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.notifications.models import Notification
-from workflows.notifications.muting import WITHDRAWN, withdraw
-from workflows.organization.positions.capacities import holders_of_any
+from saanphaen.engine import HandlerContext
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.notifications.muting import WITHDRAWN, withdraw
+from saanphaen.workflows.organization.positions.capacities import holders_of_any
 
 
 def recipient_positions(context: HandlerContext) -> set[str]:

@@ -11,15 +11,15 @@ from typing import Final
 from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork
-from workflows.core.calendar import day_of
-from workflows.core.errors import N_, DomainError
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.notifications.channels import Channel
-from workflows.notifications.models import Address, Mute, Preference
-from workflows.notifications.muting import cancel_muted_deliveries
-from workflows.notifications.preferences import NotificationPreferences, parse_preferences
-from workflows.organization.models import Person
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.models import Address, Mute, Preference
+from saanphaen.workflows.notifications.muting import cancel_muted_deliveries
+from saanphaen.workflows.notifications.preferences import NotificationPreferences, parse_preferences
+from saanphaen.workflows.organization.models import Person
 
 MAX_MUTE_DURATION: Final = dt.timedelta(days=92)
 MAX_ADDRESSES: Final = 10

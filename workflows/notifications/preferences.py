@@ -13,11 +13,11 @@ from typing import Any, Final
 from sqlalchemy import Executable, Row, bindparam, func, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of
-from workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.models import Address, Mute, Preference
-from workflows.organization.models import Person
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.models import Address, Mute, Preference
+from saanphaen.workflows.organization.models import Person
 
 EVERY_KIND: Final = "*"
 THAI: Final = "th"

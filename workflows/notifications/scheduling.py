@@ -11,10 +11,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.core.calendar import BANGKOK, OFFICE_OPENS, day_of, moment_of
-from workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
-from workflows.notifications.kinds import SECURITY_KINDS, MessageKind
-from workflows.notifications.preferences import NewTaskTiming, QuietHours, RecipientSettings
+from saanphaen.workflows.core.calendar import BANGKOK, OFFICE_OPENS, day_of, moment_of
+from saanphaen.workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
+from saanphaen.workflows.notifications.kinds import SECURITY_KINDS, MessageKind
+from saanphaen.workflows.notifications.preferences import NewTaskTiming, QuietHours, RecipientSettings
 
 DIGEST_DELAY: Final = dt.timedelta(minutes=2)
 """How long a digest waits, so that it includes the reminders that are also created when offices open."""

@@ -6,12 +6,12 @@ import uuid
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
-from workflows.notifications.kinds import AccountChangeKind, MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.organization.models import Person, PositionAppointment
+from saanphaen.workflows.notifications.kinds import AccountChangeKind, MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.organization.models import Person, PositionAppointment
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def notify_of_service_change(uow: UnitOfWork, person: Person, *, approver: str, reason: str = "") -> None:

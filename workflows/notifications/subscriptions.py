@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING
 
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, mark_superseded, notify
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, mark_superseded, notify
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def notify_of_refresh(uow: UnitOfWork, people: Collection[str], key: str, facts: Mapping[str, object]) -> None:

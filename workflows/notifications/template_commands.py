@@ -9,14 +9,14 @@ from typing import TYPE_CHECKING, ClassVar
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.template_syntax import DIGEST, LANGUAGES, NEW_TASKS, check_template
-from workflows.notifications.templates import MESSAGE, lookup_order, newest_wording, save_wording
-from workflows.organization.approvals.commands import ChangeCommand, require_valid
-from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.template_syntax import DIGEST, LANGUAGES, NEW_TASKS, check_template
+from saanphaen.workflows.notifications.templates import MESSAGE, lookup_order, newest_wording, save_wording
+from saanphaen.workflows.organization.approvals.commands import ChangeCommand, require_valid
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,11 +13,11 @@ from typing import Final
 from sqlalchemy import Select, func, select
 from sqlalchemy.orm import Session
 
-from engine import Actor
-from workflows.core.errors import DomainError
-from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, MessageKind
-from workflows.notifications.models import MessageTemplateVersion
-from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from saanphaen.engine import Actor
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, MessageKind
+from saanphaen.workflows.notifications.models import MessageTemplateVersion
+from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 
 MESSAGE: Final = "message"
 """The template of all kinds of message that have none of their own."""

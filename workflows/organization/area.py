@@ -8,16 +8,21 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from workflows.core.ordering import Ordered
-from workflows.organization.approvals.rule_command import ChangeApprovalRule
-from workflows.organization.authority import Authority
-from workflows.organization.declarations import AreaDeclarations
-from workflows.organization.delegation.absences import AbsenceHandoverJob
-from workflows.organization.search_index import maintain_search_index
-from workflows.organization.staffing.appointments import AddMember, AppointPerson, IssueActingOrder, NameSuccessor
-from workflows.organization.staffing.people import CorrectPerson, EndLastDay, RecordDeparture, UndoDeparture
-from workflows.organization.staffing.substitutes import ChangeSubstitutes
-from workflows.organization.staffing.term_commands import (
+from saanphaen.workflows.core.ordering import Ordered
+from saanphaen.workflows.organization.approvals.rule_command import ChangeApprovalRule
+from saanphaen.workflows.organization.authority import Authority
+from saanphaen.workflows.organization.declarations import AreaDeclarations
+from saanphaen.workflows.organization.delegation.absences import AbsenceHandoverJob
+from saanphaen.workflows.organization.search_index import maintain_search_index
+from saanphaen.workflows.organization.staffing.appointments import (
+    AddMember,
+    AppointPerson,
+    IssueActingOrder,
+    NameSuccessor,
+)
+from saanphaen.workflows.organization.staffing.people import CorrectPerson, EndLastDay, RecordDeparture, UndoDeparture
+from saanphaen.workflows.organization.staffing.substitutes import ChangeSubstitutes
+from saanphaen.workflows.organization.staffing.term_commands import (
     CloseOffice,
     CorrectTerm,
     EndTerm,
@@ -25,10 +30,10 @@ from workflows.organization.staffing.term_commands import (
     UndoAppointment,
     UndoEnd,
 )
-from workflows.organization.staffing.undo import UndoStaffImport
+from saanphaen.workflows.organization.staffing.undo import UndoStaffImport
 
 if TYPE_CHECKING:
-    from engine import Duty
+    from saanphaen.engine import Duty
 
 STAFFING_COMMANDS: Final = (
     AppointPerson,

@@ -11,13 +11,13 @@ import re
 from collections.abc import Collection, Iterator, Mapping
 from typing import TYPE_CHECKING, Final
 
-from engine import ElementKind, Expression, walk_from
-from workflows.core.job_types import NOTIFY, is_built_in
-from workflows.core.process_ids import SHIPPED
-from workflows.organization.roles import IN_PROVINCES, UnitKind, find_role, group, role_of, split_group
+from saanphaen.engine import ElementKind, Expression, walk_from
+from saanphaen.workflows.core.job_types import NOTIFY, is_built_in
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.organization.roles import IN_PROVINCES, UnitKind, find_role, group, role_of, split_group
 
 if TYPE_CHECKING:
-    from engine import Element, Process
+    from saanphaen.engine import Element, Process
 
 UNIT_VARIABLE: Final = "unit"
 OFFICE_VARIABLE: Final = "starting_office"

@@ -15,30 +15,30 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Actor, Instance, NotAuthorized, Process, Task, TaskAlreadyClaimed
-from workflows.core.errors import N_
-from workflows.organization.assignees import (
+from saanphaen.engine import SYSTEM, Actor, Instance, NotAuthorized, Process, Task, TaskAlreadyClaimed
+from saanphaen.workflows.core.errors import N_
+from saanphaen.workflows.organization.assignees import (
     CYCLE_PROCESSES,
     choosing_positions,
     first_positions,
     is_standalone,
     may_have_role,
 )
-from workflows.organization.geography import areas_or_nation, cluster_of, province_of
-from workflows.organization.positions.capacities import Directory, capacities_of, is_active
-from workflows.organization.roles import ADMIN, CYCLE_MANAGER, READ_ONLY_ROLES, split_group, superiors_of
-from workflows.organization.safeguards.excluded_people import (
+from saanphaen.workflows.organization.geography import areas_or_nation, cluster_of, province_of
+from saanphaen.workflows.organization.positions.capacities import Directory, capacities_of, is_active
+from saanphaen.workflows.organization.roles import ADMIN, CYCLE_MANAGER, READ_ONLY_ROLES, split_group, superiors_of
+from saanphaen.workflows.organization.safeguards.excluded_people import (
     Exclusion,
     excluded_people,
 )
-from workflows.organization.safeguards.two_person_rule import (
+from saanphaen.workflows.organization.safeguards.two_person_rule import (
     ALWAYS_TWO_PERSON,
     TWO_PERSON_DEFAULTS,
     SecondPersonNeeded,
     actions_needing_approval,
 )
-from workflows.organization.structure.installation_scope import plans_for_served_unit
-from workflows.organization.supervision import responsible_positions, supervisors_of, time_granters_of
+from saanphaen.workflows.organization.structure.installation_scope import plans_for_served_unit
+from saanphaen.workflows.organization.supervision import responsible_positions, supervisors_of, time_granters_of
 
 EXTRA_POSITION_BY_ACTION: Final[Mapping[str, str]] = dict.fromkeys(
     ("start", "correlate", "activate", "set_due"), CYCLE_MANAGER

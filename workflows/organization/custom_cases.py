@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import select
 
-from engine import InstanceState, NotAuthorized
-from workflows.core.process_ids import SHIPPED
-from workflows.organization.assignees import (
+from saanphaen.engine import InstanceState, NotAuthorized
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.organization.assignees import (
     OFFICE_VARIABLE,
     PLANNING_PROCESSES,
     UNIT_VARIABLE,
@@ -19,18 +19,18 @@ from workflows.organization.assignees import (
     roles_at_variables,
     unit_kinds_of,
 )
-from workflows.organization.authority import may_start
-from workflows.organization.errors import CaseNotRunning, SubjectRefused, UnitNotSuitable
-from workflows.organization.geography import NATION, clusters, province_of, provinces, regions
-from workflows.organization.instance_trees import cancel_tree, lock_active_tree
-from workflows.organization.models import Unit
-from workflows.organization.positions.capacities import Directory
-from workflows.organization.roles import UnitKind, group, role_of, split_group
+from saanphaen.workflows.organization.authority import may_start
+from saanphaen.workflows.organization.errors import CaseNotRunning, SubjectRefused, UnitNotSuitable
+from saanphaen.workflows.organization.geography import NATION, clusters, province_of, provinces, regions
+from saanphaen.workflows.organization.instance_trees import cancel_tree, lock_active_tree
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.positions.capacities import Directory
+from saanphaen.workflows.organization.roles import UnitKind, group, role_of, split_group
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
 
-    from engine import Instance, Process, UnitOfWork
+    from saanphaen.engine import Instance, Process, UnitOfWork
 
 MAX_SUBJECT_LENGTH: Final = 120
 MAX_OFFICES: Final = 2_000  # of one kind in one province

@@ -13,14 +13,14 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from workflows.core.hooks import Provider
-from workflows.core.ordering import Ordered
-from workflows.core.search.sources import IndexSource
-from workflows.organization.approvals.commands import ChangeCommand, Command
-from workflows.organization.authority import Authority
+from saanphaen.workflows.core.hooks import Provider
+from saanphaen.workflows.core.ordering import Ordered
+from saanphaen.workflows.core.search.sources import IndexSource
+from saanphaen.workflows.organization.approvals.commands import ChangeCommand, Command
+from saanphaen.workflows.organization.authority import Authority
 
 if TYPE_CHECKING:
-    from engine import Duty, EventListener
+    from saanphaen.engine import Duty, EventListener
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Final
 
-from engine import Instance, InstanceState, UnitOfWork
+from saanphaen.engine import Instance, InstanceState, UnitOfWork
 
 WITHDRAWN_AUDIT_KIND: Final = "instance_withdrawn"
 _MAX_CALLED: Final = 1_000

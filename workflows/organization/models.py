@@ -11,10 +11,10 @@ from sqlalchemy import ColumnElement, ForeignKey, Index, SQLColumnExpression, an
 from sqlalchemy.engine.default import DefaultExecutionContext
 from sqlalchemy.orm import Mapped, mapped_column, validates
 
-from engine import Base
-from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
-from workflows.core.database.running_command import FromRequest, running_request
-from workflows.organization.name_order import name_order
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import Day, Key, Moment, Ref, Txt
+from saanphaen.workflows.core.database.running_command import FromRequest, running_request
+from saanphaen.workflows.organization.name_order import name_order
 
 # These conditions are literal SQL, because a partial index is used only by a query with the same text.
 END_NOT_PROCESSED = text("settled_at IS NULL AND valid_to IS NOT NULL")

@@ -37,11 +37,11 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import Session, aliased
 
-from engine import Prepared, PreparedOfSome, UtcDateTime, fold, mended
-from workflows.core.search.statements import has_similar_word, like_pattern
-from workflows.core.search.typing_errors import TypedWord
-from workflows.organization.geography import province_of
-from workflows.organization.models import (
+from saanphaen.engine import Prepared, PreparedOfSome, UtcDateTime, fold, mended
+from saanphaen.workflows.core.search.statements import has_similar_word, like_pattern
+from saanphaen.workflows.core.search.typing_errors import TypedWord
+from saanphaen.workflows.organization.geography import province_of
+from saanphaen.workflows.organization.models import (
     ActingOrder,
     Person,
     Position,
@@ -51,11 +51,11 @@ from workflows.organization.models import (
     covers,
     starts_after,
 )
-from workflows.organization.positions.acting_orders import ActingKind, displayed_acting_kind
-from workflows.organization.positions.role_names import cached_role_names
-from workflows.organization.positions.titles import position_titles
-from workflows.organization.roles import Role, split_group
-from workflows.organization.search_index import (
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind, displayed_acting_kind
+from saanphaen.workflows.organization.positions.role_names import cached_role_names
+from saanphaen.workflows.organization.positions.titles import position_titles
+from saanphaen.workflows.organization.roles import Role, split_group
+from saanphaen.workflows.organization.search_index import (
     TRIGRAM_LENGTH,
     WORD_START,
     Word,
@@ -65,7 +65,7 @@ from workflows.organization.search_index import (
     to_index_text,
     to_search_substring,
 )
-from workflows.organization.units import unit_names
+from saanphaen.workflows.organization.units import unit_names
 
 SQLITE_INDEX: Final = "org_words_index"
 """The name of SQLite's full-text index, which exists if the SQLite library includes FTS5."""

@@ -9,11 +9,11 @@ from typing import Final, Self
 
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Actor, NotAuthorized
-from workflows.organization.geography import containing_units
-from workflows.organization.positions.capacities import Directory
-from workflows.organization.roles import UnitKind, split_group
-from workflows.organization.structure.installation_scope import planner_of
+from saanphaen.engine import SYSTEM, Actor, NotAuthorized
+from saanphaen.workflows.organization.geography import containing_units
+from saanphaen.workflows.organization.positions.capacities import Directory
+from saanphaen.workflows.organization.roles import UnitKind, split_group
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
 
 OWNER_ROLES: Final[dict[str, str]] = {
     UnitKind.AGENCY: "agency",

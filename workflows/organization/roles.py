@@ -16,9 +16,9 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
-from workflows.core.errors import DomainError
-from workflows.organization.errors import UnknownRole
-from workflows.organization.geography import NATION, areas_of_code, cluster_of, province_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.errors import UnknownRole
+from saanphaen.workflows.organization.geography import NATION, areas_of_code, cluster_of, province_of
 
 
 class UnitKind(StrEnum):

@@ -16,11 +16,18 @@ from sqlalchemy import Connection, bindparam, event, insert, literal, select, un
 from sqlalchemy.orm import InstrumentedAttribute, Session, UOWTransaction
 from sqlalchemy.orm.attributes import get_history
 
-from engine import fold
-from workflows.imports.readers.values.name_titles import split_title
-from workflows.organization.geography import province_of
-from workflows.organization.models import ActingOrder, Person, Position, PositionAppointment, SearchableText, Unit
-from workflows.organization.roles import split_group
+from saanphaen.engine import fold
+from saanphaen.workflows.imports.readers.values.name_titles import split_title
+from saanphaen.workflows.organization.geography import province_of
+from saanphaen.workflows.organization.models import (
+    ActingOrder,
+    Person,
+    Position,
+    PositionAppointment,
+    SearchableText,
+    Unit,
+)
+from saanphaen.workflows.organization.roles import split_group
 
 MAX_QUERY_LENGTH: Final = 100
 MAX_QUERY_WORDS: Final = 8

@@ -11,10 +11,10 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from engine import Task
-from workflows.organization.geography import clusters, province_of
-from workflows.organization.positions.capacities import capacities_of_any
-from workflows.organization.roles import group, is_custom_role, office_manager_of, split_group, superiors_of
+from saanphaen.engine import Task
+from saanphaen.workflows.organization.geography import clusters, province_of
+from saanphaen.workflows.organization.positions.capacities import capacities_of_any
+from saanphaen.workflows.organization.roles import group, is_custom_role, office_manager_of, split_group, superiors_of
 
 BODY_HEADS: Final = frozenset({"governor", "cluster_head"})
 

@@ -11,18 +11,18 @@ from weakref import WeakKeyDictionary
 from sqlalchemy import Engine, func, select, update
 from sqlalchemy.orm import Session
 
-from engine import PreparedOfSome
-from workflows.organization import geography
-from workflows.organization.errors import GroupingFixed, PeriodRefused, UnknownUnit
-from workflows.organization.models import ClusterMembership, Position, Unit, covers
-from workflows.organization.roles import ROLES, UnitKind, group
+from saanphaen.engine import PreparedOfSome
+from saanphaen.workflows.organization import geography
+from saanphaen.workflows.organization.errors import GroupingFixed, PeriodRefused, UnknownUnit
+from saanphaen.workflows.organization.models import ClusterMembership, Position, Unit, covers
+from saanphaen.workflows.organization.roles import ROLES, UnitKind, group
 
 # The shipped grouping is in force since this announcement. Earlier groupings are not recorded.
 GROUPED_AT: Final = dt.datetime(2017, 11, 16, tzinfo=dt.timezone(dt.timedelta(hours=7)))
 GROUPED_BY: Final = "ประกาศ ก.น.จ. (ฉบับที่ 3) ลงวันที่ 16 พฤศจิกายน 2560"
-_SESSION_NAMES_KEY: Final = "workflows.organization.unit_names"
-_SHARED_NAMES_KEY: Final = "workflows.organization.names_of_this_process"
-_UNITS_WRITTEN_KEY: Final = "workflows.organization.units_written"
+_SESSION_NAMES_KEY: Final = "saanphaen.workflows.organization.unit_names"
+_SHARED_NAMES_KEY: Final = "saanphaen.workflows.organization.names_of_this_process"
+_UNITS_WRITTEN_KEY: Final = "saanphaen.workflows.organization.units_written"
 
 _UNIT_COLUMNS: Final = Unit.__table__.c
 _NATION_COLUMNS: Final = Unit.__table__.alias("nation").c

@@ -10,46 +10,46 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.ordering import Ordered
-from workflows.organization.authority import Authority
-from workflows.participation.committees.process import MEETING
-from workflows.participation.committees.task_items import guard_resolutions, is_on_agenda, meetings_on_plans
-from workflows.participation.invitations.issuing import issue_links
-from workflows.participation.opinions.answers.agency_tasks import (
+from saanphaen.workflows.core.ordering import Ordered
+from saanphaen.workflows.organization.authority import Authority
+from saanphaen.workflows.participation.committees.process import MEETING
+from saanphaen.workflows.participation.committees.task_items import guard_resolutions, is_on_agenda, meetings_on_plans
+from saanphaen.workflows.participation.invitations.issuing import issue_links
+from saanphaen.workflows.participation.opinions.answers.agency_tasks import (
     OFFICE_ANSWERS,
     TasksOfEndedRounds,
     mark_stopped_rounds,
 )
-from workflows.participation.opinions.closing_orders import RecordClosingOrder
-from workflows.participation.opinions.intake.undo import UndoOpinionImport
-from workflows.participation.opinions.process.contract import CONSULTATION
-from workflows.participation.opinions.process.guards import guard_handlers, guard_rounds
-from workflows.participation.opinions.process.handlers import (
+from saanphaen.workflows.participation.opinions.closing_orders import RecordClosingOrder
+from saanphaen.workflows.participation.opinions.intake.undo import UndoOpinionImport
+from saanphaen.workflows.participation.opinions.process.contract import CONSULTATION
+from saanphaen.workflows.participation.opinions.process.guards import guard_handlers, guard_rounds
+from saanphaen.workflows.participation.opinions.process.handlers import (
     CONSULTATION_INVERSES,
     ConsultationHandlers,
     discard_written_opinions,
 )
-from workflows.participation.partnerships.offers import OFFER
-from workflows.participation.partnerships.process import AGREEMENT
-from workflows.participation.partnerships.tasks import COMMITMENT
-from workflows.participation.search.opinions import OPINIONS
-from workflows.participation.search.records import AGREEMENTS, CONSULTATIONS, MEETINGS
-from workflows.participation.stakeholders.commands import register_offices
-from workflows.participation.stakeholders.undo import UndoStakeholderImport
-from workflows.participation.surveys.closing import with_survey_closing
-from workflows.participation.surveys.undo import UndoSurveyImport
-from workflows.plans.consultation.parties import Parties
-from workflows.plans.content.editing.office_registration import OFFICE_REGISTRAR
-from workflows.plans.declarations import HandlerTable, PlanningArea
-from workflows.plans.documents.annexes import ANSWERS_ANNEX
-from workflows.plans.editions.generated_minutes import COMMITTEE_MEETINGS
-from workflows.plans.models import Consultation, Edition
-from workflows.plans.process.take_back import DISCARD_OPINIONS, IS_ON_AGENDA
-from workflows.plans.tracking.progress import WorkingDays
+from saanphaen.workflows.participation.partnerships.offers import OFFER
+from saanphaen.workflows.participation.partnerships.process import AGREEMENT
+from saanphaen.workflows.participation.partnerships.tasks import COMMITMENT
+from saanphaen.workflows.participation.search.opinions import OPINIONS
+from saanphaen.workflows.participation.search.records import AGREEMENTS, CONSULTATIONS, MEETINGS
+from saanphaen.workflows.participation.stakeholders.commands import register_offices
+from saanphaen.workflows.participation.stakeholders.undo import UndoStakeholderImport
+from saanphaen.workflows.participation.surveys.closing import with_survey_closing
+from saanphaen.workflows.participation.surveys.undo import UndoSurveyImport
+from saanphaen.workflows.plans.consultation.parties import Parties
+from saanphaen.workflows.plans.content.editing.office_registration import OFFICE_REGISTRAR
+from saanphaen.workflows.plans.declarations import HandlerTable, PlanningArea
+from saanphaen.workflows.plans.documents.annexes import ANSWERS_ANNEX
+from saanphaen.workflows.plans.editions.generated_minutes import COMMITTEE_MEETINGS
+from saanphaen.workflows.plans.models import Consultation, Edition
+from saanphaen.workflows.plans.process.take_back import DISCARD_OPINIONS, IS_ON_AGENDA
+from saanphaen.workflows.plans.tracking.progress import WorkingDays
 
 if TYPE_CHECKING:
-    from engine import Duty, EventListener
-    from workflows.plans.documents.rendering.filled_forms import Sheet
+    from saanphaen.engine import Duty, EventListener
+    from saanphaen.workflows.plans.documents.rendering.filled_forms import Sheet
 
 
 def _handlers(base_handlers: HandlerTable, parties: Parties) -> HandlerTable:
@@ -76,7 +76,7 @@ def _answers_annex(session: Session, consultation: Consultation, edition: Editio
 
     The renderers are imported on first use, so that a command that prints nothing starts without them.
     """
-    from workflows.participation.documents.opinion_answers import build_answers_annex
+    from saanphaen.workflows.participation.documents.opinion_answers import build_answers_annex
 
     return build_answers_annex(session, consultation, edition)
 

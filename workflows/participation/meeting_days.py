@@ -9,13 +9,13 @@ from typing import Final
 from sqlalchemy import BigInteger, Text, cast, literal, or_, select, union_all
 from sqlalchemy.orm import Session
 
-from engine import PreparedOfSome, Task
-from workflows.organization.roles import split_group
-from workflows.participation.committees.models import OPEN_STAGES, AgendaItem, Meeting
-from workflows.participation.committees.pending_items import TASK_ITEM_PREFIX
-from workflows.participation.committees.process import HOLD
-from workflows.participation.opinions.process.contract import HOLD_MEETING
-from workflows.plans.models import Consultation
+from saanphaen.engine import PreparedOfSome, Task
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.participation.committees.models import OPEN_STAGES, AgendaItem, Meeting
+from saanphaen.workflows.participation.committees.pending_items import TASK_ITEM_PREFIX
+from saanphaen.workflows.participation.committees.process import HOLD
+from saanphaen.workflows.participation.opinions.process.contract import HOLD_MEETING
+from saanphaen.workflows.plans.models import Consultation
 
 RECORDING_STEPS: Final = frozenset({HOLD.step, HOLD_MEETING.step})
 _COMMITTEE_ROLES: Final = frozenset({"province_committee", "cluster_committee"})

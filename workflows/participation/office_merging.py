@@ -12,25 +12,25 @@ from collections import Counter
 from sqlalchemy import exists, func, select, update
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork
-from workflows.data.measures import transfer_measures
-from workflows.data.models import Measure
-from workflows.organization.models import ActingOrder, Position, PositionAppointment, Unit
-from workflows.organization.permissions import OWNER_ROLES, PlanningOfficeAccess
-from workflows.organization.positions.corrections import apply_corrections
-from workflows.organization.structure.office_listener import announce_offices
-from workflows.organization.structure.undone_imports import is_undone_office
-from workflows.participation.committees.models import Seat
-from workflows.participation.partnerships.models import Commitment
-from workflows.participation.stakeholders.commands import lock_entry
-from workflows.participation.stakeholders.errors import MergeRefused, StakeholderChanged
-from workflows.participation.stakeholders.models import Profile
-from workflows.participation.stakeholders.queries import provinces_of
-from workflows.participation.stakeholders.register import CONTACT_FIELDS, PROFILE_FIELDS
-from workflows.participation.surveys.models import SurveyInvitee
-from workflows.plans.content.linking.merged_offices import merged_items
-from workflows.plans.content.linking.offices import find_draft_plans
-from workflows.plans.content.storage.cache import get_working_content
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.data.measures import transfer_measures
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.organization.models import ActingOrder, Position, PositionAppointment, Unit
+from saanphaen.workflows.organization.permissions import OWNER_ROLES, PlanningOfficeAccess
+from saanphaen.workflows.organization.positions.corrections import apply_corrections
+from saanphaen.workflows.organization.structure.office_listener import announce_offices
+from saanphaen.workflows.organization.structure.undone_imports import is_undone_office
+from saanphaen.workflows.participation.committees.models import Seat
+from saanphaen.workflows.participation.partnerships.models import Commitment
+from saanphaen.workflows.participation.stakeholders.commands import lock_entry
+from saanphaen.workflows.participation.stakeholders.errors import MergeRefused, StakeholderChanged
+from saanphaen.workflows.participation.stakeholders.models import Profile
+from saanphaen.workflows.participation.stakeholders.queries import provinces_of
+from saanphaen.workflows.participation.stakeholders.register import CONTACT_FIELDS, PROFILE_FIELDS
+from saanphaen.workflows.participation.surveys.models import SurveyInvitee
+from saanphaen.workflows.plans.content.linking.merged_offices import merged_items
+from saanphaen.workflows.plans.content.linking.offices import find_draft_plans
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
 
 
 def possible_duplicates(session: Session, unit: str, now: dt.datetime) -> dict[str, str]:

@@ -9,88 +9,88 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
-from workflows.core.job_types import NOTIFY, PLAN_FACTS
-from workflows.core.ordering import Ordered
-from workflows.data.releases.listeners import RELEASE_LISTENER
-from workflows.notifications.new_tasks import NewTaskNotifier
-from workflows.notifications.notify_step import send_notice, withdraw_notice
-from workflows.organization.authority import Authority
-from workflows.organization.directory.position_holders import OrganizationPositions
-from workflows.organization.safeguards.barred_signers import PLAN_AUTHORS
-from workflows.organization.staffing.undo_dependencies import OFFICES_IN_PLANS
-from workflows.organization.structure.office_listener import OFFICE_LISTENER
-from workflows.plans.consultation.parties import Parties
-from workflows.plans.content.assignments.ended_plans import PartsOfEndedPlans, unassign_parts_on_stop
-from workflows.plans.content.assignments.submit_parts import PART_BINDING
-from workflows.plans.content.call.intake import follow_structure
-from workflows.plans.content.call.invitations import with_call
-from workflows.plans.content.call.process import INVITATION
-from workflows.plans.content.history.undo_import import UndoContentImport
-from workflows.plans.content.history.undo_reference_import import UndoTreeImport
-from workflows.plans.content.linking.offices import follow_register, link_offices
-from workflows.plans.content.live.draft_hash import follow_release, refresh_draft
-from workflows.plans.content.live.resolving import resolve_rows
-from workflows.plans.content.named_offices import offices_in_plans
-from workflows.plans.content.offers.follow_up import (
+from saanphaen.workflows.core.job_types import NOTIFY, PLAN_FACTS
+from saanphaen.workflows.core.ordering import Ordered
+from saanphaen.workflows.data.releases.listeners import RELEASE_LISTENER
+from saanphaen.workflows.notifications.new_tasks import NewTaskNotifier
+from saanphaen.workflows.notifications.notify_step import send_notice, withdraw_notice
+from saanphaen.workflows.organization.authority import Authority
+from saanphaen.workflows.organization.directory.position_holders import OrganizationPositions
+from saanphaen.workflows.organization.safeguards.barred_signers import PLAN_AUTHORS
+from saanphaen.workflows.organization.staffing.undo_dependencies import OFFICES_IN_PLANS
+from saanphaen.workflows.organization.structure.office_listener import OFFICE_LISTENER
+from saanphaen.workflows.plans.consultation.parties import Parties
+from saanphaen.workflows.plans.content.assignments.ended_plans import PartsOfEndedPlans, unassign_parts_on_stop
+from saanphaen.workflows.plans.content.assignments.submit_parts import PART_BINDING
+from saanphaen.workflows.plans.content.call.intake import follow_structure
+from saanphaen.workflows.plans.content.call.invitations import with_call
+from saanphaen.workflows.plans.content.call.process import INVITATION
+from saanphaen.workflows.plans.content.history.undo_import import UndoContentImport
+from saanphaen.workflows.plans.content.history.undo_reference_import import UndoTreeImport
+from saanphaen.workflows.plans.content.linking.offices import follow_register, link_offices
+from saanphaen.workflows.plans.content.live.draft_hash import follow_release, refresh_draft
+from saanphaen.workflows.plans.content.live.resolving import resolve_rows
+from saanphaen.workflows.plans.content.named_offices import offices_in_plans
+from saanphaen.workflows.plans.content.offers.follow_up import (
     EDITION_TO_SEND,
     FOLLOW_UP_BINDING,
     OFFERS_TO_SEND,
     ProposalsOfMovedPlans,
     follow_changed_money,
 )
-from workflows.plans.content.offers.sending import detach_offers
-from workflows.plans.content.projects.project_index import seal_and_index
-from workflows.plans.content.publication.tasks import PUBLICATION_BINDING
-from workflows.plans.content.queries import changed_by
-from workflows.plans.content.storage.removed_offers import MONEY_LISTENER
-from workflows.plans.content.storage.sealing import LIVE_BLOCK_RESOLVER
-from workflows.plans.content.storage.working_copy import STRUCTURE_LISTENER
-from workflows.plans.data_requests.expiry_tasks import ExpiryTasks
-from workflows.plans.data_requests.process import PLAN_REQUESTS, UPDATE_REQUEST
-from workflows.plans.declarations import HandlerTable, PlanningArea
-from workflows.plans.documents.decision_books import order_book_for_decision, order_signed_book
-from workflows.plans.documents.form_commands import AddFormVersion
-from workflows.plans.documents.print_orders import PrintOrders
-from workflows.plans.editions.generated_files import FILE_REFRESHERS, FILE_WRITERS
-from workflows.plans.editions.printed_documents import CONTENT_PRINTER, SIGNATURE_LISTENER
-from workflows.plans.handover.file_copies import DRAFT_LISTENER
-from workflows.plans.paper_records import external_decisions
-from workflows.plans.paper_records.before_adoption import RecordEarlierWork
-from workflows.plans.paper_records.exchange.importing import ImportSealedFile
-from workflows.plans.paper_records.exchange.issuing import RecordSentFile
-from workflows.plans.paper_records.exchange.unsent import edition_to_send, offers_to_send
-from workflows.plans.paper_records.external_decisions import RecordDecisions
-from workflows.plans.paper_records.options import expire_requests
-from workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply
-from workflows.plans.paper_records.wet_signatures import RecordSignature
-from workflows.plans.process.correction_notes.commands import CorrectPaperRecord
-from workflows.plans.process.custom_step_returns import notify_custom_step_returns
-from workflows.plans.process.handlers import Handlers
-from workflows.plans.process.irreversible_steps import keep_signatures_final
-from workflows.plans.process.plan_endings import finalise_terminated_plan
-from workflows.plans.process.plan_facts import read_plan_facts
-from workflows.plans.process.step_rule_commands import ChangeBlockingFindings, ChangeRequiredFiles
-from workflows.plans.process.task_validation import check_submission
-from workflows.plans.process.undo_handlers import INVERSES
-from workflows.plans.registration import audit
-from workflows.plans.registration.commands import RegisterPlan
-from workflows.plans.review.contracts import EXTERNAL_REVIEW, NATIONAL_REVIEW
-from workflows.plans.review.remark_answers import store_remark_answers
-from workflows.plans.rules.letter_search import keep_letter_number
-from workflows.plans.rules.process_contracts import CLUSTER_PLAN
-from workflows.plans.schedule.cancelled_records import DETACH_OFFERS
-from workflows.plans.schedule.contract import PLANNING_CYCLE
-from workflows.plans.seals.commands import RegisterCertificate, WithdrawCertificate
-from workflows.plans.search.content import DRAFTS, EDITIONS
-from workflows.plans.search.letters import LETTERS
-from workflows.plans.signing.authorship import authors_among
-from workflows.plans.states import FileRole
-from workflows.plans.tracking.deputy_notifications import notify_signed_on_behalf
-from workflows.plans.tracking.progress import PlanProgressListener, WorkingDays
-from workflows.processes.definitions import stage_of
+from saanphaen.workflows.plans.content.offers.sending import detach_offers
+from saanphaen.workflows.plans.content.projects.project_index import seal_and_index
+from saanphaen.workflows.plans.content.publication.tasks import PUBLICATION_BINDING
+from saanphaen.workflows.plans.content.queries import changed_by
+from saanphaen.workflows.plans.content.storage.removed_offers import MONEY_LISTENER
+from saanphaen.workflows.plans.content.storage.sealing import LIVE_BLOCK_RESOLVER
+from saanphaen.workflows.plans.content.storage.working_copy import STRUCTURE_LISTENER
+from saanphaen.workflows.plans.data_requests.expiry_tasks import ExpiryTasks
+from saanphaen.workflows.plans.data_requests.process import PLAN_REQUESTS, UPDATE_REQUEST
+from saanphaen.workflows.plans.declarations import HandlerTable, PlanningArea
+from saanphaen.workflows.plans.documents.decision_books import order_book_for_decision, order_signed_book
+from saanphaen.workflows.plans.documents.form_commands import AddFormVersion
+from saanphaen.workflows.plans.documents.print_orders import PrintOrders
+from saanphaen.workflows.plans.editions.generated_files import FILE_REFRESHERS, FILE_WRITERS
+from saanphaen.workflows.plans.editions.printed_documents import CONTENT_PRINTER, SIGNATURE_LISTENER
+from saanphaen.workflows.plans.handover.file_copies import DRAFT_LISTENER
+from saanphaen.workflows.plans.paper_records import external_decisions
+from saanphaen.workflows.plans.paper_records.before_adoption import RecordEarlierWork
+from saanphaen.workflows.plans.paper_records.exchange.importing import ImportSealedFile
+from saanphaen.workflows.plans.paper_records.exchange.issuing import RecordSentFile
+from saanphaen.workflows.plans.paper_records.exchange.unsent import edition_to_send, offers_to_send
+from saanphaen.workflows.plans.paper_records.external_decisions import RecordDecisions
+from saanphaen.workflows.plans.paper_records.options import expire_requests
+from saanphaen.workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply
+from saanphaen.workflows.plans.paper_records.wet_signatures import RecordSignature
+from saanphaen.workflows.plans.process.correction_notes.commands import CorrectPaperRecord
+from saanphaen.workflows.plans.process.custom_step_returns import notify_custom_step_returns
+from saanphaen.workflows.plans.process.handlers import Handlers
+from saanphaen.workflows.plans.process.irreversible_steps import keep_signatures_final
+from saanphaen.workflows.plans.process.plan_endings import finalise_terminated_plan
+from saanphaen.workflows.plans.process.plan_facts import read_plan_facts
+from saanphaen.workflows.plans.process.step_rule_commands import ChangeBlockingFindings, ChangeRequiredFiles
+from saanphaen.workflows.plans.process.task_validation import check_submission
+from saanphaen.workflows.plans.process.undo_handlers import INVERSES
+from saanphaen.workflows.plans.registration import audit
+from saanphaen.workflows.plans.registration.commands import RegisterPlan
+from saanphaen.workflows.plans.review.contracts import EXTERNAL_REVIEW, NATIONAL_REVIEW
+from saanphaen.workflows.plans.review.remark_answers import store_remark_answers
+from saanphaen.workflows.plans.rules.letter_search import keep_letter_number
+from saanphaen.workflows.plans.rules.process_contracts import CLUSTER_PLAN
+from saanphaen.workflows.plans.schedule.cancelled_records import DETACH_OFFERS
+from saanphaen.workflows.plans.schedule.contract import PLANNING_CYCLE
+from saanphaen.workflows.plans.seals.commands import RegisterCertificate, WithdrawCertificate
+from saanphaen.workflows.plans.search.content import DRAFTS, EDITIONS
+from saanphaen.workflows.plans.search.letters import LETTERS
+from saanphaen.workflows.plans.signing.authorship import authors_among
+from saanphaen.workflows.plans.states import FileRole
+from saanphaen.workflows.plans.tracking.deputy_notifications import notify_signed_on_behalf
+from saanphaen.workflows.plans.tracking.progress import PlanProgressListener, WorkingDays
+from saanphaen.workflows.processes.definitions import stage_of
 
 if TYPE_CHECKING:
-    from engine import Duty, EventListener
+    from saanphaen.engine import Duty, EventListener
 
 
 def _handlers(base_handlers: HandlerTable, parties: Parties) -> HandlerTable:

@@ -17,33 +17,33 @@ from typing import TYPE_CHECKING
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.errors import ensure_possible
-from workflows.core.files.kinds import KIND_OF_TYPE
-from workflows.core.files.names import clean_name
-from workflows.core.files.store import StoredFile
-from workflows.core.form_values import as_day
-from workflows.organization.assignees import ACTION_CYCLE
-from workflows.organization.geography import NATION
-from workflows.organization.positions.capacities import holders_of
-from workflows.organization.roles import CYCLE_MANAGER, group
-from workflows.organization.structure.installation_scope import planner_of, served_unit_code
-from workflows.plans.editions import files, lifecycle
-from workflows.plans.editions.download_names import remove_edition_label
-from workflows.plans.errors import EditionCannotAnswer, IntakeOpen, ObservationClosed, PlanNotFound
-from workflows.plans.handover import file_copies
-from workflows.plans.models import Cycle, CycleRescheduling, Document, Edition, Observation
-from workflows.plans.review import batches, decisions
-from workflows.plans.review.answering_editions import find_answering_editions
-from workflows.plans.review.cancelled_cycles import clear_cancelled_work
-from workflows.plans.review.national_review import plans_of_cycle
-from workflows.plans.review.postponements import complete_task_after_last_remark
-from workflows.plans.rules.plan_types import remark_concerns_plan
-from workflows.plans.schedule import cycles
-from workflows.plans.schedule.contract import ADOPT_CRITERIA, DRAFT_CRITERIA, PLANNING_CYCLE
-from workflows.plans.schedule.cycle_permissions import as_cycle_manager, ensure_served
-from workflows.plans.schedule.cycles import NewCycle, get_cycle
-from workflows.plans.schedule.local_calendar import proposed_calendar
-from workflows.plans.schedule.rescheduling import (
+from saanphaen.workflows.core.errors import ensure_possible
+from saanphaen.workflows.core.files.kinds import KIND_OF_TYPE
+from saanphaen.workflows.core.files.names import clean_name
+from saanphaen.workflows.core.files.store import StoredFile
+from saanphaen.workflows.core.form_values import as_day
+from saanphaen.workflows.organization.assignees import ACTION_CYCLE
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.positions.capacities import holders_of
+from saanphaen.workflows.organization.roles import CYCLE_MANAGER, group
+from saanphaen.workflows.organization.structure.installation_scope import planner_of, served_unit_code
+from saanphaen.workflows.plans.editions import files, lifecycle
+from saanphaen.workflows.plans.editions.download_names import remove_edition_label
+from saanphaen.workflows.plans.errors import EditionCannotAnswer, IntakeOpen, ObservationClosed, PlanNotFound
+from saanphaen.workflows.plans.handover import file_copies
+from saanphaen.workflows.plans.models import Cycle, CycleRescheduling, Document, Edition, Observation
+from saanphaen.workflows.plans.review import batches, decisions
+from saanphaen.workflows.plans.review.answering_editions import find_answering_editions
+from saanphaen.workflows.plans.review.cancelled_cycles import clear_cancelled_work
+from saanphaen.workflows.plans.review.national_review import plans_of_cycle
+from saanphaen.workflows.plans.review.postponements import complete_task_after_last_remark
+from saanphaen.workflows.plans.rules.plan_types import remark_concerns_plan
+from saanphaen.workflows.plans.schedule import cycles
+from saanphaen.workflows.plans.schedule.contract import ADOPT_CRITERIA, DRAFT_CRITERIA, PLANNING_CYCLE
+from saanphaen.workflows.plans.schedule.cycle_permissions import as_cycle_manager, ensure_served
+from saanphaen.workflows.plans.schedule.cycles import NewCycle, get_cycle
+from saanphaen.workflows.plans.schedule.local_calendar import proposed_calendar
+from saanphaen.workflows.plans.schedule.rescheduling import (
     DATE_REISSUED,
     ReissuedDate,
     find_following_tasks,
@@ -51,8 +51,8 @@ from workflows.plans.schedule.rescheduling import (
     why_not_reschedule,
     why_not_reschedule_plan,
 )
-from workflows.plans.signing.document_evidence import auditing_plan_files
-from workflows.plans.states import (
+from saanphaen.workflows.plans.signing.document_evidence import auditing_plan_files
+from saanphaen.workflows.plans.states import (
     FINAL_STATES,
     CycleKind,
     CycleState,
@@ -61,11 +61,11 @@ from workflows.plans.states import (
     PlanLevel,
     ReviewStage,
 )
-from workflows.plans.tracking import carried_remarks
-from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
+from saanphaen.workflows.plans.tracking import carried_remarks
+from saanphaen.workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 CYCLE_PROCESS = "planning-cycle"
 RESCHEDULED_MESSAGE = "cycle-due-reissued"

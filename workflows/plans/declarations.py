@@ -9,15 +9,15 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, TypeAlias
 
-from workflows.core.ordering import Ordered
-from workflows.organization.declarations import AreaDeclarations
-from workflows.plans.consultation.parties import Parties
-from workflows.plans.tracking.progress import WorkingDays
-from workflows.processes.bindings.binding import Binding
-from workflows.processes.contracts import Contract
+from saanphaen.workflows.core.ordering import Ordered
+from saanphaen.workflows.organization.declarations import AreaDeclarations
+from saanphaen.workflows.plans.consultation.parties import Parties
+from saanphaen.workflows.plans.tracking.progress import WorkingDays
+from saanphaen.workflows.processes.bindings.binding import Binding
+from saanphaen.workflows.processes.contracts import Contract
 
 if TYPE_CHECKING:
-    from engine import EventListener, Inverse, TaskHandler
+    from saanphaen.engine import EventListener, Inverse, TaskHandler
 
 HandlerTable: TypeAlias = Mapping[str, "TaskHandler"]
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from http import HTTPStatus
 
-from workflows.core.errors import CHANGED_MEANWHILE, N_, REASON_FIELDS, DomainError
+from saanphaen.workflows.core.errors import CHANGED_MEANWHILE, N_, REASON_FIELDS, DomainError
 
 
 class PlanNotFound(DomainError):

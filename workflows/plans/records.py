@@ -16,8 +16,8 @@ from typing import Final, NamedTuple
 from sqlalchemy import exists, func, select
 from sqlalchemy.orm import Session
 
-from workflows.core.database.registers import Register, mapped_register, plain_register
-from workflows.plans.models import (
+from saanphaen.workflows.core.database.registers import Register, mapped_register, plain_register
+from saanphaen.workflows.plans.models import (
     Attendance,
     Consultation,
     Cycle,
@@ -31,7 +31,7 @@ from workflows.plans.models import (
     PlanStep,
     Sending,
 )
-from workflows.plans.states import INTAKE_KIND, Presence
+from saanphaen.workflows.plans.states import INTAKE_KIND, Presence
 
 
 class RoundRecord(NamedTuple):

@@ -10,7 +10,7 @@ from collections.abc import Collection, Mapping
 from enum import StrEnum
 from typing import Final
 
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
 
 
 class CycleKind(StrEnum):

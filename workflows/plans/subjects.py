@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator
 from contextlib import suppress
 
-from engine import Element, Expression, FeelError, Process, compile_expression
+from saanphaen.engine import Element, Expression, FeelError, Process, compile_expression
 
 
 def messages_of(element: Element) -> set[str]:

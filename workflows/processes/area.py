@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Final
 
-import engine
-from workflows.core.ordering import Ordered
-from workflows.organization.authority import Authority
-from workflows.organization.declarations import AreaDeclarations
+from saanphaen import engine
+from saanphaen.workflows.core.ordering import Ordered
+from saanphaen.workflows.organization.authority import Authority
+from saanphaen.workflows.organization.declarations import AreaDeclarations
 
 
 def _scheduled_jobs(_authority: Authority) -> list[Ordered[engine.Duty]]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine import Actor, Task, UnitOfWork
+from saanphaen.engine import Actor, Task, UnitOfWork
 
 
 def can_work_on(read: UnitOfWork, task: Task, actor: Actor) -> bool:

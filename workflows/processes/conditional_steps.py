@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final
 
-from engine import Element, ElementKind, Process, SequenceFlow
-from workflows.core.job_types import PLAN_FACTS
+from saanphaen.engine import Element, ElementKind, Process, SequenceFlow
+from saanphaen.workflows.core.job_types import PLAN_FACTS
 
 SPLIT_PREFIX: Final = "only_if"
 """The start of the ID of such a split. Other gateways do not belong to a step, and are not removed with it."""

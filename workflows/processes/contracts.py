@@ -15,10 +15,10 @@ from enum import StrEnum
 from functools import cache
 from typing import TYPE_CHECKING, Final
 
-from workflows.processes import definitions
+from saanphaen.workflows.processes import definitions
 
 if TYPE_CHECKING:
-    from engine import Element, Process
+    from saanphaen.engine import Element, Process
 
 ACTION: Final = "saanphaen:action"
 """The attribute with which a user task names its action. A service task names it as its job type."""
@@ -155,7 +155,7 @@ def single_task_contract(process_id: str, action: Action, reason: Reason, *more:
 @cache
 def shipped_process(process_id: str) -> Process:
     """Return the parsed diagram of a shipped process."""
-    from engine import DiagramSteps
+    from saanphaen.engine import DiagramSteps
 
     file = f"{process_id}.bpmn"
     return DiagramSteps(definitions.bundle(process_id)[file], file).parsed().processes[0]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.core.calendar import CalendarPeriod, Unit, read_period
+from saanphaen.workflows.core.calendar import CalendarPeriod, Unit, read_period
 
 CYCLE_DUE: Final = "cycle:"
 """The prefix of a due date that is looked up in a cycle's calendar."""

@@ -10,8 +10,8 @@ import re
 from collections.abc import Collection, Mapping
 from typing import Final
 
-from engine import Process, walk_from
-from workflows.organization.bodies import SIGNERS, DecisionBody
+from saanphaen.engine import Process, walk_from
+from saanphaen.workflows.organization.bodies import SIGNERS, DecisionBody
 
 DECISION_INPUTS: Final[Mapping[str, str]] = {
     "cycle.record_decision": "decision",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from enum import StrEnum
 
-from engine import TaskFollowed
+from saanphaen.engine import TaskFollowed
 
 
 class FinalReason(StrEnum):

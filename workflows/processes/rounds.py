@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 if TYPE_CHECKING:
-    from engine import HistoryEntry, Process
+    from saanphaen.engine import HistoryEntry, Process
 
 WITHOUT_DECISION: Final = frozenset({None, "submit", "done"})
 

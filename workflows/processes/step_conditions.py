@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from fractions import Fraction
 from typing import Final, NamedTuple
 
-from engine import ONE_WORD
+from saanphaen.engine import ONE_WORD
 
 VARIABLE_PATH: Final = rf"{ONE_WORD}(?:\.{ONE_WORD})*"
 ORDERINGS: Final = {">": operator.gt, ">=": operator.ge, "<": operator.lt, "<=": operator.le}

@@ -13,10 +13,10 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn import rules
-from engine.bpmn.dialects import camunda_8, java_family, jbpm, spiffworkflow, standard
-from engine.bpmn.parse_context import ParseContext
-from engine.bpmn.vocabulary import BPMN, EXECUTION_PLATFORM, NODE_KINDS, PROCESS, ZEEBE, bpmn, namespace
+from saanphaen.engine.bpmn import rules
+from saanphaen.engine.bpmn.dialects import camunda_8, java_family, jbpm, spiffworkflow, standard
+from saanphaen.engine.bpmn.parse_context import ParseContext
+from saanphaen.engine.bpmn.vocabulary import BPMN, EXECUTION_PLATFORM, NODE_KINDS, PROCESS, ZEEBE, bpmn, namespace
 
 _DIALECTS: Final = {
     **dict.fromkeys(camunda_8.NAMESPACES, camunda_8.translate),

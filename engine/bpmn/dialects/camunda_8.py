@@ -11,13 +11,13 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn import rules
-from engine.bpmn.dialects.duplicate_settings import drop_script
-from engine.bpmn.dialects.editing import ForeignSettings, drop
-from engine.bpmn.dialects.filters import is_redundant_filter
-from engine.bpmn.dialects.forms import extract_embedded_form, form_name
-from engine.bpmn.parse_context import ParseContext, text_of
-from engine.bpmn.vocabulary import CONDITION, EXTENSION_ELEMENTS, ZEEBE, bpmn, local, zeebe
+from saanphaen.engine.bpmn import rules
+from saanphaen.engine.bpmn.dialects.duplicate_settings import drop_script
+from saanphaen.engine.bpmn.dialects.editing import ForeignSettings, drop
+from saanphaen.engine.bpmn.dialects.filters import is_redundant_filter
+from saanphaen.engine.bpmn.dialects.forms import extract_embedded_form, form_name
+from saanphaen.engine.bpmn.parse_context import ParseContext, text_of
+from saanphaen.engine.bpmn.vocabulary import CONDITION, EXTENSION_ELEMENTS, ZEEBE, bpmn, local, zeebe
 
 NAMESPACES: Final = frozenset({ZEEBE})
 

@@ -11,10 +11,10 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn import rules
-from engine.bpmn.dialects.editing import ForeignSettings, as_variable, drop, same_text
-from engine.bpmn.parse_context import ParseContext, text_of
-from engine.bpmn.vocabulary import EXTENSION_ELEMENTS, ZEEBE, bpmn, local, namespace
+from saanphaen.engine.bpmn import rules
+from saanphaen.engine.bpmn.dialects.editing import ForeignSettings, as_variable, drop, same_text
+from saanphaen.engine.bpmn.parse_context import ParseContext, text_of
+from saanphaen.engine.bpmn.vocabulary import EXTENSION_ELEMENTS, ZEEBE, bpmn, local, namespace
 
 _IMPLEMENTATION_SETTINGS: Final = frozenset(
     {"type", "topic", "class", "delegateExpression", "expression", "resultVariable", "resultVariableName", "field"}

@@ -11,10 +11,10 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn import rules
-from engine.bpmn.juel import feel_string, is_juel, to_feel
-from engine.bpmn.parse_context import ParseContext, expression, has_feel_prefix, text_of
-from engine.bpmn.vocabulary import EXTENSION_ELEMENTS, bpmn, local, namespace, reference, zeebe
+from saanphaen.engine.bpmn import rules
+from saanphaen.engine.bpmn.juel import feel_string, is_juel, to_feel
+from saanphaen.engine.bpmn.parse_context import ParseContext, expression, has_feel_prefix, text_of
+from saanphaen.engine.bpmn.vocabulary import EXTENSION_ELEMENTS, bpmn, local, namespace, reference, zeebe
 
 _EXCLUSIVE_SETTINGS: Final[Mapping[str, tuple[str, ...]]] = {
     "taskDefinition": ("calledDecision", "script"),

@@ -13,9 +13,9 @@ from typing import Any, Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import ForeignSettings, as_feel, drop, is_expression_text
-from engine.bpmn.juel import Untranslatable
-from engine.bpmn.vocabulary import PROCESS, local
+from saanphaen.engine.bpmn.dialects.editing import ForeignSettings, as_feel, drop, is_expression_text
+from saanphaen.engine.bpmn.juel import Untranslatable
+from saanphaen.engine.bpmn.vocabulary import PROCESS, local
 
 _TYPES: Final[Mapping[str, dict[str, Any]]] = {
     "string": {"type": "textfield"},

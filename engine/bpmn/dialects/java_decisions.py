@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from typing import Final
 
-from engine.bpmn.dialects.editing import ForeignSettings, as_setting_value, drop, has_no_children_except
-from engine.bpmn.parse_context import text_of
-from engine.bpmn.vocabulary import bpmn, saanphaen
+from saanphaen.engine.bpmn.dialects.editing import ForeignSettings, as_setting_value, drop, has_no_children_except
+from saanphaen.engine.bpmn.parse_context import text_of
+from saanphaen.engine.bpmn.vocabulary import bpmn, saanphaen
 
 BINDINGS: Final = frozenset({"latest", "deployment", "versionTag"})
 # The values of `mapDecisionResult`. The first is the default.

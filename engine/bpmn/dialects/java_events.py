@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from engine.bpmn.dialects.editing import (
+from saanphaen.engine.bpmn.dialects.editing import (
     ForeignSettings,
     as_setting_value,
     declare,
@@ -16,9 +16,9 @@ from engine.bpmn.dialects.editing import (
     ensure_setting,
     has_no_children_except,
 )
-from engine.bpmn.dialects.filters import is_redundant_filter
-from engine.bpmn.parse_context import text_of
-from engine.bpmn.vocabulary import CONDITION, ERROR, MESSAGE, bpmn, reference, saanphaen
+from saanphaen.engine.bpmn.dialects.filters import is_redundant_filter
+from saanphaen.engine.bpmn.parse_context import text_of
+from saanphaen.engine.bpmn.vocabulary import CONDITION, ERROR, MESSAGE, bpmn, reference, saanphaen
 
 # For each attribute of this engine, the names that the Java engines use for it.
 _CATCH_VARIABLE_ATTRIBUTES: Final = {

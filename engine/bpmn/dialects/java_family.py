@@ -28,8 +28,8 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.duplicate_settings import drop_duplicate_attributes, drop_overridden_settings
-from engine.bpmn.dialects.editing import (
+from saanphaen.engine.bpmn.dialects.duplicate_settings import drop_duplicate_attributes, drop_overridden_settings
+from saanphaen.engine.bpmn.dialects.editing import (
     ForeignSettings,
     as_feel,
     as_setting_value,
@@ -38,9 +38,9 @@ from engine.bpmn.dialects.editing import (
     is_expression_text,
     is_text_only_element,
 )
-from engine.bpmn.dialects.forms import translate_form_fields
-from engine.bpmn.dialects.java_decisions import BINDINGS, translate_decision_call, translate_decision_task
-from engine.bpmn.dialects.java_events import (
+from saanphaen.engine.bpmn.dialects.forms import translate_form_fields
+from saanphaen.engine.bpmn.dialects.java_decisions import BINDINGS, translate_decision_call, translate_decision_task
+from saanphaen.engine.bpmn.dialects.java_events import (
     drop_redundant_variable_filter,
     translate_catch_variables,
     translate_error,
@@ -48,12 +48,12 @@ from engine.bpmn.dialects.java_events import (
     translate_message,
     translate_signal,
 )
-from engine.bpmn.dialects.java_loops import VARIABLE_PATH, translate_loop
-from engine.bpmn.dialects.parameters import translate_parameters
-from engine.bpmn.dialects.quartz import translate_cron
-from engine.bpmn.juel import Untranslatable, feel_string
-from engine.bpmn.parse_context import ParseContext, has_feel_prefix, text_of
-from engine.bpmn.vocabulary import EXTENSION_ELEMENTS, PROCESS, bpmn, local, reference, saanphaen, zeebe
+from saanphaen.engine.bpmn.dialects.java_loops import VARIABLE_PATH, translate_loop
+from saanphaen.engine.bpmn.dialects.parameters import translate_parameters
+from saanphaen.engine.bpmn.dialects.quartz import translate_cron
+from saanphaen.engine.bpmn.juel import Untranslatable, feel_string
+from saanphaen.engine.bpmn.parse_context import ParseContext, has_feel_prefix, text_of
+from saanphaen.engine.bpmn.vocabulary import EXTENSION_ELEMENTS, PROCESS, bpmn, local, reference, saanphaen, zeebe
 
 NAMESPACES: Final = frozenset(
     {

@@ -12,9 +12,15 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import ForeignSettings, as_variable, drop, has_no_children_except, is_expression_text
-from engine.bpmn.juel import feel_string
-from engine.bpmn.vocabulary import local
+from saanphaen.engine.bpmn.dialects.editing import (
+    ForeignSettings,
+    as_variable,
+    drop,
+    has_no_children_except,
+    is_expression_text,
+)
+from saanphaen.engine.bpmn.juel import feel_string
+from saanphaen.engine.bpmn.vocabulary import local
 
 VARIABLE_PATH: Final = re.compile(r"[^\W\d]\w*(\.[^\W\d]\w*)*")
 """Matches a variable name or a dotted path into a variable."""

@@ -15,7 +15,7 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import (
+from saanphaen.engine.bpmn.dialects.editing import (
     ForeignSettings,
     as_setting_value,
     declare,
@@ -23,9 +23,9 @@ from engine.bpmn.dialects.editing import (
     has_no_children_except,
     role_expression_text,
 )
-from engine.bpmn.dialects.quartz import translate_cron
-from engine.bpmn.parse_context import ParseContext, text_of
-from engine.bpmn.vocabulary import SIGNAL, bpmn, local
+from saanphaen.engine.bpmn.dialects.quartz import translate_cron
+from saanphaen.engine.bpmn.parse_context import ParseContext, text_of
+from saanphaen.engine.bpmn.vocabulary import SIGNAL, bpmn, local
 
 NAMESPACES: Final = frozenset({"http://www.jboss.org/drools", "http://www.jboss.org/drools/flow"})
 

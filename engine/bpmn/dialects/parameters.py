@@ -10,10 +10,16 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import ForeignSettings, as_feel, as_setting_value, drop, is_text_only_element
-from engine.bpmn.juel import Untranslatable, feel_string, is_juel, to_feel
-from engine.bpmn.parse_context import has_feel_prefix, text_of
-from engine.bpmn.vocabulary import bpmn, local, saanphaen
+from saanphaen.engine.bpmn.dialects.editing import (
+    ForeignSettings,
+    as_feel,
+    as_setting_value,
+    drop,
+    is_text_only_element,
+)
+from saanphaen.engine.bpmn.juel import Untranslatable, feel_string, is_juel, to_feel
+from saanphaen.engine.bpmn.parse_context import has_feel_prefix, text_of
+from saanphaen.engine.bpmn.vocabulary import bpmn, local, saanphaen
 
 _DIRECTIONS: Final = frozenset({"inputParameter", "outputParameter"})
 

@@ -12,9 +12,9 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import ForeignSettings, drop, is_formal, parts_of_role, role_expression_text
-from engine.bpmn.parse_context import has_feel_prefix, text_of
-from engine.bpmn.vocabulary import EXTENSION_ELEMENTS, bpmn, local, reference, zeebe
+from saanphaen.engine.bpmn.dialects.editing import ForeignSettings, drop, is_formal, parts_of_role, role_expression_text
+from saanphaen.engine.bpmn.parse_context import has_feel_prefix, text_of
+from saanphaen.engine.bpmn.vocabulary import EXTENSION_ELEMENTS, bpmn, local, reference, zeebe
 
 _CANDIDATE: Final = re.compile(r"\s*(?:(user|group)\s*\(\s*([^()]*?)\s*\)|([^(),]+?))\s*(?:,|$)")
 _ONE_USER: Final = re.compile(r"\Auser\s*\(\s*([^()\s]+)\s*\)\Z")

@@ -10,8 +10,8 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import has_no_children_except
-from engine.bpmn.parse_context import text_of
+from saanphaen.engine.bpmn.dialects.editing import has_no_children_except
+from saanphaen.engine.bpmn.parse_context import text_of
 
 _DAYS: Final = ("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT")
 # Second, minute, hour, day of month, month and weekday.

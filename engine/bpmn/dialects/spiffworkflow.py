@@ -14,10 +14,16 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import ForeignSettings, as_feel, drop, has_no_children_except, is_text_only_element
-from engine.bpmn.juel import feel_string
-from engine.bpmn.parse_context import ParseContext, has_feel_prefix, text_of
-from engine.bpmn.vocabulary import local, saanphaen
+from saanphaen.engine.bpmn.dialects.editing import (
+    ForeignSettings,
+    as_feel,
+    drop,
+    has_no_children_except,
+    is_text_only_element,
+)
+from saanphaen.engine.bpmn.juel import feel_string
+from saanphaen.engine.bpmn.parse_context import ParseContext, has_feel_prefix, text_of
+from saanphaen.engine.bpmn.vocabulary import local, saanphaen
 
 NAMESPACES: Final = frozenset(
     {"http://spiffworkflow.org/bpmn/schema/1.0/core", "http://spiffworkflow.org/bpmn/extensions/1.0"}

@@ -13,10 +13,10 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import ForeignSettings, drop, is_text_only_element
-from engine.bpmn.dialects.performers import translate_resource_roles
-from engine.bpmn.parse_context import ParseContext, has_feel_prefix, text_of
-from engine.bpmn.vocabulary import bpmn, local, saanphaen, zeebe
+from saanphaen.engine.bpmn.dialects.editing import ForeignSettings, drop, is_text_only_element
+from saanphaen.engine.bpmn.dialects.performers import translate_resource_roles
+from saanphaen.engine.bpmn.parse_context import ParseContext, has_feel_prefix, text_of
+from saanphaen.engine.bpmn.vocabulary import bpmn, local, saanphaen, zeebe
 
 USER_TASK: Final = bpmn("userTask")
 TASKS_WITH_IMPLEMENTATION: Final = frozenset({bpmn("serviceTask"), bpmn("sendTask"), bpmn("businessRuleTask")})

@@ -7,15 +7,15 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.flow_names import write_generated_flow_ids
-from engine.bpmn.hardened_xml import decode_xml, parse
-from engine.bpmn.layout.drawing import draw
-from engine.bpmn.layout.drawn import new_diagram
-from engine.bpmn.layout.scene import read_scene
-from engine.bpmn.limits import Limits
-from engine.bpmn.model import Definitions
-from engine.bpmn.reader import read
-from engine.bpmn.vocabulary import BPMNDI, DIAGRAM, SEQUENCE_FLOW
+from saanphaen.engine.bpmn.flow_names import write_generated_flow_ids
+from saanphaen.engine.bpmn.hardened_xml import decode_xml, parse
+from saanphaen.engine.bpmn.layout.drawing import draw
+from saanphaen.engine.bpmn.layout.drawn import new_diagram
+from saanphaen.engine.bpmn.layout.scene import read_scene
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.bpmn.model import Definitions
+from saanphaen.engine.bpmn.reader import read
+from saanphaen.engine.bpmn.vocabulary import BPMNDI, DIAGRAM, SEQUENCE_FLOW
 
 _ENCODING: Final = re.compile(r"""(<\?xml\b[^>]*?\bencoding\s*=\s*["'])[^"']*""")
 _ROOT_CLOSING_TAG: Final = re.compile(r"</[^<>]*>(?:\s|<!--.*?-->|<\?.*?\?>)*\Z", re.DOTALL)

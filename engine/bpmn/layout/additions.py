@@ -8,12 +8,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from functools import partial
 
-from engine.bpmn.layout.block import LayoutBlock
-from engine.bpmn.layout.board import Board
-from engine.bpmn.layout.columns import put_in_column
-from engine.bpmn.layout.drawing import DiagramShape, Drawing
-from engine.bpmn.layout.gaps import CONTAINER_KINDS
-from engine.bpmn.layout.lane_changes import move_into_lane
+from saanphaen.engine.bpmn.layout.block import LayoutBlock
+from saanphaen.engine.bpmn.layout.board import Board
+from saanphaen.engine.bpmn.layout.columns import put_in_column
+from saanphaen.engine.bpmn.layout.drawing import DiagramShape, Drawing
+from saanphaen.engine.bpmn.layout.gaps import CONTAINER_KINDS
+from saanphaen.engine.bpmn.layout.lane_changes import move_into_lane
 
 # The source ID and the target ID, by flow ID.
 Flows = Mapping[str, tuple[str, str]]

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
-from engine.bpmn.layout.drawing import DiagramShape, Drawing
-from engine.bpmn.layout.grid import Point
+from saanphaen.engine.bpmn.layout.drawing import DiagramShape, Drawing
+from saanphaen.engine.bpmn.layout.grid import Point
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,11 +15,16 @@ from functools import partial
 from itertools import pairwise
 from typing import Final
 
-from engine.bpmn.layout.block import LayoutBlock
-from engine.bpmn.layout.drawing import DiagramShape, Drawing
-from engine.bpmn.layout.gaps import CONTAINER_KINDS, DOWN, RIGHT, open_gap
-from engine.bpmn.layout.grid import EVENT_SIZE, straightened
-from engine.bpmn.layout.routes import event_and_gateway_label_boxes, join_edges, route_edge, segment_crosses_shape
+from saanphaen.engine.bpmn.layout.block import LayoutBlock
+from saanphaen.engine.bpmn.layout.drawing import DiagramShape, Drawing
+from saanphaen.engine.bpmn.layout.gaps import CONTAINER_KINDS, DOWN, RIGHT, open_gap
+from saanphaen.engine.bpmn.layout.grid import EVENT_SIZE, straightened
+from saanphaen.engine.bpmn.layout.routes import (
+    event_and_gateway_label_boxes,
+    join_edges,
+    route_edge,
+    segment_crosses_shape,
+)
 
 _GAP: Final = 40.0  # between steps
 _MIN_SPACING: Final = 20.0  # edge length on each side of an inserted block, and padding inside a container

@@ -6,9 +6,9 @@ from dataclasses import replace
 from itertools import pairwise
 from typing import Final
 
-from engine.bpmn.layout.block import LayoutBlock
-from engine.bpmn.layout.board import Board
-from engine.bpmn.layout.gaps import CONTAINER_KINDS, RIGHT, open_gap
+from saanphaen.engine.bpmn.layout.block import LayoutBlock
+from saanphaen.engine.bpmn.layout.board import Board
+from saanphaen.engine.bpmn.layout.gaps import CONTAINER_KINDS, RIGHT, open_gap
 
 _GAP: Final = 40.0
 

@@ -11,10 +11,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
-from engine.bpmn.layout.grid import EVENT_SIZE, Arrangement, Box, Link, Point, arrange, boundary_event_corner
-from engine.bpmn.layout.scene import Artifact, Connection, Lane, Scene
-from engine.bpmn.model import Definitions, Element, ElementKind, Process
-from engine.bpmn.vocabulary import CONTAINERS, EVENTS, GATEWAYS
+from saanphaen.engine.bpmn.layout.grid import EVENT_SIZE, Arrangement, Box, Link, Point, arrange, boundary_event_corner
+from saanphaen.engine.bpmn.layout.scene import Artifact, Connection, Lane, Scene
+from saanphaen.engine.bpmn.model import Definitions, Element, ElementKind, Process
+from saanphaen.engine.bpmn.vocabulary import CONTAINERS, EVENTS, GATEWAYS
 
 _ORIGIN: Final[Point] = (160.0, 80.0)
 _HEADER_WIDTH: Final = 30.0  # the strip that shows the name of a pool or lane

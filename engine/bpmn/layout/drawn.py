@@ -14,11 +14,11 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.layout.board import Board
-from engine.bpmn.layout.drawing import DiagramShape, Drawing
-from engine.bpmn.layout.grid import Point
-from engine.bpmn.vocabulary import BPMN, BPMNDI, DIAGRAM, bpmn, reference
-from engine.bpmn.xml_editing import insert_element, remove_element
+from saanphaen.engine.bpmn.layout.board import Board
+from saanphaen.engine.bpmn.layout.drawing import DiagramShape, Drawing
+from saanphaen.engine.bpmn.layout.grid import Point
+from saanphaen.engine.bpmn.vocabulary import BPMN, BPMNDI, DIAGRAM, bpmn, reference
+from saanphaen.engine.bpmn.xml_editing import insert_element, remove_element
 
 _DC: Final = "http://www.omg.org/spec/DD/20100524/DC"
 _DI: Final = "http://www.omg.org/spec/DD/20100524/DI"

@@ -6,8 +6,8 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
-from engine.bpmn.layout.drawing import DiagramShape, Drawing
-from engine.bpmn.layout.grid import Point, straightened
+from saanphaen.engine.bpmn.layout.drawing import DiagramShape, Drawing
+from saanphaen.engine.bpmn.layout.grid import Point, straightened
 
 # The two axes, which are also the indexes of x and y in a point.
 RIGHT: Final = 0

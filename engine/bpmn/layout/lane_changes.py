@@ -11,10 +11,10 @@ from dataclasses import replace
 from itertools import pairwise
 from typing import Final
 
-from engine.bpmn.layout.board import Board
-from engine.bpmn.layout.drawing import DiagramShape
-from engine.bpmn.layout.gaps import CONTAINER_KINDS, DOWN, open_gap
-from engine.bpmn.layout.routes import segment_crosses_shape
+from saanphaen.engine.bpmn.layout.board import Board
+from saanphaen.engine.bpmn.layout.drawing import DiagramShape
+from saanphaen.engine.bpmn.layout.gaps import CONTAINER_KINDS, DOWN, open_gap
+from saanphaen.engine.bpmn.layout.routes import segment_crosses_shape
 
 _ROW_HEIGHT: Final = 150.0
 _MARGIN: Final = 15.0

@@ -12,8 +12,8 @@ from functools import cache
 from itertools import pairwise, product
 from typing import Final
 
-from engine.bpmn.layout.drawing import DiagramShape
-from engine.bpmn.layout.grid import Point, straightened
+from saanphaen.engine.bpmn.layout.drawing import DiagramShape
+from saanphaen.engine.bpmn.layout.grid import Point, straightened
 
 _MIN_SEGMENT: Final = 20.0  # length of an edge before its first turn
 _CLEARANCE: Final = 15.0  # between a line and the shapes that it passes

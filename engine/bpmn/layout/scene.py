@@ -8,10 +8,10 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn import vocabulary
-from engine.bpmn.model import Definitions
-from engine.bpmn.parse_context import text_of
-from engine.bpmn.vocabulary import bpmn, local, reference
+from saanphaen.engine.bpmn import vocabulary
+from saanphaen.engine.bpmn.model import Definitions
+from saanphaen.engine.bpmn.parse_context import text_of
+from saanphaen.engine.bpmn.vocabulary import bpmn, local, reference
 
 _ARTIFACT_SIZES: Final = {
     bpmn("textAnnotation"): (120.0, 50.0),

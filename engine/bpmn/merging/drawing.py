@@ -15,8 +15,8 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn import vocabulary
-from engine.bpmn.merging.parts import DRAWING_PREFIX, DiagramParts
+from saanphaen.engine.bpmn import vocabulary
+from saanphaen.engine.bpmn.merging.parts import DRAWING_PREFIX, DiagramParts
 
 # x, y, width and height.
 Box = tuple[float, ...]

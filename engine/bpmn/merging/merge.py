@@ -14,17 +14,17 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn import vocabulary
-from engine.bpmn.layout.drawing import draw
-from engine.bpmn.layout.drawn import replace_layout
-from engine.bpmn.layout.scene import read_scene
-from engine.bpmn.limits import Limits
-from engine.bpmn.merging.drawing import align_merged_drawing
-from engine.bpmn.merging.parts import DEFAULT_LIMITS, DRAWING_PREFIX, DiagramParts, child_parts
-from engine.bpmn.merging.paths import chain_insertions, connections, is_contested, path_changes
-from engine.bpmn.merging.properties import PropertyMerge
-from engine.bpmn.merging.rearranged import adopt_layout, is_rearranged
-from engine.bpmn.reader import read
+from saanphaen.engine.bpmn import vocabulary
+from saanphaen.engine.bpmn.layout.drawing import draw
+from saanphaen.engine.bpmn.layout.drawn import replace_layout
+from saanphaen.engine.bpmn.layout.scene import read_scene
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.bpmn.merging.drawing import align_merged_drawing
+from saanphaen.engine.bpmn.merging.parts import DEFAULT_LIMITS, DRAWING_PREFIX, DiagramParts, child_parts
+from saanphaen.engine.bpmn.merging.paths import chain_insertions, connections, is_contested, path_changes
+from saanphaen.engine.bpmn.merging.properties import PropertyMerge
+from saanphaen.engine.bpmn.merging.rearranged import adopt_layout, is_rearranged
+from saanphaen.engine.bpmn.reader import read
 
 _REFERENCE_ATTRIBUTES: Final = (
     "sourceRef",

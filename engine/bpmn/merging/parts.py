@@ -8,9 +8,9 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn import vocabulary
-from engine.bpmn.hardened_xml import parse
-from engine.bpmn.limits import Limits
+from saanphaen.engine.bpmn import vocabulary
+from saanphaen.engine.bpmn.hardened_xml import parse
+from saanphaen.engine.bpmn.limits import Limits
 
 DRAWING_PREFIX: Final = "drawn:"
 """The prefix that turns the ID of a part into the key of its shape or edge."""

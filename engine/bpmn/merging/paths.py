@@ -7,8 +7,8 @@ from copy import deepcopy
 from dataclasses import dataclass
 from typing import Final
 
-from engine.bpmn import vocabulary
-from engine.bpmn.merging.parts import REFERENCE_LIST_TAGS, DiagramParts
+from saanphaen.engine.bpmn import vocabulary
+from saanphaen.engine.bpmn.merging.parts import REFERENCE_LIST_TAGS, DiagramParts
 
 _FLOW_ID_ATTRIBUTES: Final = ("id", "default", "bpmnElement", "sourceRef", "targetRef")
 

@@ -12,8 +12,8 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn import vocabulary
-from engine.bpmn.merging.parts import REFERENCE_LIST_TAGS, normalize_attributes, normalize_content
+from saanphaen.engine.bpmn import vocabulary
+from saanphaen.engine.bpmn.merging.parts import REFERENCE_LIST_TAGS, normalize_attributes, normalize_content
 
 # The elements whose attributes and children are independent of each other.
 _CONTAINER_NAMES: Final = frozenset(

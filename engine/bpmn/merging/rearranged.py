@@ -12,12 +12,12 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn import vocabulary
-from engine.bpmn.layout.additions import place_additions
-from engine.bpmn.layout.drawing import DiagramShape
-from engine.bpmn.layout.drawn import EDGE, PLANE, SHAPE, DiagramPlane
-from engine.bpmn.layout.lane_changes import add_lane
-from engine.bpmn.merging.parts import DiagramParts
+from saanphaen.engine.bpmn import vocabulary
+from saanphaen.engine.bpmn.layout.additions import place_additions
+from saanphaen.engine.bpmn.layout.drawing import DiagramShape
+from saanphaen.engine.bpmn.layout.drawn import EDGE, PLANE, SHAPE, DiagramPlane
+from saanphaen.engine.bpmn.layout.lane_changes import add_lane
+from saanphaen.engine.bpmn.merging.parts import DiagramParts
 
 # Up to this many different offsets never count as a rearrangement.
 _SHIFT_THRESHOLD: Final = 4

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.bpmn.steps.editor import DiagramSteps
-from engine.bpmn.steps.step import Step, Way
+from saanphaen.engine.bpmn.steps.editor import DiagramSteps
+from saanphaen.engine.bpmn.steps.step import Step, Way
 
 __all__ = ["DiagramSteps", "Step", "Way"]

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from engine.bpmn.layout.columns import close_column
-from engine.bpmn.layout.drawn import PLANE, DiagramPlane
-from engine.bpmn.steps.document import BpmnDocument
-from engine.bpmn.steps.lanes import remove_empty_lane
-from engine.bpmn.steps.step import steps_in
+from saanphaen.engine.bpmn.layout.columns import close_column
+from saanphaen.engine.bpmn.layout.drawn import PLANE, DiagramPlane
+from saanphaen.engine.bpmn.steps.document import BpmnDocument
+from saanphaen.engine.bpmn.steps.lanes import remove_empty_lane
+from saanphaen.engine.bpmn.steps.step import steps_in
 
 
 def close_gaps(document: BpmnDocument) -> None:

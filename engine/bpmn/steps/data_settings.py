@@ -4,9 +4,15 @@ from __future__ import annotations
 
 from lxml import etree
 
-from engine.bpmn.model import Expression, MultiInstance
-from engine.bpmn.vocabulary import COMPLETION_CONDITION, DOCUMENTATION, EXTENSION_ELEMENTS, MULTI_INSTANCE, zeebe
-from engine.bpmn.xml_editing import insert_element, remove_element
+from saanphaen.engine.bpmn.model import Expression, MultiInstance
+from saanphaen.engine.bpmn.vocabulary import (
+    COMPLETION_CONDITION,
+    DOCUMENTATION,
+    EXTENSION_ELEMENTS,
+    MULTI_INSTANCE,
+    zeebe,
+)
+from saanphaen.engine.bpmn.xml_editing import insert_element, remove_element
 
 
 def write_input(step: etree._Element, target: str, source: str) -> None:

@@ -8,16 +8,16 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.flow_names import write_generated_flow_ids
-from engine.bpmn.hardened_xml import parse
-from engine.bpmn.layout.drawing import draw
-from engine.bpmn.layout.drawn import EDGE, PLANE, SHAPE, depicted_element_id, replace_layout
-from engine.bpmn.layout.scene import read_scene
-from engine.bpmn.limits import Limits
-from engine.bpmn.model import Definitions
-from engine.bpmn.parse_context import text_of
-from engine.bpmn.reader import read
-from engine.bpmn.vocabulary import (
+from saanphaen.engine.bpmn.flow_names import write_generated_flow_ids
+from saanphaen.engine.bpmn.hardened_xml import parse
+from saanphaen.engine.bpmn.layout.drawing import draw
+from saanphaen.engine.bpmn.layout.drawn import EDGE, PLANE, SHAPE, depicted_element_id, replace_layout
+from saanphaen.engine.bpmn.layout.scene import read_scene
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.bpmn.model import Definitions
+from saanphaen.engine.bpmn.parse_context import text_of
+from saanphaen.engine.bpmn.reader import read
+from saanphaen.engine.bpmn.vocabulary import (
     ASSOCIATION,
     BPMN,
     DIAGRAM,
@@ -32,7 +32,7 @@ from engine.bpmn.vocabulary import (
     bpmn,
     reference,
 )
-from engine.bpmn.xml_editing import insert_element, remove_element
+from saanphaen.engine.bpmn.xml_editing import insert_element, remove_element
 
 _CONNECTION_TAGS: Final = frozenset({SEQUENCE_FLOW, ASSOCIATION, MESSAGE_FLOW})
 _REFERENCE_TAGS: Final = frozenset({INCOMING, OUTGOING, FLOW_NODE_REF})

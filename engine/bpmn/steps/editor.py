@@ -12,21 +12,21 @@ from typing import Final, NoReturn
 
 from lxml import etree
 
-from engine.bpmn.layout.block import LayoutBlock
-from engine.bpmn.layout.board import Board
-from engine.bpmn.layout.columns import put_in_column
-from engine.bpmn.layout.drawn import DiagramPlane
-from engine.bpmn.limits import Limits
-from engine.bpmn.model import Definitions, EventKind, MultiInstance
-from engine.bpmn.parse_context import text_of
-from engine.bpmn.steps.closing_gaps import close_gaps
-from engine.bpmn.steps.data_settings import rename_output, write_header, write_input, write_loop
-from engine.bpmn.steps.document import BpmnDocument, ids_in
-from engine.bpmn.steps.lanes import put_into_lanes, shift_to_lane
-from engine.bpmn.steps.messages import message_settings, write_message
-from engine.bpmn.steps.settings import map_result_variable, write_setting
-from engine.bpmn.steps.step import Step, forward_flows_to, inner_lanes, steps_in
-from engine.bpmn.vocabulary import (
+from saanphaen.engine.bpmn.layout.block import LayoutBlock
+from saanphaen.engine.bpmn.layout.board import Board
+from saanphaen.engine.bpmn.layout.columns import put_in_column
+from saanphaen.engine.bpmn.layout.drawn import DiagramPlane
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.bpmn.model import Definitions, EventKind, MultiInstance
+from saanphaen.engine.bpmn.parse_context import text_of
+from saanphaen.engine.bpmn.steps.closing_gaps import close_gaps
+from saanphaen.engine.bpmn.steps.data_settings import rename_output, write_header, write_input, write_loop
+from saanphaen.engine.bpmn.steps.document import BpmnDocument, ids_in
+from saanphaen.engine.bpmn.steps.lanes import put_into_lanes, shift_to_lane
+from saanphaen.engine.bpmn.steps.messages import message_settings, write_message
+from saanphaen.engine.bpmn.steps.settings import map_result_variable, write_setting
+from saanphaen.engine.bpmn.steps.step import Step, forward_flows_to, inner_lanes, steps_in
+from saanphaen.engine.bpmn.vocabulary import (
     ACTIVITIES,
     BPMN,
     CONDITION_EXPRESSION,
@@ -37,8 +37,8 @@ from engine.bpmn.vocabulary import (
     bpmn,
     reference,
 )
-from engine.bpmn.xml_editing import insert_element, remove_element
-from engine.errors import ChangeRefused
+from saanphaen.engine.bpmn.xml_editing import insert_element, remove_element
+from saanphaen.engine.errors import ChangeRefused
 
 _DEFAULT_LIMITS: Final = Limits()
 # The name of a step's message and its correlation key.
@@ -132,7 +132,7 @@ class DiagramSteps:
             lane: The name of an existing or new lane for a fragment of one row. The default is the lane of `place`.
             joining: The IDs of further sequence flows that will lead to the fragment.
         """
-        from engine.bpmn.steps.piece import read_fragment
+        from saanphaen.engine.bpmn.steps.piece import read_fragment
 
         source, flow = self._resolve_insertion_point(place)
         fragment = read_fragment(piece, self._document)

@@ -6,12 +6,12 @@ from collections.abc import Iterable, Mapping, Sequence
 
 from lxml import etree
 
-from engine.bpmn.layout.drawn import DiagramPlane
-from engine.bpmn.layout.lane_changes import add_lane, collapse_empty_lane, move_into_lane
-from engine.bpmn.parse_context import text_of
-from engine.bpmn.steps.document import BpmnDocument
-from engine.bpmn.steps.step import Step, inner_lanes
-from engine.bpmn.vocabulary import (
+from saanphaen.engine.bpmn.layout.drawn import DiagramPlane
+from saanphaen.engine.bpmn.layout.lane_changes import add_lane, collapse_empty_lane, move_into_lane
+from saanphaen.engine.bpmn.parse_context import text_of
+from saanphaen.engine.bpmn.steps.document import BpmnDocument
+from saanphaen.engine.bpmn.steps.step import Step, inner_lanes
+from saanphaen.engine.bpmn.vocabulary import (
     CHILD_LANE_SET,
     COLLABORATION,
     DOCUMENTATION,
@@ -25,7 +25,7 @@ from engine.bpmn.vocabulary import (
     bpmn,
     reference,
 )
-from engine.bpmn.xml_editing import insert_element, remove_element
+from saanphaen.engine.bpmn.xml_editing import insert_element, remove_element
 
 
 def put_into_lanes(

@@ -7,9 +7,9 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.steps.document import BpmnDocument
-from engine.bpmn.vocabulary import EVENT_DEFINITIONS, EXTENSION_ELEMENTS, MESSAGE, PROCESS, reference, zeebe
-from engine.bpmn.xml_editing import insert_element, remove_element
+from saanphaen.engine.bpmn.steps.document import BpmnDocument
+from saanphaen.engine.bpmn.vocabulary import EVENT_DEFINITIONS, EXTENSION_ELEMENTS, MESSAGE, PROCESS, reference, zeebe
+from saanphaen.engine.bpmn.xml_editing import insert_element, remove_element
 
 _MESSAGE_REF: Final = "messageRef"
 _MESSAGE_EVENT_TAG: Final = next(tag for tag, kind in EVENT_DEFINITIONS.items() if kind.value == "message")

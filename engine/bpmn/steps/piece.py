@@ -12,15 +12,15 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.hardened_xml import parse
-from engine.bpmn.layout.block import LayoutBlock
-from engine.bpmn.layout.drawing import Drawing, draw
-from engine.bpmn.layout.scene import read_scene
-from engine.bpmn.limits import Limits
-from engine.bpmn.reader import read
-from engine.bpmn.steps.document import BpmnDocument, ids_in
-from engine.bpmn.vocabulary import BPMN, INCOMING, NODE_KINDS, OUTGOING, PROCESS, SEQUENCE_FLOW, bpmn
-from engine.bpmn.xml_editing import remove_element
+from saanphaen.engine.bpmn.hardened_xml import parse
+from saanphaen.engine.bpmn.layout.block import LayoutBlock
+from saanphaen.engine.bpmn.layout.drawing import Drawing, draw
+from saanphaen.engine.bpmn.layout.scene import read_scene
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.bpmn.reader import read
+from saanphaen.engine.bpmn.steps.document import BpmnDocument, ids_in
+from saanphaen.engine.bpmn.vocabulary import BPMN, INCOMING, NODE_KINDS, OUTGOING, PROCESS, SEQUENCE_FLOW, bpmn
+from saanphaen.engine.bpmn.xml_editing import remove_element
 
 _START: Final = bpmn("startEvent")
 _PLACEHOLDER_END_ID: Final = "next"

@@ -7,8 +7,8 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.parse_context import text_of
-from engine.bpmn.vocabulary import (
+from saanphaen.engine.bpmn.parse_context import text_of
+from saanphaen.engine.bpmn.vocabulary import (
     COMPLETION_CONDITION,
     CONDITION,
     DOCUMENTATION,
@@ -22,7 +22,7 @@ from engine.bpmn.vocabulary import (
     saanphaen,
     zeebe,
 )
-from engine.bpmn.xml_editing import insert_element, remove_element
+from saanphaen.engine.bpmn.xml_editing import insert_element, remove_element
 
 etree.register_namespace("saanphaen", SAANPHAEN)  # else a file that does not know it gets a prefix like `ns0`
 

@@ -7,11 +7,11 @@ from dataclasses import dataclass, field
 
 from lxml import etree
 
-from engine.bpmn.model import ElementKind, EventKind
-from engine.bpmn.parse_context import text_of
-from engine.bpmn.steps.messages import message_settings
-from engine.bpmn.steps.settings import condition_setting_names, settings_of
-from engine.bpmn.vocabulary import (
+from saanphaen.engine.bpmn.model import ElementKind, EventKind
+from saanphaen.engine.bpmn.parse_context import text_of
+from saanphaen.engine.bpmn.steps.messages import message_settings
+from saanphaen.engine.bpmn.steps.settings import condition_setting_names, settings_of
+from saanphaen.engine.bpmn.vocabulary import (
     CONDITION_EXPRESSION,
     EVENT_DEFINITIONS,
     FLOW_NODE_REF,
@@ -22,7 +22,7 @@ from engine.bpmn.vocabulary import (
     SEQUENCE_FLOW,
     reference,
 )
-from engine.bpmn.walks import walk_from
+from saanphaen.engine.bpmn.walks import walk_from
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,7 +13,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from engine.feel.builtins import (
+from saanphaen.engine.feel.builtins import (
     aggregates,
     contexts,
     conversions,
@@ -27,8 +27,8 @@ from engine.feel.builtins import (
     temporals,
     working_days,
 )
-from engine.feel.signatures import Parameter
-from engine.feel.values import Function
+from saanphaen.engine.feel.signatures import Parameter
+from saanphaen.engine.feel.values import Function
 
 _LIBRARIES: Final = (
     aggregates.LIBRARY,

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Final
 
-from engine.feel import numeric, temporal
-from engine.feel.builtins.numbers import as_int
-from engine.feel.comparison import compare, equal
-from engine.feel.environment import Evaluation
-from engine.feel.numeric import is_number
-from engine.feel.signatures import Library
-from engine.feel.values import FeelValueKind, Value, kind_of
+from saanphaen.engine.feel import numeric, temporal
+from saanphaen.engine.feel.builtins.numbers import as_int
+from saanphaen.engine.feel.comparison import compare, equal
+from saanphaen.engine.feel.environment import Evaluation
+from saanphaen.engine.feel.numeric import is_number
+from saanphaen.engine.feel.signatures import Library
+from saanphaen.engine.feel.values import FeelValueKind, Value, kind_of
 
 LIBRARY: Final = Library()
 

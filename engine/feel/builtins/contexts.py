@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-from engine.feel.environment import Evaluation
-from engine.feel.signatures import Library
-from engine.feel.values import FeelValueKind, Value, kind_of
+from saanphaen.engine.feel.environment import Evaluation
+from saanphaen.engine.feel.signatures import Library
+from saanphaen.engine.feel.values import FeelValueKind, Value, kind_of
 
 LIBRARY: Final = Library()
 

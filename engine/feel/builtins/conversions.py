@@ -14,19 +14,19 @@ from dataclasses import dataclass
 from decimal import Decimal
 from typing import Final
 
-from engine.feel import moments, numeric, temporal
-from engine.feel.comparison import compare
-from engine.feel.environment import Evaluation
-from engine.feel.errors import FeelSyntaxError, LimitReached
-from engine.feel.far_dates import FarMoment, moment_of
-from engine.feel.limits import CHARACTERS_PER_STEP, MAX_NESTING, MAX_STRING
-from engine.feel.numeric import Number, to_whole_number
-from engine.feel.parser import parse
-from engine.feel.signatures import Library
-from engine.feel.temporal import as_date_time
-from engine.feel.tokens import is_name, tokenize
-from engine.feel.tree import Call, Literal, Name, Node, RangeLiteral
-from engine.feel.values import FeelValueKind, Range, Value, YearsMonthsDuration, kind_of
+from saanphaen.engine.feel import moments, numeric, temporal
+from saanphaen.engine.feel.comparison import compare
+from saanphaen.engine.feel.environment import Evaluation
+from saanphaen.engine.feel.errors import FeelSyntaxError, LimitReached
+from saanphaen.engine.feel.far_dates import FarMoment, moment_of
+from saanphaen.engine.feel.limits import CHARACTERS_PER_STEP, MAX_NESTING, MAX_STRING
+from saanphaen.engine.feel.numeric import Number, to_whole_number
+from saanphaen.engine.feel.parser import parse
+from saanphaen.engine.feel.signatures import Library
+from saanphaen.engine.feel.temporal import as_date_time
+from saanphaen.engine.feel.tokens import is_name, tokenize
+from saanphaen.engine.feel.tree import Call, Literal, Name, Node, RangeLiteral
+from saanphaen.engine.feel.values import FeelValueKind, Range, Value, YearsMonthsDuration, kind_of
 
 LIBRARY: Final = Library()
 

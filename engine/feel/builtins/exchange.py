@@ -11,13 +11,13 @@ from decimal import Decimal
 from typing import Final, NoReturn
 from zoneinfo import ZoneInfo
 
-from engine.feel import moments, numeric
-from engine.feel.builtins.conversions import Notation, format_parts, join_within_limit
-from engine.feel.environment import Evaluation
-from engine.feel.limits import CHARACTERS_PER_STEP
-from engine.feel.numeric import Number, to_whole_number
-from engine.feel.signatures import Library
-from engine.feel.values import FeelValueKind, Value
+from saanphaen.engine.feel import moments, numeric
+from saanphaen.engine.feel.builtins.conversions import Notation, format_parts, join_within_limit
+from saanphaen.engine.feel.environment import Evaluation
+from saanphaen.engine.feel.limits import CHARACTERS_PER_STEP
+from saanphaen.engine.feel.numeric import Number, to_whole_number
+from saanphaen.engine.feel.signatures import Library
+from saanphaen.engine.feel.values import FeelValueKind, Value
 
 LIBRARY: Final = Library()
 

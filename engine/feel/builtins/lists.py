@@ -9,12 +9,12 @@ from collections.abc import Sequence
 from functools import cmp_to_key
 from typing import Final
 
-from engine.feel.comparison import compare, equal
-from engine.feel.environment import Evaluation
-from engine.feel.invocation import invoke
-from engine.feel.numeric import Number, is_number, to_whole_number, truncated
-from engine.feel.signatures import Library
-from engine.feel.values import FeelValueKind, Function, Value, kind_of
+from saanphaen.engine.feel.comparison import compare, equal
+from saanphaen.engine.feel.environment import Evaluation
+from saanphaen.engine.feel.invocation import invoke
+from saanphaen.engine.feel.numeric import Number, is_number, to_whole_number, truncated
+from saanphaen.engine.feel.signatures import Library
+from saanphaen.engine.feel.values import FeelValueKind, Function, Value, kind_of
 
 LIBRARY: Final = Library()
 

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import Final
 
-from engine.feel.comparison import equal
-from engine.feel.environment import Evaluation
-from engine.feel.errors import AssertionFailed
-from engine.feel.moments import offset_of
-from engine.feel.signatures import Library
-from engine.feel.values import FeelValueKind, Value, kind_of
+from saanphaen.engine.feel.comparison import equal
+from saanphaen.engine.feel.environment import Evaluation
+from saanphaen.engine.feel.errors import AssertionFailed
+from saanphaen.engine.feel.moments import offset_of
+from saanphaen.engine.feel.signatures import Library
+from saanphaen.engine.feel.values import FeelValueKind, Value, kind_of
 
 LIBRARY: Final = Library()
 

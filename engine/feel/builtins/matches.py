@@ -8,12 +8,12 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from engine.feel.environment import Evaluation
-from engine.feel.errors import LimitReached
-from engine.feel.limits import CHARACTERS_PER_STEP, MAX_STRING
-from engine.feel.patterns import Match, compile_pattern
-from engine.feel.signatures import Library
-from engine.feel.values import Value
+from saanphaen.engine.feel.environment import Evaluation
+from saanphaen.engine.feel.errors import LimitReached
+from saanphaen.engine.feel.limits import CHARACTERS_PER_STEP, MAX_STRING
+from saanphaen.engine.feel.patterns import Match, compile_pattern
+from saanphaen.engine.feel.signatures import Library
+from saanphaen.engine.feel.values import Value
 
 LIBRARY: Final = Library()
 

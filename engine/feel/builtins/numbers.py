@@ -16,9 +16,17 @@ from decimal import (
 )
 from typing import Final
 
-from engine.feel.numeric import DECIMAL_CONTEXT, Number, finite, negate, to_decimal, to_whole_number, truncated
-from engine.feel.signatures import Library
-from engine.feel.values import Value, YearsMonthsDuration
+from saanphaen.engine.feel.numeric import (
+    DECIMAL_CONTEXT,
+    Number,
+    finite,
+    negate,
+    to_decimal,
+    to_whole_number,
+    truncated,
+)
+from saanphaen.engine.feel.signatures import Library
+from saanphaen.engine.feel.values import Value, YearsMonthsDuration
 
 LIBRARY: Final = Library()
 

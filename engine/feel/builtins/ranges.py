@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Final, NamedTuple
 
-from engine.feel.comparison import ORDERED, compare
-from engine.feel.signatures import Library
-from engine.feel.values import FeelValueKind, Range, Value
+from saanphaen.engine.feel.comparison import ORDERED, compare
+from saanphaen.engine.feel.signatures import Library
+from saanphaen.engine.feel.values import FeelValueKind, Range, Value
 
 LIBRARY: Final = Library()
 

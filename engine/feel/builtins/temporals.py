@@ -6,9 +6,9 @@ import calendar
 import datetime as dt
 from typing import Final
 
-from engine.feel.environment import Evaluation
-from engine.feel.far_dates import day_of
-from engine.feel.signatures import Library
+from saanphaen.engine.feel.environment import Evaluation
+from saanphaen.engine.feel.far_dates import day_of
+from saanphaen.engine.feel.signatures import Library
 
 LIBRARY: Final = Library()
 

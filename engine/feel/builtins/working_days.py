@@ -9,12 +9,12 @@ import datetime as dt
 from collections.abc import Callable
 from typing import Any, Final
 
-from engine.feel.environment import Evaluation
-from engine.feel.errors import FeelError
-from engine.feel.far_dates import FarDate, FarMoment
-from engine.feel.numeric import Number, to_whole_number
-from engine.feel.signatures import Library
-from engine.feel.values import Value
+from saanphaen.engine.feel.environment import Evaluation
+from saanphaen.engine.feel.errors import FeelError
+from saanphaen.engine.feel.far_dates import FarDate, FarMoment
+from saanphaen.engine.feel.numeric import Number, to_whole_number
+from saanphaen.engine.feel.signatures import Library
+from saanphaen.engine.feel.values import Value
 
 LIBRARY: Final = Library()
 ADD: Final = "working days: add"

@@ -3,7 +3,7 @@
 Without back-references, matching time is bounded by the pattern's size times the text's length.
 """
 
-from engine.feel.patterns.characters import PatternError
-from engine.feel.patterns.matching import Match, Pattern, compile_pattern
+from saanphaen.engine.feel.patterns.characters import PatternError
+from saanphaen.engine.feel.patterns.matching import Match, Pattern, compile_pattern
 
 __all__ = ["Match", "Pattern", "PatternError", "compile_pattern"]

@@ -13,9 +13,9 @@ from enum import IntEnum
 from functools import lru_cache
 from typing import Any, Final, NamedTuple
 
-from engine.feel.limits import CHARACTERS_PER_STEP
-from engine.feel.patterns.characters import PatternError
-from engine.feel.patterns.syntax import (
+from saanphaen.engine.feel.limits import CHARACTERS_PER_STEP
+from saanphaen.engine.feel.patterns.characters import PatternError
+from saanphaen.engine.feel.patterns.syntax import (
     Alternation,
     Anchor,
     Backreference,

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final
 
-from engine.feel.patterns import characters
-from engine.feel.patterns.characters import ESCAPES, SINGLE_CHARACTER_ESCAPES, CharacterSet, PatternError
+from saanphaen.engine.feel.patterns import characters
+from saanphaen.engine.feel.patterns.characters import ESCAPES, SINGLE_CHARACTER_ESCAPES, CharacterSet, PatternError
 
 _MAX_REPEAT: Final = 1_000
 _MAX_DEPTH: Final = 50

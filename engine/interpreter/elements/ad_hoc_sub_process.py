@@ -12,16 +12,20 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.bpmn.model import AdHoc, Element
-from engine.errors import InvalidArgument, StateConflict
-from engine.interpreter.contract import StepFailed
-from engine.interpreter.elements.multi_instance import MultiInstanceActivity, body_scopes, output_variable_name
-from engine.interpreter.elements.node import RoutingNode
-from engine.interpreter.elements.sub_process import SubProcess
-from engine.interpreter.expressions import evaluate, evaluate_condition
-from engine.interpreter.instance import Instance
-from engine.interpreter.mappings import ensure_own_scope, result_at_path, write_variables
-from engine.interpreter.spiffworkflow import STARTED, ScopeSpec, Token
+from saanphaen.engine.bpmn.model import AdHoc, Element
+from saanphaen.engine.errors import InvalidArgument, StateConflict
+from saanphaen.engine.interpreter.contract import StepFailed
+from saanphaen.engine.interpreter.elements.multi_instance import (
+    MultiInstanceActivity,
+    body_scopes,
+    output_variable_name,
+)
+from saanphaen.engine.interpreter.elements.node import RoutingNode
+from saanphaen.engine.interpreter.elements.sub_process import SubProcess
+from saanphaen.engine.interpreter.expressions import evaluate, evaluate_condition
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.mappings import ensure_own_scope, result_at_path, write_variables
+from saanphaen.engine.interpreter.spiffworkflow import STARTED, ScopeSpec, Token
 
 _DEFAULT_SETTINGS = AdHoc()
 _CHOICE_SUFFIX = "+"  # appended to the sub-process ID to name its choice node; not valid in an XML ID

@@ -9,12 +9,12 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.interpreter.compensation import reserve_record_position, resume_driver
-from engine.interpreter.contract import CloseReason
-from engine.interpreter.elements.listening import ListeningNode
-from engine.interpreter.instance import Instance
-from engine.interpreter.scopes import Scope
-from engine.interpreter.spiffworkflow import Token
+from saanphaen.engine.interpreter.compensation import reserve_record_position, resume_driver
+from saanphaen.engine.interpreter.contract import CloseReason
+from saanphaen.engine.interpreter.elements.listening import ListeningNode
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.scopes import Scope
+from saanphaen.engine.interpreter.spiffworkflow import Token
 
 
 class BoundaryEvent(ListeningNode):

@@ -7,13 +7,13 @@ from __future__ import annotations
 
 from typing_extensions import override
 
-from engine.interpreter.contract import StepFailed, Variables, Wait, WaitKind
-from engine.interpreter.elements.node import WorkNode
-from engine.interpreter.expressions import required_text
-from engine.interpreter.instance import Instance
-from engine.interpreter.mappings import apply_results, local_variables
-from engine.interpreter.scopes import deep_copy
-from engine.interpreter.spiffworkflow import Token
+from saanphaen.engine.interpreter.contract import StepFailed, Variables, Wait, WaitKind
+from saanphaen.engine.interpreter.elements.node import WorkNode
+from saanphaen.engine.interpreter.expressions import required_text
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.mappings import apply_results, local_variables
+from saanphaen.engine.interpreter.scopes import deep_copy
+from saanphaen.engine.interpreter.spiffworkflow import Token
 
 
 class CallActivity(WorkNode):

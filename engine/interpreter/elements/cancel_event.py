@@ -11,11 +11,16 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.interpreter.compensation import cancel_running_tokens, compensate, find_transaction_token, take_records
-from engine.interpreter.contract import ElementLeft
-from engine.interpreter.elements.node import WorkNode
-from engine.interpreter.instance import Instance
-from engine.interpreter.spiffworkflow import STARTED, Token
+from saanphaen.engine.interpreter.compensation import (
+    cancel_running_tokens,
+    compensate,
+    find_transaction_token,
+    take_records,
+)
+from saanphaen.engine.interpreter.contract import ElementLeft
+from saanphaen.engine.interpreter.elements.node import WorkNode
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.spiffworkflow import STARTED, Token
 
 
 class CancelEvent(WorkNode):

@@ -6,10 +6,10 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.interpreter.elements.event_gateway import EventGateway
-from engine.interpreter.elements.listening import ListeningNode
-from engine.interpreter.instance import Instance
-from engine.interpreter.spiffworkflow import Token
+from saanphaen.engine.interpreter.elements.event_gateway import EventGateway
+from saanphaen.engine.interpreter.elements.listening import ListeningNode
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.spiffworkflow import Token
 
 
 class CatchEvent(ListeningNode):

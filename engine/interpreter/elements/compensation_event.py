@@ -10,11 +10,11 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.bpmn.model import Element, EventKind
-from engine.interpreter.compensation import compensate, take_records
-from engine.interpreter.elements.node import RoutingNode, WorkNode
-from engine.interpreter.instance import Instance
-from engine.interpreter.spiffworkflow import ScopeSpec, Token
+from saanphaen.engine.bpmn.model import Element, EventKind
+from saanphaen.engine.interpreter.compensation import compensate, take_records
+from saanphaen.engine.interpreter.elements.node import RoutingNode, WorkNode
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.spiffworkflow import ScopeSpec, Token
 
 _DRIVER_SUFFIX = "!"  # appended to the event's ID to name its background driver; not valid in an XML ID
 

@@ -13,14 +13,14 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.bpmn.model import Element, Expression
-from engine.interpreter.contract import ElementLeft
-from engine.interpreter.elements.join import Join
-from engine.interpreter.expressions import evaluate_condition
-from engine.interpreter.flows import flows_that_hold
-from engine.interpreter.instance import Instance
-from engine.interpreter.scopes import Scope
-from engine.interpreter.spiffworkflow import AT_A_JOIN, ScopeSpec, Token
+from saanphaen.engine.bpmn.model import Element, Expression
+from saanphaen.engine.interpreter.contract import ElementLeft
+from saanphaen.engine.interpreter.elements.join import Join
+from saanphaen.engine.interpreter.expressions import evaluate_condition
+from saanphaen.engine.interpreter.flows import flows_that_hold
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.scopes import Scope
+from saanphaen.engine.interpreter.spiffworkflow import AT_A_JOIN, ScopeSpec, Token
 
 
 class ComplexJoin(Join):

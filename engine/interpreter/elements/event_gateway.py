@@ -6,11 +6,11 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.interpreter.contract import ElementLeft, FlowTaken
-from engine.interpreter.elements.listening import ListeningNode
-from engine.interpreter.elements.node import RoutingNode
-from engine.interpreter.instance import Instance
-from engine.interpreter.spiffworkflow import STARTED, Flow, Token
+from saanphaen.engine.interpreter.contract import ElementLeft, FlowTaken
+from saanphaen.engine.interpreter.elements.listening import ListeningNode
+from saanphaen.engine.interpreter.elements.node import RoutingNode
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.spiffworkflow import STARTED, Flow, Token
 
 
 class EventGateway(RoutingNode):

@@ -10,13 +10,13 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.bpmn.model import Element, EventKind
-from engine.interpreter.compensation import interrupt, is_reopened
-from engine.interpreter.contract import CloseReason
-from engine.interpreter.elements.listening import ListeningNode
-from engine.interpreter.elements.sub_process import SubProcess
-from engine.interpreter.instance import Instance
-from engine.interpreter.spiffworkflow import ScopeSpec, Token
+from saanphaen.engine.bpmn.model import Element, EventKind
+from saanphaen.engine.interpreter.compensation import interrupt, is_reopened
+from saanphaen.engine.interpreter.contract import CloseReason
+from saanphaen.engine.interpreter.elements.listening import ListeningNode
+from saanphaen.engine.interpreter.elements.sub_process import SubProcess
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.spiffworkflow import ScopeSpec, Token
 
 
 class EventSubProcess(SubProcess):

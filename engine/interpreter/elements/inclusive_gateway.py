@@ -6,7 +6,7 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.interpreter.elements.join import Join
+from saanphaen.engine.interpreter.elements.join import Join
 
 
 class InclusiveJoin(Join):

@@ -9,10 +9,10 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.bpmn.model import Element
-from engine.interpreter.elements.node import RoutingNode
-from engine.interpreter.instance import Instance
-from engine.interpreter.spiffworkflow import AT_A_JOIN, FlowNode, ScopeSpec, Token
+from saanphaen.engine.bpmn.model import Element
+from saanphaen.engine.interpreter.elements.node import RoutingNode
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.spiffworkflow import AT_A_JOIN, FlowNode, ScopeSpec, Token
 
 
 class Join(RoutingNode):

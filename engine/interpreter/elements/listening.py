@@ -10,14 +10,14 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, TimerKind
-from engine.interpreter.contract import CloseReason, StepFailed, Wait, WaitKind
-from engine.interpreter.elements.node import RoutingNode
-from engine.interpreter.expressions import evaluate, explain_null, names_in, optional_text, required_text
-from engine.interpreter.instance import Instance
-from engine.interpreter.scopes import Scope
-from engine.interpreter.spiffworkflow import STARTED, ScopeSpec, Token
-from engine.interpreter.timers import Cycle, UnreadableTimer, resolve_timer
+from saanphaen.engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, TimerKind
+from saanphaen.engine.interpreter.contract import CloseReason, StepFailed, Wait, WaitKind
+from saanphaen.engine.interpreter.elements.node import RoutingNode
+from saanphaen.engine.interpreter.expressions import evaluate, explain_null, names_in, optional_text, required_text
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.scopes import Scope
+from saanphaen.engine.interpreter.spiffworkflow import STARTED, ScopeSpec, Token
+from saanphaen.engine.interpreter.timers import Cycle, UnreadableTimer, resolve_timer
 
 # These events need no wait, because their catching event is looked up when they are thrown.
 EVENTS_WITHOUT_WAIT = frozenset({EventKind.ERROR, EventKind.ESCALATION, EventKind.COMPENSATE, EventKind.CANCEL})

@@ -10,14 +10,14 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.bpmn.model import Element, StandardLoop
-from engine.interpreter.contract import ElementLeft
-from engine.interpreter.elements.node import RoutingNode
-from engine.interpreter.elements.repeated_activity import RepeatedActivity
-from engine.interpreter.expressions import evaluate_condition
-from engine.interpreter.instance import Instance
-from engine.interpreter.scopes import Scope
-from engine.interpreter.spiffworkflow import READY, STARTED, Many, ScopeSpec, Token
+from saanphaen.engine.bpmn.model import Element, StandardLoop
+from saanphaen.engine.interpreter.contract import ElementLeft
+from saanphaen.engine.interpreter.elements.node import RoutingNode
+from saanphaen.engine.interpreter.elements.repeated_activity import RepeatedActivity
+from saanphaen.engine.interpreter.expressions import evaluate_condition
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.scopes import Scope
+from saanphaen.engine.interpreter.spiffworkflow import READY, STARTED, Many, ScopeSpec, Token
 
 _COUNTER = "loopCounter"  # the standard's name; 1 in the first iteration, 0 in a test before it
 

@@ -12,13 +12,13 @@ from typing import Any, Final
 
 from typing_extensions import override
 
-from engine.bpmn.model import Element, Expression, MultiInstance
-from engine.feel import compile_expression
-from engine.interpreter.contract import ElementLeft, StepFailed
-from engine.interpreter.elements.multi_instance_behavior import events_due, throw_behavior
-from engine.interpreter.elements.node import RoutingNode
-from engine.interpreter.elements.repeated_activity import RepeatedActivity
-from engine.interpreter.expressions import (
+from saanphaen.engine.bpmn.model import Element, Expression, MultiInstance
+from saanphaen.engine.feel import compile_expression
+from saanphaen.engine.interpreter.contract import ElementLeft, StepFailed
+from saanphaen.engine.interpreter.elements.multi_instance_behavior import events_due, throw_behavior
+from saanphaen.engine.interpreter.elements.node import RoutingNode
+from saanphaen.engine.interpreter.elements.repeated_activity import RepeatedActivity
+from saanphaen.engine.interpreter.expressions import (
     EXPRESSION_ERROR,
     evaluate,
     evaluate_condition,
@@ -26,9 +26,9 @@ from engine.interpreter.expressions import (
     names_in,
     whole_number,
 )
-from engine.interpreter.instance import Instance
-from engine.interpreter.mappings import result_at_path, write_variables
-from engine.interpreter.spiffworkflow import DONE, ITEMS_PER_PART, READY, STARTED, Many, ScopeSpec, Token
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.mappings import result_at_path, write_variables
+from saanphaen.engine.interpreter.spiffworkflow import DONE, ITEMS_PER_PART, READY, STARTED, Many, ScopeSpec, Token
 
 
 class Counters(Mapping[str, Any]):

@@ -8,12 +8,12 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.bpmn.model import EventDefinition, EventKind, Expression, MultiInstance
-from engine.interpreter.elements.boundary_event import BoundaryEvent
-from engine.interpreter.expressions import evaluate, evaluate_condition
-from engine.interpreter.instance import Instance
-from engine.interpreter.scopes import Scope
-from engine.interpreter.spiffworkflow import Token
+from saanphaen.engine.bpmn.model import EventDefinition, EventKind, Expression, MultiInstance
+from saanphaen.engine.interpreter.elements.boundary_event import BoundaryEvent
+from saanphaen.engine.interpreter.expressions import evaluate, evaluate_condition
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.scopes import Scope
+from saanphaen.engine.interpreter.spiffworkflow import Token
 
 
 def events_due(instance: Instance, wrapper: Token, settings: MultiInstance, scope: Scope) -> list[EventDefinition]:

@@ -10,12 +10,12 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.interpreter.compensation import finish_handler, record_completion
-from engine.interpreter.contract import ElementEntered, ElementLeft
-from engine.interpreter.flows import select_outgoing_flows
-from engine.interpreter.instance import Instance
-from engine.interpreter.mappings import apply_inputs, apply_results
-from engine.interpreter.spiffworkflow import DONE, READY, STARTED, FlowNode, Token
+from saanphaen.engine.interpreter.compensation import finish_handler, record_completion
+from saanphaen.engine.interpreter.contract import ElementEntered, ElementLeft
+from saanphaen.engine.interpreter.flows import select_outgoing_flows
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.mappings import apply_inputs, apply_results
+from saanphaen.engine.interpreter.spiffworkflow import DONE, READY, STARTED, FlowNode, Token
 
 
 class RoutingNode(FlowNode):

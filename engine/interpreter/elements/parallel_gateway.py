@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing_extensions import override
 
-from engine.interpreter.elements.join import Join
-from engine.interpreter.spiffworkflow import Token
+from saanphaen.engine.interpreter.elements.join import Join
+from saanphaen.engine.interpreter.spiffworkflow import Token
 
 
 class ParallelJoin(Join):

@@ -10,12 +10,12 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.bpmn.model import Element
-from engine.interpreter.compensation import finish_handler, record_repeated_completion
-from engine.interpreter.elements.node import RoutingNode, WorkNode
-from engine.interpreter.instance import Instance
-from engine.interpreter.scopes import Scope
-from engine.interpreter.spiffworkflow import Many, ScopeSpec, Token
+from saanphaen.engine.bpmn.model import Element
+from saanphaen.engine.interpreter.compensation import finish_handler, record_repeated_completion
+from saanphaen.engine.interpreter.elements.node import RoutingNode, WorkNode
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.scopes import Scope
+from saanphaen.engine.interpreter.spiffworkflow import Many, ScopeSpec, Token
 
 
 class RepeatedActivity(WorkNode):

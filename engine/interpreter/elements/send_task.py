@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing_extensions import override
 
-from engine.bpmn.model import EventKind
-from engine.interpreter.elements.node import WorkNode
-from engine.interpreter.elements.throwing import publish
-from engine.interpreter.instance import Instance
-from engine.interpreter.spiffworkflow import Token
-from engine.ports import CallAgain
+from saanphaen.engine.bpmn.model import EventKind
+from saanphaen.engine.interpreter.elements.node import WorkNode
+from saanphaen.engine.interpreter.elements.throwing import publish
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.spiffworkflow import Token
+from saanphaen.engine.ports import CallAgain
 
 
 class SendTask(WorkNode):

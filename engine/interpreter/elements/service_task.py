@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from typing_extensions import override
 
-from engine.interpreter.contract import StepFailed, Variables, Wait, WaitKind
-from engine.interpreter.elements.node import WorkNode
-from engine.interpreter.elements.throwing import throw_error
-from engine.interpreter.expressions import required_text, whole_number
-from engine.interpreter.instance import Instance
-from engine.interpreter.mappings import local_variables
-from engine.interpreter.scopes import deep_copy
-from engine.interpreter.spiffworkflow import Token
-from engine.ports import BpmnError
+from saanphaen.engine.interpreter.contract import StepFailed, Variables, Wait, WaitKind
+from saanphaen.engine.interpreter.elements.node import WorkNode
+from saanphaen.engine.interpreter.elements.throwing import throw_error
+from saanphaen.engine.interpreter.expressions import required_text, whole_number
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.mappings import local_variables
+from saanphaen.engine.interpreter.scopes import deep_copy
+from saanphaen.engine.interpreter.spiffworkflow import Token
+from saanphaen.engine.ports import BpmnError
 
 
 class ServiceTask(WorkNode):

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing_extensions import override
 
-from engine.interpreter.elements.join import Join
-from engine.interpreter.elements.node import RoutingNode
-from engine.interpreter.spiffworkflow import Token
+from saanphaen.engine.interpreter.elements.join import Join
+from saanphaen.engine.interpreter.elements.node import RoutingNode
+from saanphaen.engine.interpreter.spiffworkflow import Token
 
 _NAME_SUFFIX = ">"  # appended to the activity's ID to name this node; not valid in an XML ID
 

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing_extensions import override
 
-from engine.interpreter.elements.node import WorkNode
-from engine.interpreter.expressions import evaluate
-from engine.interpreter.instance import Instance
-from engine.interpreter.mappings import ensure_own_scope
-from engine.interpreter.spiffworkflow import STARTED, ScopeWorkflow, Token
+from saanphaen.engine.interpreter.elements.node import WorkNode
+from saanphaen.engine.interpreter.expressions import evaluate
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.mappings import ensure_own_scope
+from saanphaen.engine.interpreter.spiffworkflow import STARTED, ScopeWorkflow, Token
 
 
 class SubProcess(WorkNode):

@@ -6,10 +6,10 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.interpreter.contract import ElementLeft, EndKind
-from engine.interpreter.elements.node import WorkNode
-from engine.interpreter.instance import Instance
-from engine.interpreter.spiffworkflow import Token
+from saanphaen.engine.interpreter.contract import ElementLeft, EndKind
+from saanphaen.engine.interpreter.elements.node import WorkNode
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.spiffworkflow import Token
 
 
 class TerminateEvent(WorkNode):

@@ -11,24 +11,24 @@ from typing import Any, Final
 
 from typing_extensions import override
 
-from engine.bpmn.model import Element, EventDefinition, EventKind
-from engine.interpreter.compensation import find_transaction_token
-from engine.interpreter.contract import ElementLeft
-from engine.interpreter.elements.cancel_event import CancelEvent
-from engine.interpreter.elements.compensation_event import CompensationTrigger
-from engine.interpreter.elements.node import WorkNode
-from engine.interpreter.elements.terminate_event import end_scope
-from engine.interpreter.elements.throwing import (
+from saanphaen.engine.bpmn.model import Element, EventDefinition, EventKind
+from saanphaen.engine.interpreter.compensation import find_transaction_token
+from saanphaen.engine.interpreter.contract import ElementLeft
+from saanphaen.engine.interpreter.elements.cancel_event import CancelEvent
+from saanphaen.engine.interpreter.elements.compensation_event import CompensationTrigger
+from saanphaen.engine.interpreter.elements.node import WorkNode
+from saanphaen.engine.interpreter.elements.terminate_event import end_scope
+from saanphaen.engine.interpreter.elements.throwing import (
     broadcast,
     end_with_error,
     escalate,
     publish,
     register_interrupted_scope,
 )
-from engine.interpreter.expressions import required_text
-from engine.interpreter.instance import Instance
-from engine.interpreter.scopes import deep_copy
-from engine.interpreter.spiffworkflow import ScopeSpec, Token
+from saanphaen.engine.interpreter.expressions import required_text
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.scopes import deep_copy
+from saanphaen.engine.interpreter.spiffworkflow import ScopeSpec, Token
 
 # An element with several events throws them in this order, so that no event prevents a later one. Compensation is
 # awaited before the rest are thrown.

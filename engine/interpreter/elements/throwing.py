@@ -11,9 +11,9 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any, TypeVar
 
-from engine.bpmn.model import EventDefinition, EventKind, Message
-from engine.interpreter.compensation import is_reopened
-from engine.interpreter.contract import (
+from saanphaen.engine.bpmn.model import EventDefinition, EventKind, Message
+from saanphaen.engine.interpreter.compensation import is_reopened
+from saanphaen.engine.interpreter.contract import (
     EndKind,
     ErrorUncaught,
     EscalationUncaught,
@@ -23,14 +23,20 @@ from engine.interpreter.contract import (
     Variables,
     WaitKind,
 )
-from engine.interpreter.elements.boundary_event import BoundaryEvent
-from engine.interpreter.elements.event_sub_process import ScopeListener, find_scope_listeners
-from engine.interpreter.elements.listening import EventPart, ListeningNode
-from engine.interpreter.elements.repeated_activity import RepeatedActivity
-from engine.interpreter.expressions import EXPRESSION_ERROR, evaluate, explain_null, optional_text, required_text
-from engine.interpreter.instance import Instance
-from engine.interpreter.scopes import Scope, deep_copy
-from engine.interpreter.spiffworkflow import Token
+from saanphaen.engine.interpreter.elements.boundary_event import BoundaryEvent
+from saanphaen.engine.interpreter.elements.event_sub_process import ScopeListener, find_scope_listeners
+from saanphaen.engine.interpreter.elements.listening import EventPart, ListeningNode
+from saanphaen.engine.interpreter.elements.repeated_activity import RepeatedActivity
+from saanphaen.engine.interpreter.expressions import (
+    EXPRESSION_ERROR,
+    evaluate,
+    explain_null,
+    optional_text,
+    required_text,
+)
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.scopes import Scope, deep_copy
+from saanphaen.engine.interpreter.spiffworkflow import Token
 
 _Catching = TypeVar("_Catching", bound=ListeningNode)
 

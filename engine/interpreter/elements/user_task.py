@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from typing_extensions import override
 
-from engine.bpmn.model import UserTaskSettings
-from engine.interpreter.assignment import Assignment
-from engine.interpreter.contract import Wait, WaitKind
-from engine.interpreter.elements.node import RoutingNode
-from engine.interpreter.expressions import evaluate, optional_text, whole_number
-from engine.interpreter.instance import Instance
-from engine.interpreter.mappings import local_variables
-from engine.interpreter.spiffworkflow import STARTED, Token
+from saanphaen.engine.bpmn.model import UserTaskSettings
+from saanphaen.engine.interpreter.assignment import Assignment
+from saanphaen.engine.interpreter.contract import Wait, WaitKind
+from saanphaen.engine.interpreter.elements.node import RoutingNode
+from saanphaen.engine.interpreter.expressions import evaluate, optional_text, whole_number
+from saanphaen.engine.interpreter.instance import Instance
+from saanphaen.engine.interpreter.mappings import local_variables
+from saanphaen.engine.interpreter.spiffworkflow import STARTED, Token
 
 _NO_SETTINGS = UserTaskSettings()
 

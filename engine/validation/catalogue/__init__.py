@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Final
 
-from engine.bpmn.rules import READER_RULES
-from engine.decisions import DECISION_RULES
-from engine.problems import Rule
-from engine.validation.catalogue import bundle, refused, scopes, settings, structure
+from saanphaen.engine.bpmn.rules import READER_RULES
+from saanphaen.engine.decisions import DECISION_RULES
+from saanphaen.engine.problems import Rule
+from saanphaen.engine.validation.catalogue import bundle, refused, scopes, settings, structure
 
 GATE_RULES: Final = {
     rule.code: rule

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from engine.problems import Rule, Severity
+from saanphaen.engine.problems import Rule, Severity
 
 _WARNING: Final = Severity.WARNING
 

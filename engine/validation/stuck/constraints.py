@@ -17,13 +17,13 @@ from functools import lru_cache
 from itertools import permutations
 from typing import Final
 
-from engine.feel import FeelError
-from engine.feel.compiler import compile_tree
-from engine.feel.environment import Evaluation
-from engine.feel.tree import Node, walk_nodes
-from engine.feel.values import Value
-from engine.validation.condition_cases import ConditionOperands, Undecided, combinations, is_variable
-from engine.validation.stuck.symbols import ANY_TIME, Symbol, SymbolOrigin, reads_clock, symbols_in
+from saanphaen.engine.feel import FeelError
+from saanphaen.engine.feel.compiler import compile_tree
+from saanphaen.engine.feel.environment import Evaluation
+from saanphaen.engine.feel.tree import Node, walk_nodes
+from saanphaen.engine.feel.values import Value
+from saanphaen.engine.validation.condition_cases import ConditionOperands, Undecided, combinations, is_variable
+from saanphaen.engine.validation.stuck.symbols import ANY_TIME, Symbol, SymbolOrigin, reads_clock, symbols_in
 
 _MAX_CASES: Final = 256
 

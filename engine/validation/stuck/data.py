@@ -11,9 +11,9 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
 
-from engine.feel.tree import Conjunction, Literal, Name, Node
-from engine.validation.stuck.constraints import constrained_symbols, related_constraints, solve_constraints
-from engine.validation.stuck.symbols import (
+from saanphaen.engine.feel.tree import Conjunction, Literal, Name, Node
+from saanphaen.engine.validation.stuck.constraints import constrained_symbols, related_constraints, solve_constraints
+from saanphaen.engine.validation.stuck.symbols import (
     Symbol,
     SymbolOrigin,
     external_symbol,

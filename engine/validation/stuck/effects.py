@@ -16,13 +16,13 @@ from functools import lru_cache
 from itertools import islice
 from typing import Final
 
-from engine.bpmn.walks import walk_from
-from engine.feel.tree import Call, Comparison, Context, Disjunction, If, Literal, Name, Node, walk_nodes
-from engine.validation.reachability import entry_element_ids
-from engine.validation.stuck.constraints import constrained_symbols, related_constraints
-from engine.validation.stuck.data import PathData, branch_on_conditions
-from engine.validation.stuck.steps import Assignment, Graph, Step, root_variable
-from engine.validation.stuck.symbols import (
+from saanphaen.engine.bpmn.walks import walk_from
+from saanphaen.engine.feel.tree import Call, Comparison, Context, Disjunction, If, Literal, Name, Node, walk_nodes
+from saanphaen.engine.validation.reachability import entry_element_ids
+from saanphaen.engine.validation.stuck.constraints import constrained_symbols, related_constraints
+from saanphaen.engine.validation.stuck.data import PathData, branch_on_conditions
+from saanphaen.engine.validation.stuck.steps import Assignment, Graph, Step, root_variable
+from saanphaen.engine.validation.stuck.symbols import (
     BOOLEAN_NODE_TYPES,
     NULL,
     OTHER_MEMBERS_KEY,

@@ -12,17 +12,17 @@ from functools import lru_cache
 from itertools import islice
 from typing import Final
 
-from engine.bpmn.model import ElementKind, Process
-from engine.bpmn.walks import walk_from
-from engine.problems import PathStep
-from engine.validation.stuck.data import PathData
-from engine.validation.stuck.effects import MAX_BRANCHES, StepEffects, drop_dead_variables
-from engine.validation.stuck.findings import describe_path
-from engine.validation.stuck.liveness import Liveness
-from engine.validation.stuck.moves import ProcessScope
-from engine.validation.stuck.routing import without_tokens
-from engine.validation.stuck.states import Fault, Move, State, Token, Visit
-from engine.validation.stuck.steps import Graph, ProcessSource, Step
+from saanphaen.engine.bpmn.model import ElementKind, Process
+from saanphaen.engine.bpmn.walks import walk_from
+from saanphaen.engine.problems import PathStep
+from saanphaen.engine.validation.stuck.data import PathData
+from saanphaen.engine.validation.stuck.effects import MAX_BRANCHES, StepEffects, drop_dead_variables
+from saanphaen.engine.validation.stuck.findings import describe_path
+from saanphaen.engine.validation.stuck.liveness import Liveness
+from saanphaen.engine.validation.stuck.moves import ProcessScope
+from saanphaen.engine.validation.stuck.routing import without_tokens
+from saanphaen.engine.validation.stuck.states import Fault, Move, State, Token, Visit
+from saanphaen.engine.validation.stuck.steps import Graph, ProcessSource, Step
 
 _MAX_STATES: Final = 4_000
 _MAX_HELD: Final = 2

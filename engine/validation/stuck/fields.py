@@ -12,9 +12,9 @@ from dataclasses import dataclass, replace
 from decimal import Decimal
 from typing import Any
 
-from engine.bpmn.model import Expression
-from engine.feel.tree import Literal, Node
-from engine.validation.stuck.symbols import UNKNOWN, Symbol, SymbolOrigin, parse_expression
+from saanphaen.engine.bpmn.model import Expression
+from saanphaen.engine.feel.tree import Literal, Node
+from saanphaen.engine.validation.stuck.symbols import UNKNOWN, Symbol, SymbolOrigin, parse_expression
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,16 +10,16 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import asdict, dataclass, replace
 from functools import lru_cache
 
-from engine.bpmn.model import ElementKind
-from engine.feel.tree import In, ListLiteral, Literal, Node, Quantified
-from engine.problems import PathAnswer, PathStep, Problem, Severity, StuckProblem
-from engine.validation.catalogue.structure import JOIN_NEVER_FIRES
-from engine.validation.condition_cases import OTHER_TEXT, is_variable, variable_path_text
-from engine.validation.stuck.constraints import related_constraints, solve_constraints
-from engine.validation.stuck.search import StateSpaceSearch
-from engine.validation.stuck.states import Fault, Visit
-from engine.validation.stuck.steps import ProcessSource, Step
-from engine.validation.stuck.symbols import symbols_in
+from saanphaen.engine.bpmn.model import ElementKind
+from saanphaen.engine.feel.tree import In, ListLiteral, Literal, Node, Quantified
+from saanphaen.engine.problems import PathAnswer, PathStep, Problem, Severity, StuckProblem
+from saanphaen.engine.validation.catalogue.structure import JOIN_NEVER_FIRES
+from saanphaen.engine.validation.condition_cases import OTHER_TEXT, is_variable, variable_path_text
+from saanphaen.engine.validation.stuck.constraints import related_constraints, solve_constraints
+from saanphaen.engine.validation.stuck.search import StateSpaceSearch
+from saanphaen.engine.validation.stuck.states import Fault, Visit
+from saanphaen.engine.validation.stuck.steps import ProcessSource, Step
+from saanphaen.engine.validation.stuck.symbols import symbols_in
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable
 
-from engine.bpmn.walks import walk_from
-from engine.validation.stuck.steps import Graph, Step, root_variable
-from engine.validation.stuck.symbols import variables_in
+from saanphaen.engine.bpmn.walks import walk_from
+from saanphaen.engine.validation.stuck.steps import Graph, Step, root_variable
+from saanphaen.engine.validation.stuck.symbols import variables_in
 
 
 class Liveness:

@@ -15,21 +15,21 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Final
 
-from engine.bpmn.model import ElementKind, EventDefinition, EventKind
-from engine.bpmn.starts import begins_alone
-from engine.validation.catalogue.structure import CANNOT_END
-from engine.validation.stuck.data import PathData, branch_on_conditions
-from engine.validation.stuck.effects import StepEffects, with_unknown_values, without_saved_variables
-from engine.validation.stuck.liveness import Liveness
-from engine.validation.stuck.routing import (
+from saanphaen.engine.bpmn.model import ElementKind, EventDefinition, EventKind
+from saanphaen.engine.bpmn.starts import begins_alone
+from saanphaen.engine.validation.catalogue.structure import CANNOT_END
+from saanphaen.engine.validation.stuck.data import PathData, branch_on_conditions
+from saanphaen.engine.validation.stuck.effects import StepEffects, with_unknown_values, without_saved_variables
+from saanphaen.engine.validation.stuck.liveness import Liveness
+from saanphaen.engine.validation.stuck.routing import (
     dead_join_fault,
     departure_moves,
     is_dead_join,
     tokens_after_join,
     without_tokens,
 )
-from engine.validation.stuck.states import Fault, Move, State, Thrown, Token, Visit, ending_move
-from engine.validation.stuck.steps import THROWN_EVENT_KINDS, Graph, Step
+from saanphaen.engine.validation.stuck.states import Fault, Move, State, Thrown, Token, Visit, ending_move
+from saanphaen.engine.validation.stuck.steps import THROWN_EVENT_KINDS, Graph, Step
 
 _MAX_RACING: Final = 4  # tokens whose order is varied because each of them can end the scope
 

@@ -10,16 +10,16 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from engine.bpmn.model import ElementKind
-from engine.feel.json_values import format_literal
-from engine.feel.tree import Literal, Node, walk_nodes
-from engine.validation.catalogue.structure import CASE_MISSING, JOIN_NEVER_FIRES
-from engine.validation.condition_cases import OTHER_TEXT, is_variable, variable_path_text
-from engine.validation.stuck.constraints import Solution, related_constraints, solve_constraints
-from engine.validation.stuck.data import Branch, PathData, branch_on_conditions
-from engine.validation.stuck.states import Fault, Move, State, Token, Visit, ending_move
-from engine.validation.stuck.steps import Graph, Step
-from engine.validation.stuck.symbols import UNKNOWN, Symbol, SymbolOrigin
+from saanphaen.engine.bpmn.model import ElementKind
+from saanphaen.engine.feel.json_values import format_literal
+from saanphaen.engine.feel.tree import Literal, Node, walk_nodes
+from saanphaen.engine.validation.catalogue.structure import CASE_MISSING, JOIN_NEVER_FIRES
+from saanphaen.engine.validation.condition_cases import OTHER_TEXT, is_variable, variable_path_text
+from saanphaen.engine.validation.stuck.constraints import Solution, related_constraints, solve_constraints
+from saanphaen.engine.validation.stuck.data import Branch, PathData, branch_on_conditions
+from saanphaen.engine.validation.stuck.states import Fault, Move, State, Token, Visit, ending_move
+from saanphaen.engine.validation.stuck.steps import Graph, Step
+from saanphaen.engine.validation.stuck.symbols import UNKNOWN, Symbol, SymbolOrigin
 
 
 def departure_moves(step: Step, state: State) -> Iterator[Move]:

@@ -20,18 +20,18 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 from typing import Final
 
-from engine.bpmn.model import ElementKind
-from engine.bpmn.walks import walk_from
-from engine.validation.catalogue.structure import CANNOT_END
-from engine.validation.reachability import entry_element_ids
-from engine.validation.stuck.data import PathData
-from engine.validation.stuck.effects import MAX_BRANCHES, StepEffects, drop_dead_variables
-from engine.validation.stuck.liveness import Liveness
-from engine.validation.stuck.moves import ProcessScope
-from engine.validation.stuck.routing import dead_join_fault, without_tokens
-from engine.validation.stuck.states import Fault, Move, State, Token, Visit, ending_move
-from engine.validation.stuck.steps import Graph, ProcessSource, Step
-from engine.validation.stuck.symbols import reads_clock
+from saanphaen.engine.bpmn.model import ElementKind
+from saanphaen.engine.bpmn.walks import walk_from
+from saanphaen.engine.validation.catalogue.structure import CANNOT_END
+from saanphaen.engine.validation.reachability import entry_element_ids
+from saanphaen.engine.validation.stuck.data import PathData
+from saanphaen.engine.validation.stuck.effects import MAX_BRANCHES, StepEffects, drop_dead_variables
+from saanphaen.engine.validation.stuck.liveness import Liveness
+from saanphaen.engine.validation.stuck.moves import ProcessScope
+from saanphaen.engine.validation.stuck.routing import dead_join_fault, without_tokens
+from saanphaen.engine.validation.stuck.states import Fault, Move, State, Token, Visit, ending_move
+from saanphaen.engine.validation.stuck.steps import Graph, ProcessSource, Step
+from saanphaen.engine.validation.stuck.symbols import reads_clock
 
 MAX_MOVES: Final = 20_000
 _TOKENS_PER_MOVE: Final = 16  # This many tokens in a state cost about as much as one more move.

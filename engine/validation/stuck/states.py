@@ -8,11 +8,11 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from engine.bpmn.model import EventKind
-from engine.feel.tree import Node
-from engine.problems import Rule
-from engine.validation.stuck.data import ChosenOption, PathData
-from engine.validation.stuck.steps import Step
+from saanphaen.engine.bpmn.model import EventKind
+from saanphaen.engine.feel.tree import Node
+from saanphaen.engine.problems import Rule
+from saanphaen.engine.validation.stuck.data import ChosenOption, PathData
+from saanphaen.engine.validation.stuck.steps import Step
 
 
 class Token(NamedTuple):

@@ -12,17 +12,17 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Final
 
-from engine.bpmn.links import link_targets
-from engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, Process
-from engine.bpmn.starts import awaited_events
-from engine.bpmn.walks import walk_from
-from engine.feel.tree import Node
-from engine.validation.coverage import Forms
-from engine.validation.dead_joins import check_dead_joins
-from engine.validation.reachability import entry_element_ids
-from engine.validation.report import ProblemCollector
-from engine.validation.stuck.fields import SymbolicField, symbolic_fields
-from engine.validation.stuck.symbols import TRUE, Symbol, parse_condition, parse_expression, variables_in
+from saanphaen.engine.bpmn.links import link_targets
+from saanphaen.engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, Process
+from saanphaen.engine.bpmn.starts import awaited_events
+from saanphaen.engine.bpmn.walks import walk_from
+from saanphaen.engine.feel.tree import Node
+from saanphaen.engine.validation.coverage import Forms
+from saanphaen.engine.validation.dead_joins import check_dead_joins
+from saanphaen.engine.validation.reachability import entry_element_ids
+from saanphaen.engine.validation.report import ProblemCollector
+from saanphaen.engine.validation.stuck.fields import SymbolicField, symbolic_fields
+from saanphaen.engine.validation.stuck.symbols import TRUE, Symbol, parse_condition, parse_expression, variables_in
 
 # A target variable, and the expression that it is set to.
 Assignment = tuple[str, Node]

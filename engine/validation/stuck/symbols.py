@@ -15,13 +15,13 @@ from typing import Any, Final
 
 from typing_extensions import override
 
-from engine.bpmn.model import Expression
-from engine.feel import FeelError, compile_expression, tree
-from engine.feel.builtins import BUILTINS
-from engine.feel.compiler import compile_tree
-from engine.feel.environment import Evaluation
-from engine.feel.free_names import SPECIAL_FORMS, free_names, read_names
-from engine.feel.tree import Literal, Name, Node
+from saanphaen.engine.bpmn.model import Expression
+from saanphaen.engine.feel import FeelError, compile_expression, tree
+from saanphaen.engine.feel.builtins import BUILTINS
+from saanphaen.engine.feel.compiler import compile_tree
+from saanphaen.engine.feel.environment import Evaluation
+from saanphaen.engine.feel.free_names import SPECIAL_FORMS, free_names, read_names
+from saanphaen.engine.feel.tree import Literal, Name, Node
 
 NULL: Final = Literal(None)
 TRUE: Final = Literal(value=True)

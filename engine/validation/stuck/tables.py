@@ -10,12 +10,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Final
 
-from engine.bpmn.model import Expression
-from engine.decisions.grid import DecisionGrids, Grid, GridRule
-from engine.errors import DeploymentRejected
-from engine.feel import FeelError, compile_unary_tests
-from engine.feel.tree import Conjunction, Context, If, In, Node, Tests
-from engine.validation.stuck.symbols import TRUE, UNKNOWN, negated, parse_expression
+from saanphaen.engine.bpmn.model import Expression
+from saanphaen.engine.decisions.grid import DecisionGrids, Grid, GridRule
+from saanphaen.engine.errors import DeploymentRejected
+from saanphaen.engine.feel import FeelError, compile_unary_tests
+from saanphaen.engine.feel.tree import Conjunction, Context, If, In, Node, Tests
+from saanphaen.engine.validation.stuck.symbols import TRUE, UNKNOWN, negated, parse_expression
 
 _SINGLE_HIT: Final = frozenset({"UNIQUE", "FIRST", "ANY"})
 

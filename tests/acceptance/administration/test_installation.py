@@ -19,7 +19,13 @@ import pytest
 from openpyxl import Workbook
 from sqlalchemy import select
 
-from engine import ProcessEngine, SystemClock
+from saanphaen.engine import ProcessEngine, SystemClock
+from saanphaen.web.core.config.settings_file import read_file
+from saanphaen.workflows import install
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.organization.positions.appointments import record_departure
+from saanphaen.workflows.organization.positions.capacities import holders_of
+from saanphaen.workflows.organization.positions.successions import appoint_successor
 from tests.acceptance.administration.installation import (
     ROOT,
     Installation,
@@ -31,12 +37,6 @@ from tests.soak.harness.site import wait_for
 from tests.support.clock import ManualClock
 from tests.support.servers.smtp_process import SmtpProcess, running_smtp_server
 from tests.support.speedups.sampling import IN_FULL
-from web.core.config.settings_file import read_file
-from workflows import install
-from workflows.organization.models import Person
-from workflows.organization.positions.appointments import record_departure
-from workflows.organization.positions.capacities import holders_of
-from workflows.organization.positions.successions import appoint_successor
 
 # On a machine that is busy; alone it takes a minute.
 pytestmark = [pytest.mark.timeout(1_200), pytest.mark.usefixtures("warm_starts")]

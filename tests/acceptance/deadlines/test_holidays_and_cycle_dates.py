@@ -9,11 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from engine import Actor
-from tests.acceptance.conftest import begun_story
-from tests.acceptance.story import NESDC, Story
-from tests.support.engine.bpmn import process
-from workflows.core.calendar import (
+from saanphaen.engine import Actor
+from saanphaen.workflows.core.calendar import (
     CalendarChange,
     DueDates,
     HolidayKind,
@@ -22,12 +19,15 @@ from workflows.core.calendar import (
     day_of,
     read_calendar,
 )
-from workflows.deadlines.due_dates import DeadlineListener, DeadlineView, find_deadline
-from workflows.deadlines.recalculation import announce
-from workflows.install import prepare, recounting
-from workflows.organization.structure.calendar_areas import areas_of
-from workflows.plans.commands import reissue_due
-from workflows.plans.schedule.cycles import find_cycle_due, get_cycle
+from saanphaen.workflows.deadlines.due_dates import DeadlineListener, DeadlineView, find_deadline
+from saanphaen.workflows.deadlines.recalculation import announce
+from saanphaen.workflows.install import prepare, recounting
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.plans.commands import reissue_due
+from saanphaen.workflows.plans.schedule.cycles import find_cycle_due, get_cycle
+from tests.acceptance.conftest import begun_story
+from tests.acceptance.story import NESDC, Story
+from tests.support.engine.bpmn import process
 
 
 class Office:

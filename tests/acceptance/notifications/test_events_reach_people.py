@@ -9,6 +9,17 @@ from pathlib import Path
 
 import pytest
 
+from saanphaen.web.core.encryption import cipher_for_settings
+from saanphaen.web.notifications.delivery.channels import transports_of
+from saanphaen.web.notifications.delivery.http_transports import new_webhook_secret
+from saanphaen.web.notifications.delivery.worker import Courier
+from saanphaen.workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
+from saanphaen.workflows.notifications.delivery.dispatch import lease_due_parcels, mark_sent
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import NotificationMessage
+from saanphaen.workflows.notifications.preference_commands import add_address, save_preferences
+from saanphaen.workflows.notifications.preferences import NotificationPreferences, QuietHours
+from saanphaen.workflows.organization.models import Person
 from tests.acceptance.story import LETTER, MEETING
 from tests.support.notifications.sending import SITE
 from tests.support.participation.answers import single_form_consultation
@@ -17,17 +28,6 @@ from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import Product
 from tests.support.servers.http_receiver_process import Receiver, receiver
 from tests.support.servers.web_push import Subscriber, write_push_key
-from web.core.encryption import cipher_for_settings
-from web.notifications.delivery.channels import transports_of
-from web.notifications.delivery.http_transports import new_webhook_secret
-from web.notifications.delivery.worker import Courier
-from workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
-from workflows.notifications.delivery.dispatch import lease_due_parcels, mark_sent
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import NotificationMessage
-from workflows.notifications.preference_commands import add_address, save_preferences
-from workflows.notifications.preferences import NotificationPreferences, QuietHours
-from workflows.organization.models import Person
 
 __all__ = ["story"]
 

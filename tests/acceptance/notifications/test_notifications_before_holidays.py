@@ -9,13 +9,13 @@ from pathlib import Path
 import pytest
 from sqlalchemy import select
 
+from saanphaen.web.notifications.delivery.channels import transports_of
+from saanphaen.web.notifications.delivery.worker import Courier
+from saanphaen.workflows.core.calendar import BANGKOK
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.organization.models import Person
 from tests.support.product import Product
 from tests.support.servers.smtp_process import SmtpProcess, running_smtp_server
-from web.notifications.delivery.channels import transports_of
-from web.notifications.delivery.worker import Courier
-from workflows.core.calendar import BANGKOK
-from workflows.notifications.channels import Channel
-from workflows.organization.models import Person
 
 SITE = "https://plans.example.go.th"
 LAMPANG = "province_strategy@TH-52"

@@ -10,7 +10,19 @@ from dataclasses import replace
 import pytest
 from lxml import html
 
-from engine import SYSTEM, NotAuthorized, RepairAct, RepairStep, downgrade, open_database, upgrade
+from saanphaen.engine import SYSTEM, NotAuthorized, RepairAct, RepairStep, downgrade, open_database, upgrade
+from saanphaen.web.core.task_forms.schema_reader import parse_form
+from saanphaen.web.core.task_forms.translation import translated_form
+from saanphaen.workflows.core.calendar import end_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.participation.documents.opinion_answers import build_answers_sheet
+from saanphaen.workflows.participation.opinions.closing_orders import RecordClosingOrder
+from saanphaen.workflows.participation.opinions.early_closing import ClosingOrder, shorten_comment_period
+from saanphaen.workflows.participation.opinions.errors import OpinionsUnanswered, WindowClosed, WindowOpen
+from saanphaen.workflows.participation.opinions.public_queries import early_closings, find_plan, public_unit
+from saanphaen.workflows.participation.opinions.rounds import get_round
+from saanphaen.workflows.plans.paper_records.errors import WetSignaturesOff
 from tests.acceptance.story import A_PDF, LETTER, MEETING
 from tests.support.participation.answers import consultation_without_answering
 from tests.support.participation.comment_period import wait_for_closing
@@ -28,18 +40,6 @@ from tests.support.plans.paper_records import ADOPTED, LoneOffice
 from tests.support.processes.diagram_edits import deploy_without_contracts
 from tests.support.processes.protected_decisions import Station
 from tests.support.processes.skipped_steps import BOB
-from web.core.task_forms.schema_reader import parse_form
-from web.core.task_forms.translation import translated_form
-from workflows.core.calendar import end_of
-from workflows.core.errors import DomainError
-from workflows.organization.approvals.models import ApprovalRequest
-from workflows.participation.documents.opinion_answers import build_answers_sheet
-from workflows.participation.opinions.closing_orders import RecordClosingOrder
-from workflows.participation.opinions.early_closing import ClosingOrder, shorten_comment_period
-from workflows.participation.opinions.errors import OpinionsUnanswered, WindowClosed, WindowOpen
-from workflows.participation.opinions.public_queries import early_closings, find_plan, public_unit
-from workflows.participation.opinions.rounds import get_round
-from workflows.plans.paper_records.errors import WetSignaturesOff
 
 ADVERTISED = dt.date(2026, 12, 9)
 ORDER = ClosingOrder(dt.date(2026, 12, 1), "2145/2569", "ต้องส่งแผน<b>เร็วขึ้น")
@@ -227,7 +227,7 @@ def test_a_round_that_an_earlier_release_closed_early_says_so_until_it_is_reopen
         get_round(uow.session, office.key).consultation.window_closes_at = uow.now
     database = open_database(database_url)
     downgrade(database, BEFORE_SHORTENINGS)
-    upgrade(database)
+    upgrade(database, engine_only=False)
     database.dispose()
 
     assert closings(office) == [(ADVERTISED, ADOPTED, None, None, "", False)]

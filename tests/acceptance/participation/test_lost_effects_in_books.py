@@ -5,7 +5,18 @@ import io
 import pytest
 from sqlalchemy import delete
 
-from engine import RepairRefused
+from saanphaen.engine import RepairRefused
+from saanphaen.workflows.participation.opinions.answers.effects import add_effect
+from saanphaen.workflows.participation.opinions.answers.lost_effects import explain_losses
+from saanphaen.workflows.participation.opinions.answers.report import answer_rows
+from saanphaen.workflows.participation.opinions.errors import EffectsLost
+from saanphaen.workflows.participation.opinions.models import LossReason
+from saanphaen.workflows.participation.opinions.rounds import get_round
+from saanphaen.workflows.plans.commands import attach_file
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.models import Effect
+from saanphaen.workflows.plans.states import FileRole
 from tests.acceptance.story import A_PDF, MEETING
 from tests.support.participation.answers import answer_all
 from tests.support.participation.consultation_steps import (
@@ -18,17 +29,6 @@ from tests.support.participation.consultation_steps import (
     to_the_announcement,
 )
 from tests.support.processes.skipped_steps import leave_out
-from workflows.participation.opinions.answers.effects import add_effect
-from workflows.participation.opinions.answers.lost_effects import explain_losses
-from workflows.participation.opinions.answers.report import answer_rows
-from workflows.participation.opinions.errors import EffectsLost
-from workflows.participation.opinions.models import LossReason
-from workflows.participation.opinions.rounds import get_round
-from workflows.plans.commands import attach_file
-from workflows.plans.content import commands
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.models import Effect
-from workflows.plans.states import FileRole
 
 
 def status(story, edition=None):

@@ -8,7 +8,27 @@ from contextlib import suppress
 import pytest
 from sqlalchemy import select, text
 
-from engine import DecidedByOthers, ObstacleCode, RepairAct, RepairPlan, RepairRefused, RepairStep, StateConflict
+from saanphaen.engine import (
+    DecidedByOthers,
+    ObstacleCode,
+    RepairAct,
+    RepairPlan,
+    RepairRefused,
+    RepairStep,
+    StateConflict,
+)
+from saanphaen.workflows.core.calendar import end_of
+from saanphaen.workflows.participation.opinions.errors import (
+    EffectsMissing,
+    OpinionsUnanswered,
+    RoundNotOpen,
+    WindowOpen,
+)
+from saanphaen.workflows.participation.opinions.process.waivers import waiver_of
+from saanphaen.workflows.participation.opinions.public_queries import skipped_consultation_steps
+from saanphaen.workflows.participation.opinions.rounds import get_round
+from saanphaen.workflows.plans.models import Opinion
+from saanphaen.workflows.plans.states import OpinionState
 from tests.acceptance.story import MEETING, Story
 from tests.soak.harness.site import wait_for
 from tests.support.participation.answers import (
@@ -34,13 +54,6 @@ from tests.support.plans.approval_steps import stuck
 from tests.support.processes.diagram_edits import deploy_without_contracts
 from tests.support.processes.protected_decisions import Station, deploy_again
 from tests.support.processes.skipped_steps import ANN, BOB, NO_QUORUM, leave_out
-from workflows.core.calendar import end_of
-from workflows.participation.opinions.errors import EffectsMissing, OpinionsUnanswered, RoundNotOpen, WindowOpen
-from workflows.participation.opinions.process.waivers import waiver_of
-from workflows.participation.opinions.public_queries import skipped_consultation_steps
-from workflows.participation.opinions.rounds import get_round
-from workflows.plans.models import Opinion
-from workflows.plans.states import OpinionState
 
 DECLINED = ("declined", "เกินกรอบงบประมาณ")
 

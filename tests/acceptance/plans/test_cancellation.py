@@ -7,18 +7,23 @@ from importlib import import_module
 import pytest
 from sqlalchemy import select, text, update
 
-from engine import NotAuthorized
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.organization.positions.capacities import Directory
+from saanphaen.workflows.organization.roles import CYCLE_MANAGER
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.errors import CancellationTooLate, ClusterInputSent, CycleRefused, NotCancellable
+from saanphaen.workflows.plans.models import Cycle, CycleDue, Document, PlanStep
+from saanphaen.workflows.plans.process.cancellation import (
+    cancel_cycle,
+    cancel_plan,
+    why_not_cancel_cycle,
+    why_not_cancel_plan,
+)
+from saanphaen.workflows.plans.process.join_open_cycle import join_cycle, proposed_dates, review_instance_id
+from saanphaen.workflows.plans.queries.board import board
+from saanphaen.workflows.plans.schedule.cycles import get_cycle
 from tests.acceptance.story import LETTER, MEETING, NESDC, UNITS
 from tests.support.plans.approval_steps import announce, approve, screen, stuck
-from workflows.organization.positions.capacities import Directory
-from workflows.organization.roles import CYCLE_MANAGER
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.errors import CancellationTooLate, ClusterInputSent, CycleRefused, NotCancellable
-from workflows.plans.models import Cycle, CycleDue, Document, PlanStep
-from workflows.plans.process.cancellation import cancel_cycle, cancel_plan, why_not_cancel_cycle, why_not_cancel_plan
-from workflows.plans.process.join_open_cycle import join_cycle, proposed_dates, review_instance_id
-from workflows.plans.queries.board import board
-from workflows.plans.schedule.cycles import get_cycle
 
 REASON = "เปิดผิดปี"
 
@@ -156,7 +161,7 @@ def test_the_upgrade_cancels_the_unfinished_plans_of_an_ended_cycle(story):
         uow.session.execute(update(Cycle).values(state="issued"))
         uow.session.execute(update(Document).filter_by(unit="TH-52").values(state="drafting"))
         uow.session.execute(update(PlanStep).values(discarded=False))
-        for statement in import_module("migrations.versions.20270101_1020_cancelled_plans").MARK_CANCELLED:
+        for statement in import_module("saanphaen.migrations.versions.20270101_1020_cancelled_plans").MARK_CANCELLED:
             uow.session.execute(text(statement))
 
     assert (cycle_state(story), story.document("TH-50").state) == ("cancelled", "unchanged")

@@ -6,10 +6,10 @@ import datetime as dt
 
 import pytest
 
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.errors import InputTooLate
+from saanphaen.workflows.plans.queries.registers import inputs_to
 from tests.acceptance.story import LETTER, MEETING, NESDC, Story
-from workflows.plans import commands
-from workflows.plans.errors import InputTooLate
-from workflows.plans.queries.registers import inputs_to
 
 INPUT = {"projects": "เส้นทางเชื่อมสองจังหวัด", "summary": "ประโยชน์ร่วม"}
 

@@ -7,17 +7,17 @@ import re
 
 from sqlalchemy import select, update
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import NotificationMessage
+from saanphaen.workflows.organization import geography
+from saanphaen.workflows.plans.models import CycleDue, PlanStep
 from tests.acceptance.story import LETTER, MEETING
 from tests.support.pages.inbox_rows import duplicate_inbox_rows, inbox_row_texts, strip_markup
 from tests.support.plans.plan_status import FARMS, GOVERNOR, HEAD, PLANNERS, news, part, story
 from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import NESDC
-from workflows.deadlines.due_dates.models import TaskDeadline
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import NotificationMessage
-from workflows.organization import geography
-from workflows.plans.models import CycleDue, PlanStep
 
 __all__ = ["story"]
 

@@ -8,24 +8,24 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
+from saanphaen.workflows.core.jobs.leases import LEASE
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.documents import book_jobs, print_data, print_orders
+from saanphaen.workflows.plans.documents.editable_forms import EditableFormRenderer, retry_forms
+from saanphaen.workflows.plans.documents.errors import NotPrinted, PapersNotReady, PapersSettled, PrintProblem
+from saanphaen.workflows.plans.documents.forms import BookFormat, Format
+from saanphaen.workflows.plans.documents.models import BookPrinting, GeneratedDocument, Printing, Template
+from saanphaen.workflows.plans.documents.queries import find_editions_by_code
+from saanphaen.workflows.plans.documents.render_job import FormRenderer
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.editions.required_files import missing_files_at_step, signing_step_for
+from saanphaen.workflows.plans.editions.submission_package import build_submission_package
+from saanphaen.workflows.plans.models import PlanFile
+from saanphaen.workflows.plans.signing.document_evidence import EDITION_DECIDED, EDITION_PRINTED
+from saanphaen.workflows.plans.states import FileRole
 from tests.acceptance.story import MEETING, Story
 from tests.support.plans.editions import LAMPANG, at_once, doing, edition
-from workflows.core.jobs.leases import LEASE
-from workflows.plans.content import commands
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.documents import book_jobs, print_data, print_orders
-from workflows.plans.documents.editable_forms import EditableFormRenderer, retry_forms
-from workflows.plans.documents.errors import NotPrinted, PapersNotReady, PapersSettled, PrintProblem
-from workflows.plans.documents.forms import BookFormat, Format
-from workflows.plans.documents.models import BookPrinting, GeneratedDocument, Printing, Template
-from workflows.plans.documents.queries import find_editions_by_code
-from workflows.plans.documents.render_job import FormRenderer
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.editions.required_files import missing_files_at_step, signing_step_for
-from workflows.plans.editions.submission_package import build_submission_package
-from workflows.plans.models import PlanFile
-from workflows.plans.signing.document_evidence import EDITION_DECIDED, EDITION_PRINTED
-from workflows.plans.states import FileRole
 
 
 def sent_on(story: Story) -> None:

@@ -7,16 +7,16 @@ import io
 
 import pytest
 
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.editions import lifecycle
+from saanphaen.workflows.plans.editions.submission_package import plan_level_files
+from saanphaen.workflows.plans.errors import EditionFrozen
+from saanphaen.workflows.plans.queries import list_plan_submissions, plan_page
+from saanphaen.workflows.plans.review import corrections
+from saanphaen.workflows.plans.states import FileRole
 from tests.acceptance.story import A_PDF, LETTER, Story
 from tests.support.administration.audit import exported
 from tests.support.plans.editions import LAMPANG, PLANNER, document, edition
-from workflows.plans import commands
-from workflows.plans.editions import lifecycle
-from workflows.plans.editions.submission_package import plan_level_files
-from workflows.plans.errors import EditionFrozen
-from workflows.plans.queries import list_plan_submissions, plan_page
-from workflows.plans.review import corrections
-from workflows.plans.states import FileRole
 
 BOOKS = {1: hashlib.sha256(A_PDF).hexdigest(), 2: hashlib.sha256(A_PDF + b"%mended\n").hexdigest()}
 

@@ -18,7 +18,43 @@ from pypdf import PdfReader
 from sqlalchemy import select, update
 from werkzeug.datastructures import FileStorage
 
-from engine import NotAuthorized
+from saanphaen.engine import NotAuthorized
+from saanphaen.web.plans.exchange import forms
+from saanphaen.web.plans.paper_records.letter_fields import scan_field
+from saanphaen.workflows.budget.action_plans.proposals.copy_projects import list_candidate_projects
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.richtext.blocks import Block, Run
+from saanphaen.workflows.data.releases.commands import withdraw
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.plans.commands import reissue_due
+from saanphaen.workflows.plans.content.checks.funding_findings import requested_by_partner
+from saanphaen.workflows.plans.content.models import Offer
+from saanphaen.workflows.plans.content.objects.annual_values import Evidence
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Issue, Project, Section
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Answer, Money, Party
+from saanphaen.workflows.plans.content.offers.answering import OfferReply, record_offer_answer
+from saanphaen.workflows.plans.content.offers.follow_up import ProposalsOfMovedPlans
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy, new_uid
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import (
+    ClusterInput,
+    Cycle,
+    FileRead,
+    IssuedFile,
+    PackageKind,
+    PaperRecord,
+    ReceivedFile,
+)
+from saanphaen.workflows.plans.models.exchange import MAX_EMAIL_ATTACHMENT_BYTES
+from saanphaen.workflows.plans.paper_records.exchange.calls import cut_off_day
+from saanphaen.workflows.plans.paper_records.exchange.errors import NothingToIssue
+from saanphaen.workflows.plans.paper_records.exchange.issuing import Dispatch, issue_file
+from saanphaen.workflows.plans.paper_records.task_letters import RecordClusterLetter, waiting_letter_task
+from saanphaen.workflows.plans.seals.errors import KeyWithdrawn
+from saanphaen.workflows.plans.seals.register import format_fingerprint
+from saanphaen.workflows.simulation.replay import plan_content
+from saanphaen.workflows.simulation.replay.sample_plans import Round
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.files.pdf_text import bare
 from tests.support.files.scanner_outage import scanner_outage
@@ -28,34 +64,6 @@ from tests.support.plans.exchange import Installation, connect, data_in, texts
 from tests.support.plans.live_blocks import cited_indicator, live, recorded
 from tests.support.plans.paper_records import ADOPTED, NAMES, LoneOffice, decided
 from tests.support.plans.seal_checks import countersigned, timestamped, with_validation_data
-from web.plans.exchange import forms
-from web.plans.paper_records.letter_fields import scan_field
-from workflows.budget.action_plans.proposals.copy_projects import list_candidate_projects
-from workflows.core.calendar import day_of
-from workflows.core.richtext.blocks import Block, Run
-from workflows.data.releases.commands import withdraw
-from workflows.organization.approvals.models import ApprovalRequest
-from workflows.plans.commands import reissue_due
-from workflows.plans.content.checks.funding_findings import requested_by_partner
-from workflows.plans.content.models import Offer
-from workflows.plans.content.objects.annual_values import Evidence
-from workflows.plans.content.objects.kinds import Activity, Issue, Project, Section
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Answer, Money, Party
-from workflows.plans.content.offers.answering import OfferReply, record_offer_answer
-from workflows.plans.content.offers.follow_up import ProposalsOfMovedPlans
-from workflows.plans.content.storage.working_copy import edit_working_copy, new_uid
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import ClusterInput, Cycle, FileRead, IssuedFile, PackageKind, PaperRecord, ReceivedFile
-from workflows.plans.models.exchange import MAX_EMAIL_ATTACHMENT_BYTES
-from workflows.plans.paper_records.exchange.calls import cut_off_day
-from workflows.plans.paper_records.exchange.errors import NothingToIssue
-from workflows.plans.paper_records.exchange.issuing import Dispatch, issue_file
-from workflows.plans.paper_records.task_letters import RecordClusterLetter, waiting_letter_task
-from workflows.plans.seals.errors import KeyWithdrawn
-from workflows.plans.seals.register import format_fingerprint
-from workflows.simulation.replay import plan_content
-from workflows.simulation.replay.sample_plans import Round
 
 OFFERS = "offers:NU1:0"
 NOTE = "ลดไฟป่าข้ามจังหวัด"

@@ -10,18 +10,18 @@ from pathlib import Path
 import pytest
 from typing_extensions import override
 
+from saanphaen.workflows import install
+from saanphaen.workflows.organization.bodies import DecisionBody
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import Cycle
+from saanphaen.workflows.plans.review.decisions import DecisionTarget, add_observation
+from saanphaen.workflows.plans.schedule.cycles import NewCycle
+from saanphaen.workflows.plans.states import CycleKind
 from tests.acceptance.story import A_PDF
 from tests.support.pages.form_users import FormUsers, Page, text_at_xpath
 from tests.support.product import NESDC, Product
 from tests.support.speedups.sampling import IN_FULL
-from workflows import install
-from workflows.organization.bodies import DecisionBody
-from workflows.plans import commands
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import Cycle
-from workflows.plans.review.decisions import DecisionTarget, add_observation
-from workflows.plans.schedule.cycles import NewCycle
-from workflows.plans.states import CycleKind
 
 CYCLE, NEXT_CYCLE = "FY2569-REV", "FY2570-REV"
 LATE, RETURNED, POSTPONED, REJECTED, UNCHANGED = "TH-50", "TH-51", "NU1", "TH-52", "TH-58"

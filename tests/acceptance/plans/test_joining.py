@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import pytest
 
+from saanphaen.workflows.plans.errors import CalendarRefused, CycleRefused
+from saanphaen.workflows.plans.process.join_open_cycle import join_cycle, proposed_dates
+from saanphaen.workflows.plans.schedule.cycles import get_cycle
+from saanphaen.workflows.plans.tracking.waiting_for import find_pending_steps
 from tests.acceptance.story import LETTER, MEETING, NESDC, UNITS, Story
 from tests.support.plans.approval_steps import announce, approve, screen
-from workflows.plans.errors import CalendarRefused, CycleRefused
-from workflows.plans.process.join_open_cycle import join_cycle, proposed_dates
-from workflows.plans.schedule.cycles import get_cycle
-from workflows.plans.tracking.waiting_for import find_pending_steps
 
 
 def join(story: Story, *units: str, calendar: object = None) -> None:

@@ -7,13 +7,13 @@ import datetime as dt
 import pytest
 from sqlalchemy import select
 
+from saanphaen.workflows.core.calendar import end_of
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.models import Cycle, Decision
+from saanphaen.workflows.plans.queries import board, observations
+from saanphaen.workflows.plans.queries.board import CellState
+from saanphaen.workflows.plans.states import CycleState, DocumentState
 from tests.acceptance.story import LETTER, NESDC, Story
-from workflows.core.calendar import end_of
-from workflows.plans import commands
-from workflows.plans.models import Cycle, Decision
-from workflows.plans.queries import board, observations
-from workflows.plans.queries.board import CellState
-from workflows.plans.states import CycleState, DocumentState
 
 
 def decisions(story: Story, unit: str) -> list[tuple[str, str, int | None]]:

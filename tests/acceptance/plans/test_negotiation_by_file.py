@@ -12,36 +12,36 @@ from itertools import product
 import pytest
 from sqlalchemy import select
 
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.offices import add_office
+from saanphaen.workflows.plans.content.models import ProposalTask
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Money
+from saanphaen.workflows.plans.content.offers.answering import OfferReply, possible_outcomes, record_offer_answer
+from saanphaen.workflows.plans.content.offers.events import Side
+from saanphaen.workflows.plans.content.offers.follow_up import acknowledge
+from saanphaen.workflows.plans.content.offers.marking import funder_to_mark, mark_funder
+from saanphaen.workflows.plans.content.offers.queries import find_offer_holder, offered_content
+from saanphaen.workflows.plans.content.offers.record import load_proposals
+from saanphaen.workflows.plans.content.offers.sending import offer_projects, withdraw
+from saanphaen.workflows.plans.content.queries import working_copy
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import IssuedFile, PackageKind
+from saanphaen.workflows.plans.paper_records.exchange.errors import AlreadyImported, NewerFileImported
+from saanphaen.workflows.plans.paper_records.exchange.importing import ImportSealedFile
+from saanphaen.workflows.plans.paper_records.exchange.issuing import Dispatch, issue_file
+from saanphaen.workflows.plans.paper_records.exchange.package import write_package
+from saanphaen.workflows.plans.paper_records.exchange.parsing import decode_package
+from saanphaen.workflows.plans.paper_records.exchange.unsent import offers_to_send
+from saanphaen.workflows.plans.paper_records.exchange.version_1 import as_version_1
+from saanphaen.workflows.processes.bindings.binding import stop_instance
 from tests.support.plans import seals
 from tests.support.plans.paper_records import ADOPTED, LoneOffice
 from tests.support.plans.proposals import propose_for_office
 from tests.support.plans.random_negotiations import RandomNegotiations
 from tests.support.speedups.sampling import rounds
-from workflows.organization.roles import UnitKind
-from workflows.organization.structure.offices import add_office
-from workflows.plans.content.models import ProposalTask
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Money
-from workflows.plans.content.offers.answering import OfferReply, possible_outcomes, record_offer_answer
-from workflows.plans.content.offers.events import Side
-from workflows.plans.content.offers.follow_up import acknowledge
-from workflows.plans.content.offers.marking import funder_to_mark, mark_funder
-from workflows.plans.content.offers.queries import find_offer_holder, offered_content
-from workflows.plans.content.offers.record import load_proposals
-from workflows.plans.content.offers.sending import offer_projects, withdraw
-from workflows.plans.content.queries import working_copy
-from workflows.plans.content.storage.working_copy import edit_working_copy
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import IssuedFile, PackageKind
-from workflows.plans.paper_records.exchange.errors import AlreadyImported, NewerFileImported
-from workflows.plans.paper_records.exchange.importing import ImportSealedFile
-from workflows.plans.paper_records.exchange.issuing import Dispatch, issue_file
-from workflows.plans.paper_records.exchange.package import write_package
-from workflows.plans.paper_records.exchange.parsing import decode_package
-from workflows.plans.paper_records.exchange.unsent import offers_to_send
-from workflows.plans.paper_records.exchange.version_1 import as_version_1
-from workflows.processes.bindings.binding import stop_instance
 
 UNITS = {Side.SENDER: "TH-52", Side.RECEIVER: "NU1"}
 OTHER = {Side.SENDER: Side.RECEIVER, Side.RECEIVER: Side.SENDER}

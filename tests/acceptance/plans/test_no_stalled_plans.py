@@ -9,18 +9,18 @@ from pathlib import Path
 import pytest
 from sqlalchemy import select
 
-from engine import Actor, Task
+from saanphaen.engine import Actor, Task
+from saanphaen.workflows.core.form_values import rows
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.process.join_open_cycle import join_cycle, proposed_dates
+from saanphaen.workflows.plans.review import agendas
+from saanphaen.workflows.plans.schedule.cycles import get_cycle
+from saanphaen.workflows.plans.states import FINAL_STATES, CycleState
+from saanphaen.workflows.plans.tracking.waiting_for import WaitKind, find_pending_steps
 from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
 from tests.acceptance.story import LETTER, MEETING, NESDC, UNITS, Story
 from tests.support.plans.approval_steps import stuck
 from tests.support.speedups.sampling import rounds
-from workflows.core.form_values import rows
-from workflows.plans.models import Cycle, Document
-from workflows.plans.process.join_open_cycle import join_cycle, proposed_dates
-from workflows.plans.review import agendas
-from workflows.plans.schedule.cycles import get_cycle
-from workflows.plans.states import FINAL_STATES, CycleState
-from workflows.plans.tracking.waiting_for import WaitKind, find_pending_steps
 
 LATE = ("NU1", "TH-52")
 """Those that join the cycle at some moment."""

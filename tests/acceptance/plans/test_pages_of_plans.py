@@ -4,10 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from engine import find_subjects
-from tests.acceptance.conftest import days_between
-from tests.acceptance.story import MEETING, Story
-from workflows.plans.queries import (
+from saanphaen.engine import find_subjects
+from saanphaen.workflows.plans.queries import (
     board,
     cycle_page,
     cycles,
@@ -16,8 +14,10 @@ from workflows.plans.queries import (
     plan_summaries,
     subjects,
 )
-from workflows.plans.queries.board import CellState
-from workflows.plans.queries.path import StageState
+from saanphaen.workflows.plans.queries.board import CellState
+from saanphaen.workflows.plans.queries.path import StageState
+from tests.acceptance.conftest import days_between
+from tests.acceptance.story import MEETING, Story
 
 
 def test_a_plan_page_says_where_it_stands_with_whom_and_what_comes_next(story: Story) -> None:

@@ -8,23 +8,21 @@ from dataclasses import replace
 
 import pytest
 
-from engine import SYSTEM, Actor, NotAuthorized
-from tests.support.plans.paper_records import ADOPTED, AGENCY, LoneOffice, ago, decided
-from tests.support.plans.registration import refusal
-from web.organization.accounts.unattended_tasks import find_unattended_tasks
-from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.models import Notification
-from workflows.organization.approvals import requests
-from workflows.organization.approvals.lifecycle import RequestAnswered
-from workflows.organization.approvals.models import ApprovalRequest
-from workflows.organization.authority import OwnWork
-from workflows.organization.positions.appointments import appoint
-from workflows.organization.positions.capacities import filter_filled_positions
-from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
-from workflows.plans.commands import attach_file
-from workflows.plans.models import (
+from saanphaen.engine import SYSTEM, Actor, NotAuthorized
+from saanphaen.web.organization.accounts.unattended_tasks import find_unattended_tasks
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.organization.approvals import requests
+from saanphaen.workflows.organization.approvals.lifecycle import RequestAnswered
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.organization.authority import OwnWork
+from saanphaen.workflows.organization.positions.appointments import appoint
+from saanphaen.workflows.organization.positions.capacities import filter_filled_positions
+from saanphaen.workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
+from saanphaen.workflows.plans.commands import attach_file
+from saanphaen.workflows.plans.models import (
     ClusterInput,
     Cycle,
     DataReturn,
@@ -34,9 +32,11 @@ from workflows.plans.models import (
     Observation,
     PaperRecord,
 )
-from workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply, is_letter_due
-from workflows.plans.states import NATIONAL_BODIES, CycleKind, FileRole
-from workflows.plans.tracking.waiting_for import find_pending_steps
+from saanphaen.workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply, is_letter_due
+from saanphaen.workflows.plans.states import NATIONAL_BODIES, CycleKind, FileRole
+from saanphaen.workflows.plans.tracking.waiting_for import find_pending_steps
+from tests.support.plans.paper_records import ADOPTED, AGENCY, LoneOffice, ago, decided
+from tests.support.plans.registration import refusal
 
 TOMORROW = ADOPTED + dt.timedelta(days=1)
 APPROVED = decided("cabinet", "approve")

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
+from saanphaen.workflows.plans.editions.required_files import Demand, SendingStep, change_rule
+from saanphaen.workflows.plans.states import DocumentState, FileRole
+from saanphaen.workflows.processes.definitions import bundle
 from tests.acceptance.story import LETTER, MEETING, Story
-from workflows.plans.editions.required_files import Demand, SendingStep, change_rule
-from workflows.plans.states import DocumentState, FileRole
-from workflows.processes.definitions import bundle
 
 
 def test_a_revised_edition_goes_from_the_circular_to_its_announcement(story: Story) -> None:

@@ -6,10 +6,10 @@ import datetime as dt
 
 import pytest
 
+from saanphaen.workflows.core.errors import DomainError, ValueRefused
+from saanphaen.workflows.plans.errors import CalendarRefused, NoticeTooShort, PlanNotFound, ReasonRequired
+from saanphaen.workflows.plans.rules.steps import usual_calendar
 from tests.acceptance.story import MEETING, Story
-from workflows.core.errors import DomainError, ValueRefused
-from workflows.plans.errors import CalendarRefused, NoticeTooShort, PlanNotFound, ReasonRequired
-from workflows.plans.rules.steps import usual_calendar
 
 
 def refused(story: Story, error: type[DomainError], element: str, variables: dict[str, object], **options: str) -> None:

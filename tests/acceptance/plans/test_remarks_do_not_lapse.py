@@ -7,14 +7,14 @@ from pathlib import Path
 
 import pytest
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.errors import ObservationNotDue
+from saanphaen.workflows.plans.queries import ObservationView, observations
+from saanphaen.workflows.plans.queries.remarks import DueIn, remarks_for_plans
+from saanphaen.workflows.plans.states import CycleKind
 from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
 from tests.acceptance.story import LETTER, MEETING, Story
-from workflows.plans import commands
-from workflows.plans.errors import ObservationNotDue
-from workflows.plans.queries import ObservationView, observations
-from workflows.plans.queries.remarks import DueIn, remarks_for_plans
-from workflows.plans.states import CycleKind
 
 LAMPANG = "TH-52"
 

@@ -5,17 +5,17 @@ from __future__ import annotations
 import pytest
 from sqlalchemy import select
 
-from engine import Actor
-from tests.acceptance.story import LETTER, MEETING, Story
-from workflows.plans.editions.required_files import (
+from saanphaen.engine import Actor
+from saanphaen.workflows.plans.editions.required_files import (
     Demand,
     EnclosuresMissing,
     SendingStep,
     change_rule,
     file_rules_for_step,
 )
-from workflows.plans.models import Sending
-from workflows.plans.states import DocumentState, FileRole
+from saanphaen.workflows.plans.models import Sending
+from saanphaen.workflows.plans.states import DocumentState, FileRole
+from tests.acceptance.story import LETTER, MEETING, Story
 
 LAMPANG = "TH-52"
 ADMIN = Actor("admin", "system_admin@TH")

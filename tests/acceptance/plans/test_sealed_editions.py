@@ -10,17 +10,21 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
-from engine import Actor
+from saanphaen.engine import Actor
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.editions.lifecycle import files_of, get_edition, hash_files
+from saanphaen.workflows.plans.errors import EditionFrozen, ReasonRequired
+from saanphaen.workflows.plans.handover.seal_on_send import find_pending_return
+from saanphaen.workflows.plans.handover.shown_content import (
+    ShownChanged,
+    editions_shown_by_task,
+    ensure_shown_editions_unchanged,
+)
+from saanphaen.workflows.plans.models import Decision, PlanFile, Sending
+from saanphaen.workflows.plans.states import EditionState, FileRole
 from tests.acceptance.story import A_PDF, LETTER, MEETING, Story
 from tests.support.plans.editions import LAMPANG, PLANNER, at_once, document, edition
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans import commands
-from workflows.plans.editions.lifecycle import files_of, get_edition, hash_files
-from workflows.plans.errors import EditionFrozen, ReasonRequired
-from workflows.plans.handover.seal_on_send import find_pending_return
-from workflows.plans.handover.shown_content import ShownChanged, editions_shown_by_task, ensure_shown_editions_unchanged
-from workflows.plans.models import Decision, PlanFile, Sending
-from workflows.plans.states import EditionState, FileRole
 
 
 def take_out(story: Story, number: int) -> None:

@@ -10,17 +10,17 @@ from threading import Barrier
 
 import pytest
 
-from engine import SYSTEM, Actor, TaskNotActive
+from saanphaen.engine import SYSTEM, Actor, TaskNotActive
+from saanphaen.workflows.organization.authority import OwnWork
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
+from saanphaen.workflows.organization.positions.capacities import capacities_of
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.content.queries import changed_by
+from saanphaen.workflows.plans.signing.authorship import is_author_of_task_plan
+from saanphaen.workflows.plans.states import FileRole
 from tests.acceptance.story import A_PDF, Story
 from tests.acceptance.story import MEETING as RESOLVED
 from tests.support.product import Product
-from workflows.organization.authority import OwnWork
-from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
-from workflows.organization.positions.capacities import capacities_of
-from workflows.plans import commands
-from workflows.plans.content.queries import changed_by
-from workflows.plans.signing.authorship import is_author_of_task_plan
-from workflows.plans.states import FileRole
 
 PLAN, PLANNER, DEPUTY = "FY2571-NEW/TH-52", "demo-th52-planner", "demo-th52-deputy"
 MEETING = {"place": "หอประชุม", "channel": "onsite", "invitations": [{"sector": "civil", "name": "เครือข่ายสมมติ"}]}

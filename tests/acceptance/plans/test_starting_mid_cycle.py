@@ -8,13 +8,13 @@ from dataclasses import replace
 
 import pytest
 
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.plans.models import Consultation, Decision, PaperRecord, PlanFile, PlanStep
+from saanphaen.workflows.plans.states import CycleKind
 from tests.support.plans.paper_records import ADOPTED, AGENCY, LoneOffice, ago, decided
 from tests.support.plans.registration import refusal
-from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
-from workflows.notifications.models import Notification
-from workflows.plans.models import Consultation, Decision, PaperRecord, PlanFile, PlanStep
-from workflows.plans.states import CycleKind
 
 
 def changed(command, stage, **fields):

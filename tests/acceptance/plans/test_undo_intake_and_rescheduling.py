@@ -8,12 +8,12 @@ import threading
 
 import pytest
 
-from engine import Actor, TaskFollowed
+from saanphaen.engine import Actor, TaskFollowed
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.models import CycleRescheduling, Document
+from saanphaen.workflows.plans.process.action_preview import SideEffectKind, collect_side_effects
+from saanphaen.workflows.plans.process.undo_reschedule import DateFollowed, undo_rescheduling
 from tests.acceptance.story import NESDC, Story
-from workflows.plans import commands
-from workflows.plans.models import CycleRescheduling, Document
-from workflows.plans.process.action_preview import SideEffectKind, collect_side_effects
-from workflows.plans.process.undo_reschedule import DateFollowed, undo_rescheduling
 
 DESK = Actor("nesdc", "nesdc@TH", frozenset({"nesdc@TH"}))
 

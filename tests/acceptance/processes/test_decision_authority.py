@@ -3,10 +3,10 @@
 import pytest
 from sqlalchemy import select
 
-from engine import SYSTEM, Actor, DecidedByOthers, RepairAct, RepairPlan, RepairStep, TimeChoice
+from saanphaen.engine import SYSTEM, Actor, DecidedByOthers, RepairAct, RepairPlan, RepairStep, TimeChoice
+from saanphaen.workflows.plans.models import Decision
+from saanphaen.workflows.processes.definitions import bundle
 from tests.acceptance.story import MEETING, Story
-from workflows.plans.models import Decision
-from workflows.processes.definitions import bundle
 
 UNIT = "TH-52"
 APPROVED = MEETING | {"outcome": "approve"}

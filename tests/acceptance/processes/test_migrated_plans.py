@@ -6,8 +6,8 @@ from pathlib import Path
 
 from sqlalchemy import text
 
+from saanphaen.workflows.deadlines.due_dates import find_deadline
 from tests.support.product import Product
-from workflows.deadlines.due_dates import find_deadline
 
 LAMPANG, KEY = "TH-52", "provincial-plan"
 

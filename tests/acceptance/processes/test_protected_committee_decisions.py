@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 from sqlalchemy import select
 
-from engine import (
+from saanphaen.engine import (
     DecidedByOthers,
     Element,
     HandlerContext,
@@ -24,17 +24,17 @@ from engine import (
     RepairRefused,
     RepairStep,
 )
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.models import Document, PlanStep, SkippedPlanStep
+from saanphaen.workflows.plans.process.handlers import Handlers
+from saanphaen.workflows.plans.queries.registers import decisions_of
+from saanphaen.workflows.plans.rules.steps import usual_calendar
+from saanphaen.workflows.plans.states import DocumentState
 from tests.acceptance.conftest import EveryDayWorks, NoParties, begun_story, days_between
 from tests.acceptance.story import LETTER, MEETING, Story
 from tests.support.processes.protected_decisions import BODIES, CLUSTER, PROVINCE, SHIPPED, Does, Station, deploy_again
 from tests.support.processes.skipped_steps import ANN, BASIS, BOB, NO_QUORUM, leave_out
 from tests.support.speedups.sampling import sample_cases
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.models import Document, PlanStep, SkippedPlanStep
-from workflows.plans.process.handlers import Handlers
-from workflows.plans.queries.registers import decisions_of
-from workflows.plans.rules.steps import usual_calendar
-from workflows.plans.states import DocumentState
 
 ALWAYS = {  # also in the short form: each is stopped by a rule of its own
     ("criteria_resolution", "move to keep_announced"),
@@ -169,7 +169,7 @@ def test_a_letter_goes_out_once_and_only_when_signed_however_a_token_comes_to_it
     story: Story, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     for guard in ("find_decision_obstacles", "find_forged_decisions"):
-        monkeypatch.setattr(f"engine.repair.service.{guard}", lambda *_all: ())
+        monkeypatch.setattr(f"saanphaen.engine.repair.service.{guard}", lambda *_all: ())
 
     def is_refused(unit: str, here: str, work: str) -> bool:
         at = Station.at(story, here, unit)

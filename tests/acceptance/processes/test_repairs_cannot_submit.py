@@ -7,11 +7,11 @@ from pathlib import Path
 
 import pytest
 
-from engine import ObstacleCode, RepairAct, RepairPlan, RepairStep, TimeChoice
+from saanphaen.engine import ObstacleCode, RepairAct, RepairPlan, RepairStep, TimeChoice
+from saanphaen.workflows.plans.rules.steps import usual_calendar
 from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
 from tests.acceptance.story import MEETING, Story
 from tests.support.processes.protected_decisions import CLUSTER, PROVINCE, Station
-from workflows.plans.rules.steps import usual_calendar
 
 
 @pytest.fixture

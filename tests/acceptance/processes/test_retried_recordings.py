@@ -8,11 +8,11 @@ from contextlib import contextmanager
 import pytest
 from sqlalchemy import select
 
-from engine import Actor, DecidedByOthers, ObstacleCode, RepairAct, RepairPlan, RepairStep
+from saanphaen.engine import Actor, DecidedByOthers, ObstacleCode, RepairAct, RepairPlan, RepairStep
+from saanphaen.workflows.plans.models import Decision, Document
+from saanphaen.workflows.plans.states import DecisionSubject
 from tests.acceptance.story import LETTER, MEETING, Story
 from tests.support.processes.skipped_steps import ANN
-from workflows.plans.models import Decision, Document
-from workflows.plans.states import DecisionSubject
 
 LAMPANG, KHON_KAEN = "TH-52", "TH-40"
 OTHERWISE = {"outcome": "return", "comment": "ไม่ใช่มติ", "plans": []}
@@ -35,7 +35,7 @@ def tried_again(story: Story, monkeypatch: pytest.MonkeyPatch, body: str, variab
     """Let what is decided inside fail to be recorded; an administrator would change it, and can only try again."""
     engine = story.engine
     with monkeypatch.context() as broken:
-        broken.setattr("workflows.plans.review.decisions.notify_decision", lambda *_all, **_named: 1 / 0)
+        broken.setattr("saanphaen.workflows.plans.review.decisions.notify_decision", lambda *_all, **_named: 1 / 0)
         yield
         for _attempt in range(3):
             story.clock.advance(minutes=30)

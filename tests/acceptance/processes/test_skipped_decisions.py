@@ -10,7 +10,7 @@ from threading import Barrier
 
 import pytest
 
-from engine import (
+from saanphaen.engine import (
     Actor,
     DecidedByOthers,
     EngineError,
@@ -20,16 +20,16 @@ from engine import (
     RepairRefused,
     RepairStep,
 )
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.queries import CellState, board, plan_page
+from saanphaen.workflows.plans.queries.path import StageState
+from saanphaen.workflows.plans.queries.registers import decisions_of
+from saanphaen.workflows.plans.review import decisions
+from saanphaen.workflows.plans.signing.decision_steps import ReservedDecisionSteps
+from saanphaen.workflows.plans.states import DocumentState
 from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
 from tests.acceptance.story import LETTER, MEETING, Story
 from tests.support.processes.skipped_steps import ANN, BASIS, BOB, NO_QUORUM, approve_repair, leave_out, repair_at
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.queries import CellState, board, plan_page
-from workflows.plans.queries.path import StageState
-from workflows.plans.queries.registers import decisions_of
-from workflows.plans.review import decisions
-from workflows.plans.signing.decision_steps import ReservedDecisionSteps
-from workflows.plans.states import DocumentState
 
 
 @pytest.fixture
@@ -181,7 +181,7 @@ def test_no_repair_exchanges_the_edition_or_has_a_decision_recorded_anew(
         assert not obstacles(moved(story, run, "await_outcome", to)), to
 
     # The work itself asks for the task, however a token has come to it.
-    monkeypatch.setattr("engine.repair.service.find_forged_decisions", lambda *_all: ())
+    monkeypatch.setattr("saanphaen.engine.repair.service.find_forged_decisions", lambda *_all: ())
     for to in ("submit", "record_committee"):
         with pytest.raises(RepairRefused, match="not on record yet"):
             approve_repair(story, moved(story, run, "await_outcome", to))

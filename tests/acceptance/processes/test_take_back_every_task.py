@@ -13,22 +13,22 @@ from io import BytesIO
 import pytest
 from sqlalchemy import event
 
-from engine import SYSTEM, NotAuthorized, TaskFilter, TaskFollowed, TaskState
+from saanphaen.engine import SYSTEM, NotAuthorized, TaskFilter, TaskFollowed, TaskState
+from saanphaen.web.processes.tasks.withdrawal_offer import REASONS
+from saanphaen.workflows.budget.monitoring.reports.form_input import CHANGED
+from saanphaen.workflows.budget.monitoring.reports.queries import projects_for_request
+from saanphaen.workflows.budget.monitoring.reports.tasks import REPORT
+from saanphaen.workflows.budget.monitoring.visits.tasks import CHECK_REQUEST, requested_checks
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.approvals import requests
+from saanphaen.workflows.organization.approvals.commands import Attachment
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.plans.paper_records.external_decisions import RecordDecisions, ReportedDecision
+from saanphaen.workflows.plans.paper_records.recording import Letter
+from saanphaen.workflows.plans.process.take_back import take_back_task
+from saanphaen.workflows.simulation.replay.player import sample_pdf
 from tests.support.pages.task_targets.demo_run import copy_of_demo, demo_run
 from tests.support.pages.task_targets.scripts import OPINION, REMARK, every_task, name_of, shipped_tasks
-from web.processes.tasks.withdrawal_offer import REASONS
-from workflows.budget.monitoring.reports.form_input import CHANGED
-from workflows.budget.monitoring.reports.queries import projects_for_request
-from workflows.budget.monitoring.reports.tasks import REPORT
-from workflows.budget.monitoring.visits.tasks import CHECK_REQUEST, requested_checks
-from workflows.core.errors import DomainError
-from workflows.organization.approvals import requests
-from workflows.organization.approvals.commands import Attachment
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.plans.paper_records.external_decisions import RecordDecisions, ReportedDecision
-from workflows.plans.paper_records.recording import Letter
-from workflows.plans.process.take_back import take_back_task
-from workflows.simulation.replay.player import sample_pdf
 
 pytestmark = pytest.mark.timeout(900)
 

@@ -14,48 +14,48 @@ import lxml.html
 import pytest
 from sqlalchemy import select
 
-from engine import ProcessEngine, TaskFilter
+from saanphaen.engine import ProcessEngine, TaskFilter
+from saanphaen.web.organization.accounts.demo import create_demo_accounts
+from saanphaen.workflows import install
+from saanphaen.workflows.budget.action_plans.rules.checks import edition_checks
+from saanphaen.workflows.budget.action_plans.rules.envelope import envelope_range
+from saanphaen.workflows.budget.monitoring.releases.queries import released_promises
+from saanphaen.workflows.core.calendar import day_of, read_calendar
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.data.models import Batch, Measure
+from saanphaen.workflows.data.releases.queries import find_release
+from saanphaen.workflows.deadlines import analytics
+from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.positions.capacities import capacities_of_any
+from saanphaen.workflows.participation.opinions.intake.public_submission import get_by_receipt
+from saanphaen.workflows.participation.opinions.intake.receipts import find_opinion
+from saanphaen.workflows.participation.opinions.public_queries import public_round
+from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.content.annual.ranked_list import ranked_list
+from saanphaen.workflows.plans.content.annual.requests import basis_of
+from saanphaen.workflows.plans.content.checks.blocking_rules import check_content_file
+from saanphaen.workflows.plans.content.checks.cited_baselines import baseline_findings
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.offers.queries import offers_to
+from saanphaen.workflows.plans.content.publication.editions import find_public_content
+from saanphaen.workflows.plans.content.queries import working_copy
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.sealing import content_files_by_plan
+from saanphaen.workflows.plans.data_requests.models import DataRequest
+from saanphaen.workflows.plans.documents.models import Printing
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import CycleDue, Document, Effect, Observation, Opinion, PlanStep
+from saanphaen.workflows.plans.states import Disposition, OpinionChannel, Sector, StepState
+from saanphaen.workflows.simulation.demo import action_plan
+from saanphaen.workflows.simulation.demo import build as demo
+from saanphaen.workflows.simulation.demo.nation import NEIGHBOURS
+from saanphaen.workflows.simulation.replay import fy2570
+from saanphaen.workflows.simulation.replay.people import PROVINCES, office_holder, people
 from tests.support.clock import ManualClock
 from tests.support.pages.inbox_rows import duplicate_inbox_rows, inbox_row_texts
 from tests.support.product import Product
 from tests.support.speedups.sampling import IN_FULL
-from web.organization.accounts.demo import create_demo_accounts
-from workflows import install
-from workflows.budget.action_plans.rules.checks import edition_checks
-from workflows.budget.action_plans.rules.envelope import envelope_range
-from workflows.budget.monitoring.releases.queries import released_promises
-from workflows.core.calendar import day_of, read_calendar
-from workflows.core.files.store import DirectoryStore
-from workflows.data.models import Batch, Measure
-from workflows.data.releases.queries import find_release
-from workflows.deadlines import analytics
-from workflows.deadlines.due_dates.models import TaskDeadline
-from workflows.organization.geography import NATION
-from workflows.organization.positions.capacities import capacities_of_any
-from workflows.participation.opinions.intake.public_submission import get_by_receipt
-from workflows.participation.opinions.intake.receipts import find_opinion
-from workflows.participation.opinions.public_queries import public_round
-from workflows.plans.access.visibility import Sight
-from workflows.plans.content.annual.ranked_list import ranked_list
-from workflows.plans.content.annual.requests import basis_of
-from workflows.plans.content.checks.blocking_rules import check_content_file
-from workflows.plans.content.checks.cited_baselines import baseline_findings
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.offers.queries import offers_to
-from workflows.plans.content.publication.editions import find_public_content
-from workflows.plans.content.queries import working_copy
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.sealing import content_files_by_plan
-from workflows.plans.data_requests.models import DataRequest
-from workflows.plans.documents.models import Printing
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import CycleDue, Document, Effect, Observation, Opinion, PlanStep
-from workflows.plans.states import Disposition, OpinionChannel, Sector, StepState
-from workflows.simulation.demo import action_plan
-from workflows.simulation.demo import build as demo
-from workflows.simulation.demo.nation import NEIGHBOURS
-from workflows.simulation.replay import fy2570
-from workflows.simulation.replay.people import PROVINCES, office_holder, people
 
 pytestmark = pytest.mark.usefixtures("blank_papers")
 TUESDAY = dt.datetime(2026, 11, 24, 3, 0, tzinfo=dt.UTC)

@@ -7,17 +7,17 @@ from contextlib import closing
 import pytest
 from sqlalchemy import select
 
+from saanphaen.workflows import install
+from saanphaen.workflows.budget.ledger.permissions import budget_access_of
+from saanphaen.workflows.budget.ledger.years import activities_of
+from saanphaen.workflows.budget.monitoring.overview import load_monitoring_overviews
+from saanphaen.workflows.budget.monitoring.signals.models import Signal
+from saanphaen.workflows.budget.monitoring.signals.states import WarningRule
+from saanphaen.workflows.simulation.demo.budget import add_budget_year
+from saanphaen.workflows.simulation.replay.people import seed_invented_people
+from saanphaen.workflows.simulation.replay.plan_content import seed_references
+from saanphaen.workflows.simulation.replay.script import at
 from tests.support.clock import ManualClock
-from workflows import install
-from workflows.budget.ledger.permissions import budget_access_of
-from workflows.budget.ledger.years import activities_of
-from workflows.budget.monitoring.overview import load_monitoring_overviews
-from workflows.budget.monitoring.signals.models import Signal
-from workflows.budget.monitoring.signals.states import WarningRule
-from workflows.simulation.demo.budget import add_budget_year
-from workflows.simulation.replay.people import seed_invented_people
-from workflows.simulation.replay.plan_content import seed_references
-from workflows.simulation.replay.script import at
 
 
 @pytest.mark.both_databases

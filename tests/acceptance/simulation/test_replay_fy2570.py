@@ -12,11 +12,11 @@ from typing import Any
 
 import pytest
 
+from saanphaen.web.cli.replay import _run_with_progress
+from saanphaen.workflows.simulation.replay import ReplayResult
 from tests.benchmarks.throwaway_postgres import Postgres
 from tests.support.command import Command
 from tests.support.speedups.sampling import IN_FULL
-from web.cli.replay import _run_with_progress
-from workflows.simulation.replay import ReplayResult
 
 pytestmark = pytest.mark.usefixtures("blank_papers")
 BANGKOK = dt.timezone(dt.timedelta(hours=7))
@@ -40,7 +40,7 @@ class Year:
             return self.results[0]
 
         with pytest.MonkeyPatch.context() as patch:
-            patch.setattr("web.cli.replay._run_with_progress", watch)
+            patch.setattr("saanphaen.web.cli.replay._run_with_progress", watch)
             answer = Command("sqlite://", self.folder)("replay", "fy2570", "--json", "--database-url", self.url)
         assert answer.exit_code == 0
         self.json = json.loads(answer.stdout)
@@ -147,7 +147,7 @@ def test_the_same_year_is_told_as_a_table_and_by_itself_played_in_memory(
         played.append(_run_with_progress(playing, tell) if IN_FULL else year.results[0])
         return played[0]
 
-    monkeypatch.setattr("web.cli.replay._run_with_progress", watch)
+    monkeypatch.setattr("saanphaen.web.cli.replay._run_with_progress", watch)
 
     answer = Command("sqlite://", tmp_path)("replay", "fy2570")
 

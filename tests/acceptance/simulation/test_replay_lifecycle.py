@@ -3,12 +3,12 @@
 import json
 from contextlib import closing
 
+from saanphaen.workflows import install
+from saanphaen.workflows.budget.evaluation.next_plan import lessons_for
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.years import activities_of, find_year
 from tests.support.budget.ledger import MILLION
 from tests.support.command import Command
-from workflows import install
-from workflows.budget.evaluation.next_plan import lessons_for
-from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.years import activities_of, find_year
 
 MAIN_STEPS = [
     ("provincial-plan", "announce"),

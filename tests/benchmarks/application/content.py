@@ -21,6 +21,10 @@ from dataclasses import replace
 from functools import partial
 from typing import Final
 
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.values import Kind
 from tests.benchmarks.application.content_jobs import measure_duplicate_search, measure_jobs
 from tests.benchmarks.application.content_writer import ContentEditor
 from tests.benchmarks.application.inbox import signed_in
@@ -32,10 +36,6 @@ from tests.benchmarks.workloads import content_plans
 from tests.benchmarks.workloads.bulk import run_maintenance
 from tests.benchmarks.workloads.content_office import REVISED, ContentOffice
 from tests.benchmarks.workloads.country import ROLES
-from workflows.install import open_engine
-from workflows.organization.geography import provinces
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.values import Kind
 
 _PAGE_KINDS: Final = {
     "list": Kind.PROJECT,

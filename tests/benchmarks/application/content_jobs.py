@@ -22,24 +22,28 @@ from typing import Final
 
 import orjson
 
-from engine import ProcessEngine
+from saanphaen.engine import ProcessEngine
+from saanphaen.workflows.plans.content.checks.findings import list_open_findings
+from saanphaen.workflows.plans.content.objects.kinds import Body, Project
+from saanphaen.workflows.plans.content.objects.rows import file_of_items
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.projects.summaries import summary_of
+from saanphaen.workflows.plans.content.similarity.across_plans import LocatedProject
+from saanphaen.workflows.plans.content.similarity.duplicate_search import (
+    DuplicateQuery,
+    DuplicateSearchRunner,
+    request_search,
+)
+from saanphaen.workflows.plans.content.similarity.similar_pairs import find_similar_pairs
+from saanphaen.workflows.plans.documents.forms import fill_forms, lay_out_book, render_book
+from saanphaen.workflows.plans.documents.rendering.filled_forms import Imprint
+from saanphaen.workflows.plans.documents.rendering.pdf import as_pdf, as_pdf_book
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.editions.lifecycle import get_document
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
 from tests.benchmarks.timing import TimedAction, Timings
 from tests.benchmarks.workloads.content_plans import FRAME, objects
-from workflows.plans.content.checks.findings import list_open_findings
-from workflows.plans.content.objects.kinds import Body, Project
-from workflows.plans.content.objects.rows import file_of_items
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.projects.summaries import summary_of
-from workflows.plans.content.similarity.across_plans import LocatedProject
-from workflows.plans.content.similarity.duplicate_search import DuplicateQuery, DuplicateSearchRunner, request_search
-from workflows.plans.content.similarity.similar_pairs import find_similar_pairs
-from workflows.plans.documents.forms import fill_forms, lay_out_book, render_book
-from workflows.plans.documents.rendering.filled_forms import Imprint
-from workflows.plans.documents.rendering.pdf import as_pdf, as_pdf_book
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.editions.lifecycle import get_document
 
 _IMPRINT: Final = Imprint(
     title="แผนพัฒนาจังหวัดลำปาง",

@@ -10,12 +10,12 @@ from urllib.parse import urlencode
 
 import orjson
 
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind
+from saanphaen.workflows.core.richtext.grid import build_table
+from saanphaen.workflows.plans.content.objects.codec import dumps, to_plain
 from tests.benchmarks.served import Browser, HttpResponse, NotServed
 from tests.benchmarks.timing import TimedAction
 from tests.benchmarks.workloads import content_plans
-from workflows.core.richtext.blocks import Block, BlockKind
-from workflows.core.richtext.grid import build_table
-from workflows.plans.content.objects.codec import dumps, to_plain
 
 
 class ContentEditor:

@@ -13,7 +13,14 @@ from itertools import count
 
 import lxml.html
 
-from engine import SYSTEM, SystemClock
+from saanphaen.engine import SYSTEM, SystemClock
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.data.observations import Observation, ObservationOrigin
+from saanphaen.workflows.data.periods import PeriodKind, period_containing, shift_period
+from saanphaen.workflows.data.recording import record
+from saanphaen.workflows.data.states import Channel
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.organization.assignees import DATA_UPDATE
 from tests.benchmarks.application.inbox import signed_in
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
@@ -23,13 +30,6 @@ from tests.benchmarks.workloads.bulk import run_maintenance
 from tests.benchmarks.workloads.content_plans import UNIT
 from tests.benchmarks.workloads.country import ROLES
 from tests.benchmarks.workloads.country_people import populate
-from workflows.core.calendar import day_of
-from workflows.data.observations import Observation, ObservationOrigin
-from workflows.data.periods import PeriodKind, period_containing, shift_period
-from workflows.data.recording import record
-from workflows.data.states import Channel
-from workflows.install import open_engine
-from workflows.organization.assignees import DATA_UPDATE
 
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:

@@ -7,19 +7,19 @@ from collections.abc import Iterator
 from functools import partial
 from typing import Final
 
+from saanphaen.workflows.budget.action_plans.rules.checks import check_projects
+from saanphaen.workflows.budget.action_plans.rules.versions import RuleTables
+from saanphaen.workflows.plans.content.objects.annual_values import Request
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
+from saanphaen.workflows.plans.content.objects.rule_facts import FLAGS, Facts, Works
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
+from saanphaen.workflows.plans.content.objects.values import Money
+from saanphaen.workflows.processes import definitions
+from saanphaen.workflows.processes.decision_tables.contracts import ACTION_PLAN
+from saanphaen.workflows.processes.decision_tables.evaluation import CompiledDecisionTable
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
 from tests.benchmarks.timing import alternate
-from workflows.budget.action_plans.rules.checks import check_projects
-from workflows.budget.action_plans.rules.versions import RuleTables
-from workflows.plans.content.objects.annual_values import Request
-from workflows.plans.content.objects.kinds import Activity, Body, Project
-from workflows.plans.content.objects.rule_facts import FLAGS, Facts, Works
-from workflows.plans.content.objects.tree import Content, Item, PlanFrame
-from workflows.plans.content.objects.values import Money
-from workflows.processes import definitions
-from workflows.processes.decision_tables.contracts import ACTION_PLAN
-from workflows.processes.decision_tables.evaluation import CompiledDecisionTable
 
 _YEAR: Final = 2028
 _FRAME: Final = PlanFrame(

@@ -16,7 +16,9 @@ from contextlib import ExitStack, closing, contextmanager
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
-from engine import Actor, SystemClock
+from saanphaen.engine import Actor, SystemClock
+from saanphaen.web.organization.accounts import service
+from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
 from tests.benchmarks.application.clients import Client, MeasuredApplication, complete, take_turns
 from tests.benchmarks.baselines.approvals import ApprovalBaseline
 from tests.benchmarks.baselines.flask_app import TABLES
@@ -32,11 +34,9 @@ from tests.benchmarks.served import (
 )
 from tests.benchmarks.timing import Timings
 from tests.benchmarks.workloads import installation
-from web.organization.accounts import service
-from web.organization.accounts.credentials.password_hashing import hash_password
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 PROCESSES: Final = 2
 THREADS: Final = 8

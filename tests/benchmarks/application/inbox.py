@@ -17,7 +17,8 @@ from http import HTTPStatus
 from typing import Final
 from urllib.parse import parse_qsl, urlencode, urlsplit
 
-from engine import TaskList
+from saanphaen.engine import TaskList
+from saanphaen.web.core.text.formatting import Urgency
 from tests.benchmarks.baselines.task_lists import InboxBaseline
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
@@ -25,7 +26,6 @@ from tests.benchmarks.served import Browser, InProcessBrowser, NotServed, in_thi
 from tests.benchmarks.timing import CpuClock, Timings
 from tests.benchmarks.workloads.country import ROLES, get_country_database
 from tests.benchmarks.workloads.country_people import PASSWORD
-from web.core.text.formatting import Urgency
 
 _FILTERS: Final[dict[str, dict[str, str]]] = {
     "": {},

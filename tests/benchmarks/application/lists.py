@@ -10,12 +10,12 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from typing import Final
 
+from saanphaen.workflows.data.imports.reader import read_indicators
+from saanphaen.workflows.organization.staff_import.reader import read_staff
+from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
 from tests.benchmarks.timing import Work, alternate
-from workflows.data.imports.reader import read_indicators
-from workflows.organization.staff_import.reader import read_staff
-from workflows.plans.content.project_reader import read_projects
 
 _FEW = 1_000
 _MANY = 10_000

@@ -25,15 +25,15 @@ from typing import Final
 import psutil
 from sqlalchemy import Engine, func, select
 
-from engine import open_database
+from saanphaen.engine import open_database
+from saanphaen.web.administration.operations.models import WorkerSign
+from saanphaen.web.core.config.settings_file import without_installation
 from tests.benchmarks.application.clients import MeasuredApplication, take_turns
 from tests.benchmarks.application.http import baseline_side, product_side
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
 from tests.benchmarks.served import NotServed
 from tests.benchmarks.workloads import installation
-from web.administration.operations.models import WorkerSign
-from web.core.config.settings_file import without_installation
 
 _MB: Final = 1e6
 _STARTUP_TIMEOUT: Final = 60.0
@@ -105,7 +105,7 @@ def _running_worker(url: str) -> Iterator[subprocess.Popen[bytes]]:
             "SAANPHAEN_LOG_LEVEL": "WARNING",
         }
         process = subprocess.Popen(
-            [sys.executable, "-m", "web.cli", "worker", "--with-parent"],
+            [sys.executable, "-m", "saanphaen.web.cli", "worker", "--with-parent"],
             stdin=subprocess.PIPE,
             env=without_installation(os.environ) | settings,
         )

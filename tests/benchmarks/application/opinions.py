@@ -17,7 +17,20 @@ from contextlib import closing, suppress
 from functools import partial
 from typing import Final
 
-from engine import SystemClock
+from saanphaen.engine import SystemClock
+from saanphaen.web.participation.opinions.report_files import load_report_content
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.spreadsheets import ExportSheet, as_workbook
+from saanphaen.workflows.participation.opinions.answers.report import answer_row_index
+from saanphaen.workflows.participation.opinions.errors import OpinionsUnanswered, RoundNotOpen
+from saanphaen.workflows.participation.opinions.intake.importing import RowOutcome, import_opinions, import_rows_of
+from saanphaen.workflows.participation.opinions.process.unanswered_check import tally_opinions
+from saanphaen.workflows.participation.opinions.register import NewOpinion, add_opinions
+from saanphaen.workflows.participation.readers.opinions import read_opinions
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.documents.rendering.pdf import as_pdf
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.states import OpinionChannel
 from tests.benchmarks.application.inbox import signed_in
 from tests.benchmarks.application.opinions_day import CAMPAIGNS, SimulatedPlanner, generate_opinions
 from tests.benchmarks.application.opinions_sorting import (
@@ -31,19 +44,6 @@ from tests.benchmarks.timing import TimedAction, Timings
 from tests.benchmarks.workloads import content_plans
 from tests.benchmarks.workloads.bulk import run_maintenance
 from tests.benchmarks.workloads.opinions_round import ConsultationSimulator
-from web.participation.opinions.report_files import load_report_content
-from workflows.core.calendar import day_of
-from workflows.core.spreadsheets import ExportSheet, as_workbook
-from workflows.participation.opinions.answers.report import answer_row_index
-from workflows.participation.opinions.errors import OpinionsUnanswered, RoundNotOpen
-from workflows.participation.opinions.intake.importing import RowOutcome, import_opinions, import_rows_of
-from workflows.participation.opinions.process.unanswered_check import tally_opinions
-from workflows.participation.opinions.register import NewOpinion, add_opinions
-from workflows.participation.readers.opinions import read_opinions
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.documents.rendering.pdf import as_pdf
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.states import OpinionChannel
 
 # Query strings for the register: by submission method, unanswered, by project, without a topic, and held.
 _FILTERS: Final = (

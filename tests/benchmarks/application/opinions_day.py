@@ -15,13 +15,13 @@ from urllib.parse import urlencode
 
 import lxml.html
 
+from saanphaen.web.core.text.labels import SECTORS
+from saanphaen.workflows.participation.opinions.register import NewOpinion
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.states import OpinionChannel
 from tests.benchmarks.served import Browser, NotServed
 from tests.benchmarks.workloads import content_plans
 from tests.benchmarks.workloads.opinions_round import DECLINING_ANSWER
-from web.core.text.labels import SECTORS
-from workflows.participation.opinions.register import NewOpinion
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.states import OpinionChannel
 
 CAMPAIGNS: Final = ("ห้องปลอดฝุ่น", "รถรับส่งนักเรียน")
 _THEMES: Final = ("สุนัขจรจัด", "สัญญาณโทรศัพท์", "ราคาลำไย", "หนี้นอกระบบ", "สนามเด็กเล่น")

@@ -15,17 +15,17 @@ from typing import Final
 
 from sqlalchemy import select
 
+from saanphaen.workflows.participation.opinions.answers import groups
+from saanphaen.workflows.participation.opinions.classification.comparison_job import Comparer
+from saanphaen.workflows.participation.opinions.classification.topic_suggestions import build_topic_model
+from saanphaen.workflows.participation.opinions.register import NewOpinion, add_opinions
+from saanphaen.workflows.plans.models import Opinion
+from saanphaen.workflows.plans.states import OpinionChannel, OpinionState
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
 from tests.benchmarks.timing import Timings
 from tests.benchmarks.workloads import content_plans
 from tests.benchmarks.workloads.opinions_round import ConsultationSimulator
-from workflows.participation.opinions.answers import groups
-from workflows.participation.opinions.classification.comparison_job import Comparer
-from workflows.participation.opinions.classification.topic_suggestions import build_topic_model
-from workflows.participation.opinions.register import NewOpinion, add_opinions
-from workflows.plans.models import Opinion
-from workflows.plans.states import OpinionChannel, OpinionState
 
 _CAMPAIGN_TEXTS: Final = (
     "ขอห้องปลอดฝุ่นให้ศูนย์เด็กเล็ก เด็กป่วยทุกปีช่วงเดือนมีนาคม",

@@ -19,7 +19,12 @@ from typing import Final
 
 from sqlalchemy import Connection, insert
 
-from engine import SYSTEM, SystemClock
+from saanphaen.engine import SYSTEM, SystemClock
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.organization.models import Person, PositionAppointment
+from saanphaen.workflows.organization.roles import ADMIN, group
+from saanphaen.workflows.organization.search_index import write_words
 from tests.benchmarks.application.inbox import EXTRA_STATISTICS
 from tests.benchmarks.baselines.connections import BaselineConnection
 from tests.benchmarks.rows import Measurement
@@ -28,11 +33,6 @@ from tests.benchmarks.served import Browser, NotServed, serve_product
 from tests.benchmarks.timing import Timings
 from tests.benchmarks.workloads.bulk import run_maintenance
 from tests.benchmarks.workloads.country_people import PASSWORD, populate
-from workflows.install import open_engine
-from workflows.organization.geography import provinces
-from workflows.organization.models import Person, PositionAppointment
-from workflows.organization.roles import ADMIN, group
-from workflows.organization.search_index import write_words
 
 _PAGE: Final = "/offices/TH-52/people/new"
 _QUERIES: Final = {

@@ -10,7 +10,16 @@ from collections.abc import Iterator
 from contextlib import closing
 from http import HTTPStatus
 
-from engine import SystemClock
+from saanphaen.engine import SystemClock
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.budget.ledger.years import ProjectRow, activities_of, open_year
+from saanphaen.workflows.budget.monitoring.reports.models import ReportSchedule
+from saanphaen.workflows.budget.monitoring.reports.recording import NewReport, record_reports
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.fiscal_years import fiscal_year
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.organization.assignees import PROGRESS_REPORT
 from tests.benchmarks.application.data_grid import text_of
 from tests.benchmarks.application.inbox import signed_in
 from tests.benchmarks.rows import Measurement
@@ -20,15 +29,6 @@ from tests.benchmarks.workloads.bulk import run_maintenance
 from tests.benchmarks.workloads.content_plans import UNIT
 from tests.benchmarks.workloads.country import ROLES
 from tests.benchmarks.workloads.country_people import populate
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.states import StatementKind
-from workflows.budget.ledger.years import ProjectRow, activities_of, open_year
-from workflows.budget.monitoring.reports.models import ReportSchedule
-from workflows.budget.monitoring.reports.recording import NewReport, record_reports
-from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import fiscal_year
-from workflows.install import open_engine
-from workflows.organization.assignees import PROGRESS_REPORT
 
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:

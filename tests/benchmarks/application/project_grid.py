@@ -14,6 +14,7 @@ from http import HTTPStatus
 
 import lxml.html
 
+from saanphaen.workflows.install import open_engine
 from tests.benchmarks.application.inbox import signed_in
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
@@ -23,7 +24,6 @@ from tests.benchmarks.workloads import content_plans
 from tests.benchmarks.workloads.bulk import run_maintenance
 from tests.benchmarks.workloads.content_office import ContentOffice
 from tests.benchmarks.workloads.country import ROLES
-from workflows.install import open_engine
 
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:

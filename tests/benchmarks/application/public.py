@@ -20,19 +20,19 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING, Final, NamedTuple
 from urllib.parse import quote, urljoin
 
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import Consultation
 from tests.benchmarks.application.public_sending import measure_sending
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
 from tests.benchmarks.served import HOST, NotServed, serve_product
 from tests.benchmarks.workloads import content_plans
 from tests.benchmarks.workloads.content_office import ContentOffice
-from workflows.install import open_engine
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import Consultation
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 _BYTES_PER_SECOND: Final = 1_600_000 / 8
 _ROUND_TRIPS: Final = 5 * 0.15  # seconds for DNS, TCP, TLS, the page and the stylesheet

@@ -24,20 +24,20 @@ from typing import TYPE_CHECKING, Any, Final
 from altcha import Challenge, solve_challenge
 from sqlalchemy import ColumnElement, func, select
 
+from saanphaen.web.public.form_tokens import TicketIssuer
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.participation.opinions.intake.receipts import find_opinion
+from saanphaen.workflows.plans.models import IS_ADMITTED, Consultation, Opinion
+from saanphaen.workflows.plans.states import OpinionState
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
 from tests.benchmarks.served import SECRET, Browser, NotServed, serve_product
 from tests.benchmarks.timing import percentile
 from tests.benchmarks.workloads import content_plans, installation
 from tests.benchmarks.workloads.country_people import PASSWORD
-from web.public.form_tokens import TicketIssuer
-from workflows.organization.models import PositionAppointment
-from workflows.participation.opinions.intake.receipts import find_opinion
-from workflows.plans.models import IS_ADMITTED, Consultation, Opinion
-from workflows.plans.states import OpinionState
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 _POSTS_PER_SECOND: Final = 50
 _TASKS: Final = 30

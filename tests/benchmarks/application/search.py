@@ -16,7 +16,7 @@ from contextlib import closing
 from functools import partial
 from typing import Final
 
-from engine import TaskList
+from saanphaen.engine import TaskList
 from tests.benchmarks.application.inbox import EXTRA_STATISTICS, fetch_inbox_page, signed_in
 from tests.benchmarks.baselines.connections import BaselineConnection
 from tests.benchmarks.rows import Measurement

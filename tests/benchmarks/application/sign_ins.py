@@ -17,17 +17,17 @@ from statistics import median
 from threading import Barrier
 from typing import TYPE_CHECKING, Final
 
-from engine import SystemClock
+from saanphaen.engine import SystemClock
+from saanphaen.web.organization.accounts import service
+from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password, matches_password_hash
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
 from tests.benchmarks.served import Browser, InProcessBrowser, RunningServer, in_this_process, serve_product
 from tests.benchmarks.timing import Timings
 from tests.benchmarks.workloads import installation
-from web.organization.accounts import service
-from web.organization.accounts.credentials.password_hashing import hash_password, matches_password_hash
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 PROCESSES: Final = 2
 THREADS: Final = 8

@@ -20,7 +20,9 @@ from typing import Final
 from lxml import etree
 from sqlalchemy import text
 
-from engine import open_database
+from saanphaen.engine import open_database
+from saanphaen.workflows.install import deploy_definitions, open_engine
+from saanphaen.workflows.processes.definitions import bundle
 from tests.benchmarks.baselines.approvals import ApprovalBaseline
 from tests.benchmarks.baselines.flask_app import TABLES
 from tests.benchmarks.rows import Measurement
@@ -28,12 +30,10 @@ from tests.benchmarks.run import BenchmarkRun
 from tests.benchmarks.served import serve_module, serve_product
 from tests.benchmarks.timing import Timings, Work, alternate
 from tests.benchmarks.workloads import installation
-from workflows.install import deploy_definitions, open_engine
-from workflows.processes.definitions import bundle
 
 _LARGEST_PROCESS: Final = "provincial-plan"
-_OPEN: Final = "import sys; from workflows.install import open_engine; open_engine(sys.argv[1]).close()"
-_CONNECT: Final = "import sys; from engine import open_database; open_database(sys.argv[1]).connect().close()"
+_OPEN: Final = "import sys; from saanphaen.workflows.install import open_engine; open_engine(sys.argv[1]).close()"
+_CONNECT: Final = "import sys; from saanphaen.engine import open_database; open_database(sys.argv[1]).connect().close()"
 
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
@@ -53,7 +53,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
 def _measure_processes(run: BenchmarkRun, url: str, baseline_url: str) -> Iterator[Measurement]:
     count = run.full_or_quick(7, 1)
     for name, product_arguments, baseline_arguments in (
-        ("help", ("-m", "web.cli", "--help"), ("-c", "")),
+        ("help", ("-m", "saanphaen.web.cli", "--help"), ("-c", "")),
         ("engine", ("-c", _OPEN, url), ("-c", _CONNECT, baseline_url)),
     ):
         # "floor" is the key of the baseline.

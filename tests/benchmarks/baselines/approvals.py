@@ -16,7 +16,7 @@ import json
 from collections.abc import Sequence
 from typing import Final
 
-from engine import SystemClock
+from saanphaen.engine import SystemClock
 from tests.benchmarks.baselines.connections import BaselineConnection
 
 _TABLES: Final = """

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import closing, contextmanager
 from typing import Any
 
-from engine import open_database
+from saanphaen.engine import open_database
 
 
 class BaselineConnection:

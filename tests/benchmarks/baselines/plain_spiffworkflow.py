@@ -18,7 +18,7 @@ from SpiffWorkflow.util.task import TaskState
 from sqlalchemy import BigInteger, ForeignKey, Integer, Text, select
 from sqlalchemy.orm import DeclarativeBase, Mapped, Session, mapped_column
 
-from engine import open_database
+from saanphaen.engine import open_database
 
 _DIAGRAM: Final = Path(__file__).parents[1] / "diagrams" / "naive-approval.bpmn"
 _PROCESS: Final = "naive-approval"

@@ -10,8 +10,8 @@ from contextlib import nullcontext
 
 import click
 
+from saanphaen.web.cli.serve.processes import run_processes
 from tests.benchmarks.baselines.flask_app import create_app
-from web.cli.serve.processes import run_processes
 
 
 @click.command()

@@ -6,7 +6,7 @@ import datetime as dt
 from collections.abc import Mapping
 from typing import Final
 
-from engine import SystemClock, TaskList
+from saanphaen.engine import SystemClock, TaskList
 from tests.benchmarks.baselines.connections import BaselineConnection
 
 _OPEN: Final = "t.state IN ('created', 'assigned')"

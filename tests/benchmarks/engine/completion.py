@@ -23,7 +23,7 @@ from tests.benchmarks.timing import Timings, Work, alternate
 from tests.benchmarks.workloads import installation
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 COMMENT: Final = "ตรวจแล้วครบถ้วนตามหลักเกณฑ์และวิธีการ"
 SUBMITTED: Final = {"approved": True, "comment": COMMENT}

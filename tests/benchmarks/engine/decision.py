@@ -14,7 +14,7 @@ from typing import Any, Final
 
 from lxml import etree
 
-from engine import Limits, decide, read_decisions
+from saanphaen.engine import Limits, decide, read_decisions
 from tests.benchmarks.engine.feel import measure_call_rate
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun

@@ -19,7 +19,7 @@ from tests.benchmarks.timing import Timings, Work, alternate
 from tests.benchmarks.workloads import installation
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 _AGES: Final = (1, 10, 100, 1_000, 5_000)
 _QUICK_AGES: Final = (1, 10, 100, 300)

@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from contextlib import closing
 from functools import partial
 
-from engine import InstanceState, ProcessEngine, SystemClock
+from saanphaen.engine import InstanceState, ProcessEngine, SystemClock
 from tests.benchmarks.baselines.connections import BaselineConnection
 from tests.benchmarks.baselines.plain_spiffworkflow import InMemorySpiffWorkflow
 from tests.benchmarks.rows import Measurement

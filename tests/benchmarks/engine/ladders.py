@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import func, select, update
 
-from engine import Base, EngineTables, open_database
+from saanphaen.engine import Base, EngineTables, open_database
 from tests.benchmarks.baselines.escalations import EscalationBaseline
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
@@ -27,7 +27,7 @@ from tests.benchmarks.workloads import installation
 from tests.benchmarks.workloads.bulk import clone, run_maintenance
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 _REMINDER_ROUNDS: Final = 5
 _ID_STRIDE: Final = 1_000

@@ -22,7 +22,7 @@ from tests.benchmarks.timing import Timings, Work, alternate
 from tests.benchmarks.workloads import installation
 
 if TYPE_CHECKING:
-    from engine import Actor, ProcessEngine
+    from saanphaen.engine import Actor, ProcessEngine
 
 FEW = 76
 MANY = 760

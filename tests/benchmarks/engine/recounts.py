@@ -13,19 +13,19 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import func, select
 
-from engine import Base, open_database
+from saanphaen.engine import Base, open_database
+from saanphaen.workflows.core.calendar import CalendarChange, HolidayKind, SeedHoliday, day_of, read_calendar
+from saanphaen.workflows.deadlines.recalculation import announce
+from saanphaen.workflows.install import recounting
 from tests.benchmarks.baselines.recalculations import RecalculationBaseline
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
 from tests.benchmarks.timing import Timings
 from tests.benchmarks.workloads import installation
 from tests.benchmarks.workloads.bulk import clone, run_maintenance
-from workflows.core.calendar import CalendarChange, HolidayKind, SeedHoliday, day_of, read_calendar
-from workflows.deadlines.recalculation import announce
-from workflows.install import recounting
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 _ID_STRIDE: Final = 1_000
 """The nth copy of a row has the original's ID plus n times this number."""

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import text
 from sqlalchemy.exc import OperationalError
 
-from engine import open_database
+from saanphaen.engine import open_database
 from tests.benchmarks.baselines.approvals import ApprovalBaseline
 from tests.benchmarks.engine.completion import SUBMITTED
 from tests.benchmarks.rows import Measurement
@@ -23,7 +23,7 @@ from tests.benchmarks.workloads import installation
 from tests.benchmarks.workloads.bulk import run_maintenance
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 _PROVINCE: Final = "TH-52"
 _REPORT_THRESHOLD: Final = 50  # bytes per instance; smaller tables are not listed

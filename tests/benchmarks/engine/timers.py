@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import update
 
-from engine import EngineTables, SystemClock, TaskFilter, open_database
+from saanphaen.engine import EngineTables, SystemClock, TaskFilter, open_database
 from tests.benchmarks.baselines.due_timers import TimerBaseline
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
@@ -27,7 +27,7 @@ from tests.benchmarks.workloads import installation
 from tests.benchmarks.workloads.bulk import clone, run_maintenance
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 _GROUPS: Final = 10
 _CLONE_ID_OFFSET: Final = 1_000_000

@@ -12,7 +12,7 @@ from typing import Final
 
 from lxml import etree
 
-from engine import validate
+from saanphaen.engine import validate
 from tests.benchmarks.rows import Measurement
 from tests.benchmarks.run import BenchmarkRun
 from tests.benchmarks.timing import Work, alternate

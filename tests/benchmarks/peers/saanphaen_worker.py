@@ -10,7 +10,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from engine import Actor, InboxFilter, ProcessEngine, TaskFilter, TaskList
+from saanphaen.engine import Actor, InboxFilter, ProcessEngine, TaskFilter, TaskList
 
 COMMENT = "ตรวจแล้วครบถ้วนตามหลักเกณฑ์และวิธีการ"
 

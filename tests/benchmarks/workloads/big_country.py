@@ -18,21 +18,21 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import Connection, insert, text
 
-from engine import describe_subjects
+from saanphaen.engine import describe_subjects
+from saanphaen.web.core.display.diagrams import steps_of
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.organization.geography import clusters, provinces, regions
+from saanphaen.workflows.plans.models import Cycle, CycleDue, CycleUnit, Document
+from saanphaen.workflows.plans.states import CycleKind, CycleState, DocumentState, PlanLevel, ReviewStage
+from saanphaen.workflows.processes.calendar_steps import CALENDAR
+from saanphaen.workflows.processes.definitions import stage_of
+from saanphaen.workflows.simulation.replay.empty_database import NotFresh, holds_work
 from tests.benchmarks.workloads.country_people import PARTNERS, populate
 from tests.benchmarks.workloads.country_scale import FULL, RecordCounts
 from tests.benchmarks.workloads.country_sql import BulkSql
-from web.core.display.diagrams import steps_of
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.organization.geography import clusters, provinces, regions
-from workflows.plans.models import Cycle, CycleDue, CycleUnit, Document
-from workflows.plans.states import CycleKind, CycleState, DocumentState, PlanLevel, ReviewStage
-from workflows.processes.calendar_steps import CALENDAR
-from workflows.processes.definitions import stage_of
-from workflows.simulation.replay.empty_database import NotFresh, holds_work
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 _OPEN_CYCLES: Final = 3  # older cycles are closed even if some of their plans are unfinished
 _HALF_YEAR: Final = dt.timedelta(days=182)

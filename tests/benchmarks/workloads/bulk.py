@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import text
 
-from engine import Base, open_database
+from saanphaen.engine import Base, open_database
 
 if TYPE_CHECKING:
     from sqlalchemy import Connection

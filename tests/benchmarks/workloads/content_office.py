@@ -14,26 +14,26 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import insert
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.install import units_for_cycle
+from saanphaen.workflows.plans.content.checks.blocking_rules import SUBMISSION_STEPS
+from saanphaen.workflows.plans.content.models import SealedProject
+from saanphaen.workflows.plans.content.objects.kinds import Body, Section
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Kind, Run
+from saanphaen.workflows.plans.content.queries import content_file
+from saanphaen.workflows.plans.content.storage import sealing
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
+from saanphaen.workflows.plans.editions import lifecycle
+from saanphaen.workflows.plans.editions.generated_files import generated_file_errors
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.schedule import cycles
+from saanphaen.workflows.plans.states import CycleKind, DocumentState, EditionState
 from tests.benchmarks.workloads import content_plans
 from tests.benchmarks.workloads.country_people import populate
-from workflows.install import units_for_cycle
-from workflows.plans.content.checks.blocking_rules import SUBMISSION_STEPS
-from workflows.plans.content.models import SealedProject
-from workflows.plans.content.objects.kinds import Body, Section
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Kind, Run
-from workflows.plans.content.queries import content_file
-from workflows.plans.content.storage import sealing
-from workflows.plans.content.storage.working_copy import edit_working_copy
-from workflows.plans.editions import lifecycle
-from workflows.plans.editions.generated_files import generated_file_errors
-from workflows.plans.models import Document
-from workflows.plans.schedule import cycles
-from workflows.plans.states import CycleKind, DocumentState, EditionState
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine, UnitOfWork
+    from saanphaen.engine import ProcessEngine, UnitOfWork
 
 REVISED: Final = "ต่อยอด"
 

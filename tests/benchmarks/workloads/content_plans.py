@@ -8,8 +8,8 @@ from decimal import Decimal
 from functools import cache
 from typing import Final
 
-from workflows.imports.readers.values.areas import AreaLookup, names_within
-from workflows.plans.content.objects.kinds import (
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup, names_within
+from saanphaen.workflows.plans.content.objects.kinds import (
     Activity,
     Body,
     Guideline,
@@ -20,9 +20,19 @@ from workflows.plans.content.objects.kinds import (
     ProjectSet,
     Section,
 )
-from workflows.plans.content.objects.tree import Item, PlanFrame
-from workflows.plans.content.objects.values import Baseline, Block, Kind, Link, Money, Party, Place, Run, YearValue
-from workflows.plans.content.storage.working_copy import derive_uid
+from saanphaen.workflows.plans.content.objects.tree import Item, PlanFrame
+from saanphaen.workflows.plans.content.objects.values import (
+    Baseline,
+    Block,
+    Kind,
+    Link,
+    Money,
+    Party,
+    Place,
+    Run,
+    YearValue,
+)
+from saanphaen.workflows.plans.content.storage.working_copy import derive_uid
 
 UNIT: Final = "TH-52"
 # The plan's identity and years. Its key uses the Buddhist Era, in which 2571 is 2028.

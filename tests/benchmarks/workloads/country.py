@@ -5,11 +5,11 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final
 
+from saanphaen.workflows.install import open_engine
 from tests.benchmarks.run import BenchmarkRun
 from tests.benchmarks.workloads.big_country import Country, fill
 from tests.benchmarks.workloads.bulk import run_maintenance
 from tests.benchmarks.workloads.country_scale import RecordCounts
-from workflows.install import open_engine
 
 FULL: Final = RecordCounts(history=False, messages=100_000)
 QUICK: Final = RecordCounts(plans=200, open_tasks=2_000, done_tasks=8_000, history=False, messages=2_000)

@@ -8,13 +8,13 @@ from typing import Final
 
 from sqlalchemy import Connection, insert
 
-from engine import SYSTEM
-from web.organization.accounts.credentials.password_hashing import hash_password
-from web.organization.accounts.models import Account
-from workflows.organization.geography import NATION, Province, clusters, provinces, regions
-from workflows.organization.models import Person, Position, PositionAppointment, Unit
-from workflows.organization.roles import UnitKind, group
-from workflows.organization.search_index import write_words
+from saanphaen.engine import SYSTEM
+from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
+from saanphaen.web.organization.accounts.models import Account
+from saanphaen.workflows.organization.geography import NATION, Province, clusters, provinces, regions
+from saanphaen.workflows.organization.models import Person, Position, PositionAppointment, Unit
+from saanphaen.workflows.organization.roles import UnitKind, group
+from saanphaen.workflows.organization.search_index import write_words
 
 PASSWORD: Final = "วัดความเร็ว ทั้งประเทศ"
 """The password of every account. It is not secret, because the benchmark databases are temporary."""

@@ -10,14 +10,14 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import insert
 
-from engine import SYSTEM, Actor, SystemClock
-from workflows.install import open_engine
-from workflows.organization.geography import provinces
-from workflows.organization.models import Person, PositionAppointment
-from workflows.organization.roles import group
+from saanphaen.engine import SYSTEM, Actor, SystemClock
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.organization.models import Person, PositionAppointment
+from saanphaen.workflows.organization.roles import group
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 DIAGRAMS: Final = Path(__file__).parents[1] / "diagrams"
 FORM: Final = "bench-sign.form"

@@ -10,26 +10,26 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import text
 
-from engine import Actor, Task
+from saanphaen.engine import Actor, Task
+from saanphaen.workflows.core.calendar import day_of, end_of
+from saanphaen.workflows.install import open_engine, units_for_cycle
+from saanphaen.workflows.participation.opinions.answers import groups
+from saanphaen.workflows.participation.opinions.register import NewOpinion, add_opinions
+from saanphaen.workflows.participation.opinions.rounds import Round, get_round
+from saanphaen.workflows.plans.commands import open_cycle
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
+from saanphaen.workflows.plans.documents.render_job import FormRenderer
+from saanphaen.workflows.plans.models import Opinion
+from saanphaen.workflows.plans.rules.steps import usual_calendar
+from saanphaen.workflows.plans.schedule.cycles import NewCycle, plan_key
+from saanphaen.workflows.plans.states import CycleKind, Disposition
+from saanphaen.workflows.simulation.replay.clock import ScriptClock
 from tests.benchmarks.workloads import content_plans
 from tests.benchmarks.workloads.country import ROLES
 from tests.benchmarks.workloads.country_people import populate
-from workflows.core.calendar import day_of, end_of
-from workflows.install import open_engine, units_for_cycle
-from workflows.participation.opinions.answers import groups
-from workflows.participation.opinions.register import NewOpinion, add_opinions
-from workflows.participation.opinions.rounds import Round, get_round
-from workflows.plans.commands import open_cycle
-from workflows.plans.content.storage.working_copy import edit_working_copy
-from workflows.plans.documents.render_job import FormRenderer
-from workflows.plans.models import Opinion
-from workflows.plans.rules.steps import usual_calendar
-from workflows.plans.schedule.cycles import NewCycle, plan_key
-from workflows.plans.states import CycleKind, Disposition
-from workflows.simulation.replay.clock import ScriptClock
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 DECLINING_ANSWER: Final = groups.GroupAnswer(
     Disposition.DECLINED, "พื้นที่อยู่ในเขตป่าสงวน ต้องได้รับอนุญาตก่อน จะเสนออีกครั้งในปีถัดไป"

@@ -5,15 +5,15 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
+from saanphaen.web import create_app
+from saanphaen.web.cli.administration.scope import apply_scope
+from saanphaen.web.cli.init.administrator import FirstAdministrator, invite_administrator, make_administrator
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.display.people_directory import OrganizationDirectory
+from saanphaen.workflows import install
 from tests.acceptance.story import A_PDF
 from tests.support.clock import ManualClock
 from tests.support.pages.browser import flaws, served
-from web import create_app
-from web.cli.administration.scope import apply_scope
-from web.cli.init.administrator import FirstAdministrator, invite_administrator, make_administrator
-from web.core.config.settings import Settings
-from web.core.display.people_directory import OrganizationDirectory
-from workflows import install
 
 pytestmark = pytest.mark.browser
 

@@ -9,10 +9,10 @@ import pytest
 from playwright.sync_api import Page, expect
 from sqlalchemy import update
 
+from saanphaen.workflows.organization.models import PositionAppointment
 from tests.support.pages.browser import ConsoleErrors, flaws, served, sign_in
 from tests.support.plans.drafting import open_drafting
 from tests.support.product import Product
-from workflows.organization.models import PositionAppointment
 
 pytestmark = pytest.mark.browser
 

@@ -7,15 +7,15 @@ from contextlib import closing
 import pytest
 from playwright.sync_api import expect
 
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.budget.ledger.years import activities_of
 from tests.support.budget.action_plans import MEETING, ActionOffice
 from tests.support.budget.proposals import WEIR, register_plan
 from tests.support.imports.list_files import workbook
 from tests.support.pages.browser import ConsoleErrors, served
 from tests.support.pages.browser_person import Person
 from tests.support.plans.paper_records import ADOPTED
-from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.ledger.years import activities_of
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 

@@ -7,12 +7,12 @@ from contextlib import closing
 import pytest
 from playwright.sync_api import expect
 
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy, new_uid
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.pages.browser import assert_accessible, flaws, served
 from tests.support.pages.session_cookie import open_as
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.storage.working_copy import edit_working_copy, new_uid
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 

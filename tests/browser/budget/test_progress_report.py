@@ -6,14 +6,14 @@ from contextlib import closing, suppress
 import pytest
 from playwright.sync_api import Error, expect
 
+from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow
+from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
+from saanphaen.workflows.budget.monitoring.reports.recording import Spending
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.progress import ReportOffice
 from tests.support.budget.visits import phone_photo
 from tests.support.pages.browser import flaws, served
 from tests.support.pages.session_cookie import open_as
-from workflows.budget.ledger.years import ActivityRow, ProjectRow
-from workflows.budget.monitoring.reports.models import ProgressReport
-from workflows.budget.monitoring.reports.recording import Spending
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 NAMES = ["จัดซื้อเครื่องอบลำไย", *(f"ก่อสร้างฝายน้ำล้น หมู่ที่ {at}" for at in range(1, 10))]

@@ -5,13 +5,13 @@ from contextlib import closing
 import pytest
 from playwright.sync_api import expect
 
+from saanphaen.workflows.budget.action_plans.ministries.answers import RecordAnswer
+from saanphaen.workflows.budget.action_plans.ministries.objections import AddAgencyPlan, RaiseObjection
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.screening import MILLION, screened, submit_projects
 from tests.support.pages.browser import choose_action, flaws, served
 from tests.support.pages.session_cookie import open_as
 from tests.support.plans.paper_records import ADOPTED, ago
-from workflows.budget.action_plans.ministries.answers import RecordAnswer
-from workflows.budget.action_plans.ministries.objections import AddAgencyPlan, RaiseObjection
 
 pytestmark = pytest.mark.browser
 

@@ -6,13 +6,13 @@ from contextlib import closing
 import pytest
 from playwright.sync_api import expect
 
+from saanphaen.workflows.budget.monitoring.national.commands import record_report
+from saanphaen.workflows.budget.monitoring.national.figures import SpendingFigures
+from saanphaen.workflows.organization.geography import provinces
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.signals import SignalOffice
 from tests.support.pages.browser import flaws, served
 from tests.support.pages.session_cookie import open_as
-from workflows.budget.monitoring.national.commands import record_report
-from workflows.budget.monitoring.national.figures import SpendingFigures
-from workflows.organization.geography import provinces
 
 pytestmark = pytest.mark.browser
 

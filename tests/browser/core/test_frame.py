@@ -8,6 +8,7 @@ import time
 import pytest
 from playwright.sync_api import Page, expect
 
+from saanphaen.workflows.processes.tasks.drafts import find_draft
 from tests.support.pages.browser import (
     ConsoleErrors,
     assert_accessible,
@@ -18,7 +19,6 @@ from tests.support.pages.browser import (
     sign_in,
 )
 from tests.support.web import Office
-from workflows.processes.tasks.drafts import find_draft
 
 pytestmark = pytest.mark.browser
 

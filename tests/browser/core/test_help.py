@@ -3,8 +3,8 @@
 import pytest
 from playwright.sync_api import expect
 
+from saanphaen.web.core.help import guide
 from tests.support.pages.browser import overflow, violations
-from web.core.help import guide
 
 pytestmark = pytest.mark.browser
 

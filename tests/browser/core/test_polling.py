@@ -7,10 +7,10 @@ from contextlib import closing
 import pytest
 from playwright.sync_api import expect
 
+from saanphaen.workflows.plans.documents.render_job import FormRenderer
 from tests.support.pages.browser import ConsoleErrors, sign_in
 from tests.support.plans.drafting import LAMPANG, open_drafting
 from tests.support.plans.writing import DESK, add_content_object, chapter
-from workflows.plans.documents.render_job import FormRenderer
 
 pytestmark = pytest.mark.browser
 

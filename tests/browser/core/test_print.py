@@ -7,7 +7,12 @@ from dataclasses import replace
 import pytest
 from playwright.sync_api import Page, expect
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Target
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.queries import content_file
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
 from tests.acceptance.story import LETTER
 from tests.benchmarks.workloads import content_plans as plans
 from tests.support.pages.browser import sign_in
@@ -17,11 +22,6 @@ from tests.support.plans.plan_pages import send, taken
 from tests.support.plans.working_copy import WRITER
 from tests.support.product import Product
 from tests.support.web import Office
-from workflows.plans.content.objects.kinds import Activity, Target
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.queries import content_file
-from workflows.plans.content.storage.working_copy import edit_working_copy
 
 __all__ = ["product"]
 

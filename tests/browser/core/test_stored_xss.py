@@ -17,7 +17,16 @@ from flask import Flask
 from playwright.sync_api import Browser, BrowserContext, Page, expect
 from sqlalchemy import text
 
-from engine import HandlerContext, Ports, ProcessEngine, open_database, upgrade
+from saanphaen.engine import HandlerContext, Ports, ProcessEngine, open_database, upgrade
+from saanphaen.web import create_app
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.display.people_directory import OrganizationDirectory
+from saanphaen.web.organization.accounts.demo import create_demo_accounts
+from saanphaen.workflows import install
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.simulation.replay import fy2570
+from saanphaen.workflows.simulation.replay.people import office_holder
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import served
@@ -26,15 +35,6 @@ from tests.support.speedups.sampling import IN_FULL, rounds
 from tests.support.web import Browser as Client
 from tests.upgrades import planning
 from tests.upgrades.build import RELEASES
-from web import create_app
-from web.core.config.settings import Settings
-from web.core.display.people_directory import OrganizationDirectory
-from web.organization.accounts.demo import create_demo_accounts
-from workflows import install
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.simulation.replay import fy2570
-from workflows.simulation.replay.people import office_holder
 
 pytestmark = pytest.mark.browser
 
@@ -133,7 +133,7 @@ def app(tmp_path_factory: pytest.TempPathFactory, poison: PayloadWriter) -> Iter
     path.write_bytes(gzip.decompress((RELEASES / "0.1.0" / "planning.db.gz").read_bytes()))
     url = f"sqlite:///{path}"
     database = open_database(url)
-    upgrade(database)
+    upgrade(database, engine_only=False)
     told = json.loads((RELEASES / "0.1.0" / "manifest.json").read_text("utf-8"))
     planning.go_on(url, told["planning"]["played"], SCENES)
     clock = ManualClock(planning.scenes_of(url, fy2570.script())[SCENES - 1].at)

@@ -9,7 +9,8 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.processes.definitions import bundle
 from tests.support.pages.browser import ARGUMENTS, open_editor, served, sign_in
 from tests.support.pages.thai_marks import clipped_pixel_rows
 from tests.support.participation.opinion_pages import DESK
@@ -18,7 +19,6 @@ from tests.support.plans.drafting import CYCLE, LAMPANG, open_drafting
 from tests.support.plans.writing import WRITERS
 from tests.support.product import Product
 from tests.support.system_packages import find_chromium
-from workflows.processes.definitions import bundle
 
 pytestmark = pytest.mark.browser
 

@@ -2,11 +2,11 @@
 
 from playwright.sync_api import expect
 
+from saanphaen.web.data.subscriptions.transport import CheckedTransport
+from saanphaen.workflows.data.subscriptions.job import SubscriptionRefresher
 from tests.support.pages.browser import assert_accessible, served, sign_in
 from tests.support.product import Product
 from tests.support.servers.ckan import LOOPBACK, ckan_site
-from web.data.subscriptions.transport import CheckedTransport
-from workflows.data.subscriptions.job import SubscriptionRefresher
 
 TABLE = "จังหวัด,ปี,จำนวน,หน่วย\nลำปาง,2564,120,แห่ง\nลำปาง,2565,130,แห่ง\n"
 

@@ -7,11 +7,11 @@ from collections.abc import Callable
 import pytest
 from playwright.sync_api import Page, expect
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.organization.positions.appointments import appoint, register_person
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import HOME, ConsoleErrors, flaws, open_detail, overflow, sign_in
 from tests.support.product import Product
-from workflows.organization.positions.appointments import appoint, register_person
 
 pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("product")]
 

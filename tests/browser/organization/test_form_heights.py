@@ -7,15 +7,15 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
+from saanphaen.web.administration.operations.models import WorkerSign
+from saanphaen.workflows import install
+from saanphaen.workflows.organization.positions.appointments import appoint, register_person
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.schedule.cycles import NewCycle
+from saanphaen.workflows.plans.states import CycleKind
 from tests.support.organization.staffed_installation import SITE
 from tests.support.pages.browser import overflow, served, sign_in
 from tests.support.product import NESDC, Product
-from web.administration.operations.models import WorkerSign
-from workflows import install
-from workflows.organization.positions.appointments import appoint, register_person
-from workflows.plans import commands
-from workflows.plans.schedule.cycles import NewCycle
-from workflows.plans.states import CycleKind
 
 pytestmark = pytest.mark.browser
 

@@ -6,6 +6,10 @@ from contextlib import closing
 import pytest
 from playwright.sync_api import expect
 
+from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress
+from saanphaen.workflows.plans.documents.render_job import FormRenderer
+from saanphaen.workflows.plans.paper_records.task_letters import RecordClusterLetter
+from saanphaen.workflows.simulation.replay.opinion_answers import answer_remaining_opinions
 from tests.browser.participation.steps import consultation, meeting, partnership, register, survey
 from tests.browser.participation.steps.pages import press
 from tests.support.budget.ledger import funded_year
@@ -16,10 +20,6 @@ from tests.support.participation.committees import make_packs
 from tests.support.participation.invitations import links_of
 from tests.support.participation.stakeholders import NAN_LIST, fill_register
 from tests.support.plans.paper_records import ADOPTED, LoneOffice
-from workflows.budget.monitoring.releases.commands import publish_year_progress
-from workflows.plans.documents.render_job import FormRenderer
-from workflows.plans.paper_records.task_letters import RecordClusterLetter
-from workflows.simulation.replay.opinion_answers import answer_remaining_opinions
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.timeout(900)]
 AREA = "/participation/TH-55"

@@ -5,11 +5,11 @@ from contextlib import closing
 import pytest
 from playwright.sync_api import expect
 
+from saanphaen.workflows.participation.opinions.classification.comparison_job import Comparer
 from tests.support.pages.browser import flaws, sign_in
 from tests.support.participation.opinion_pages import DESK
 from tests.support.participation.opinions import enter_opinions, group_opinions, open_hearing, stored_opinion_values
 from tests.support.plans.writing import WRITERS
-from workflows.participation.opinions.classification.comparison_job import Comparer
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 

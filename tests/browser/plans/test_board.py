@@ -8,11 +8,11 @@ from collections.abc import Callable
 import pytest
 from playwright.sync_api import Page, expect
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
 from tests.support.pages.browser import ConsoleErrors, flaws, sign_in
 from tests.support.product import Product
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
 
 pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("product")]
 

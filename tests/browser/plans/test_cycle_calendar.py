@@ -9,13 +9,13 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
+from saanphaen.workflows import install
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.rules.steps import calendar_steps_for
+from saanphaen.workflows.plans.schedule.cycles import NewCycle
+from saanphaen.workflows.plans.states import CycleKind
 from tests.support.pages.browser import ConsoleErrors, assert_accessible, served, sign_in
 from tests.support.product import NESDC, Product
-from workflows import install
-from workflows.plans import commands
-from workflows.plans.rules.steps import calendar_steps_for
-from workflows.plans.schedule.cycles import NewCycle
-from workflows.plans.states import CycleKind
 
 CYCLE = "FY2571-NEW"
 COMMITTEE = "policy_committee@TH"

@@ -3,11 +3,11 @@
 import pytest
 from playwright.sync_api import expect
 
+from saanphaen.workflows.core.files.kinds import XLSX
 from tests.support.imports.list_files import workbook
 from tests.support.pages.browser import assert_accessible, flaws, sign_in, submit_task
 from tests.support.plans.data_requests import Province
 from tests.support.product import Product
-from workflows.core.files.kinds import XLSX
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 PASTE = """(input, text) => {

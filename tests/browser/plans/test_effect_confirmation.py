@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.offices import add_office
 from tests.support.pages.browser import ConsoleErrors, flaws, served, sign_in
 from tests.support.product import Product
-from workflows.organization.roles import UnitKind
-from workflows.organization.structure.offices import add_office
 
 pytestmark = pytest.mark.browser
 LAMPHUN = "TH-51"

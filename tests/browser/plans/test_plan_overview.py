@@ -6,9 +6,9 @@ import pytest
 from lxml import html
 from playwright.sync_api import expect
 
+from saanphaen.web.core.task_panels.briefing import MAX_FACTS
 from tests.support.pages.browser import assert_accessible, overflow, served, sign_in
 from tests.support.simulation.demo import demo_app
-from web.core.task_panels.briefing import MAX_FACTS
 
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]
 

@@ -7,11 +7,11 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
 from tests.support.pages.browser import ConsoleErrors, flaws, served, sign_in
 from tests.support.plans.drafting import LAMPANG, open_drafting
-from workflows.plans.content import commands
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.documents.rendering.turns import printing_turn
 
 pytestmark = pytest.mark.browser
 

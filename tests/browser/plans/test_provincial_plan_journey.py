@@ -10,6 +10,7 @@ from lxml import html
 from playwright.sync_api import Locator, Page, expect
 from sqlalchemy import select
 
+from saanphaen.workflows.plans.models import Decision, Document, Edition, Opinion
 from tests.support.pages.browser import (
     ConsoleErrors,
     assert_accessible,
@@ -23,7 +24,6 @@ from tests.support.pages.browser import (
     write_date,
 )
 from tests.support.product import Product
-from workflows.plans.models import Decision, Document, Edition, Opinion
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 

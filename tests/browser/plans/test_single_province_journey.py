@@ -7,12 +7,12 @@ from contextlib import closing
 import pytest
 from playwright.sync_api import expect
 
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.plans.models import Decision, SkippedPlanStep
+from saanphaen.workflows.processes.repairs.models import RepairRequest
 from tests.support.pages.browser import flaws, overflow, served
 from tests.support.pages.browser_person import Person
 from tests.support.plans.paper_records import ADOPTED, NAMES, LoneOffice, ago
-from workflows.organization.models import PositionAppointment
-from workflows.plans.models import Decision, SkippedPlanStep
-from workflows.processes.repairs.models import RepairRequest
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from engine import InstanceState
+from saanphaen.engine import InstanceState
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import ConsoleErrors, choose_action, flaws, sign_in, violations
 from tests.support.web import GOVERNOR, Office

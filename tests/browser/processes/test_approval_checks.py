@@ -8,16 +8,16 @@ import pytest
 from playwright.sync_api import Page, expect
 from sqlalchemy import select
 
-from engine import SYSTEM, Actor
+from saanphaen.engine import SYSTEM, Actor
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.organization.positions.appointments import appoint, end_appointment
+from saanphaen.workflows.organization.positions.capacities import names_of_people
+from saanphaen.workflows.organization.roles import ADMIN
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import assert_accessible, flaws, open_editor, select_element, sign_in
 from tests.support.processes.statutory_step import FIRST, LAW, SECOND, files_of, statutory_process_files
 from tests.support.product import Product
 from tests.support.web import DECIDE_FORM, GOVERNOR
-from workflows.organization.models import PositionAppointment
-from workflows.organization.positions.appointments import appoint, end_appointment
-from workflows.organization.positions.capacities import names_of_people
-from workflows.organization.roles import ADMIN
 
 pytestmark = pytest.mark.browser
 

@@ -6,7 +6,7 @@ import json
 
 from playwright.sync_api import Page, expect
 
-from engine import DiagramSteps
+from saanphaen.engine import DiagramSteps
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import assert_accessible, sign_in
 from tests.support.pages.diagram_editor import LATIN, MIDDLE, NOT_OURS, has_room, open_more

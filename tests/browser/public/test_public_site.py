@@ -8,12 +8,12 @@ import pytest
 from playwright.sync_api import expect
 from sqlalchemy import select, update
 
+from saanphaen.workflows.plans.models import Edition, Opinion
+from saanphaen.workflows.plans.states import DocumentState, EditionState
 from tests.support.pages.browser import ConsoleErrors, flaws, sign_in
 from tests.support.participation.opinions import ISSUE, WEIR, enter_opinions, open_hearing, round_transaction, uid_of
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import WRITERS
-from workflows.plans.models import Edition, Opinion
-from workflows.plans.states import DocumentState, EditionState
 
 pytestmark = pytest.mark.browser
 

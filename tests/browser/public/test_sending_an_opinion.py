@@ -7,10 +7,10 @@ from contextlib import closing
 import pytest
 from playwright.sync_api import expect
 
+from saanphaen.workflows.plans.models import Opinion
 from tests.support.pages.browser import ConsoleErrors, flaws
 from tests.support.participation.opinions import WEIR, open_hearing, uid_of
 from tests.support.participation.public_client import SAY, rows
-from workflows.plans.models import Opinion
 
 pytestmark = pytest.mark.browser
 

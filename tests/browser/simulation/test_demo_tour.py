@@ -7,10 +7,10 @@ import datetime as dt
 import pytest
 from playwright.sync_api import expect
 
+from saanphaen.workflows.organization.translations.catalogue import has_thai
 from tests.support.pages.browser import assert_accessible, flaws, served, submit_task
 from tests.support.pages.demo_controls import click, complete_first_task, open_start_page, switch_to
 from tests.support.simulation.demo import demo_app
-from workflows.organization.translations.catalogue import has_thai
 
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]  # it loads the demo data first
 

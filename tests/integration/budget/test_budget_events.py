@@ -7,15 +7,15 @@ from dataclasses import replace
 import pytest
 from lxml import html
 
+from saanphaen.workflows.budget.ledger.notifications import announcing_screening
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
+from saanphaen.workflows.budget.ledger.years import amend_project, set_screening
+from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
+from saanphaen.workflows.budget.monitoring.reports.recording import Spending
+from saanphaen.workflows.budget.monitoring.year_end.commands import settle_year
+from saanphaen.workflows.notifications.models import Notification
 from tests.support.budget.ledger import DAY, MILLION, project_rows
 from tests.support.budget.progress import ReportOffice
-from workflows.budget.ledger.notifications import announcing_screening
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
-from workflows.budget.ledger.years import amend_project, set_screening
-from workflows.budget.monitoring.reports.models import ProgressReport
-from workflows.budget.monitoring.reports.recording import Spending
-from workflows.budget.monitoring.year_end.commands import settle_year
-from workflows.notifications.models import Notification
 
 ROAD, WATER = (replace(row, owner="TH-55-A1") for row in project_rows()[:2])
 PAVING, LIGHTS, WEIR = 1, 2, 3

@@ -11,20 +11,20 @@ import pytest
 from sqlalchemy import event, select
 from sqlalchemy.exc import DBAPIError
 
-from engine import Base, NotAuthorized
+from saanphaen.engine import Base, NotAuthorized
+from saanphaen.workflows.budget.ledger import errors
+from saanphaen.workflows.budget.ledger.balances import load_year_position, load_year_positions
+from saanphaen.workflows.budget.ledger.corrections import ProjectDetails, correct_project
+from saanphaen.workflows.budget.ledger.funds import Move, free_reservation, move_funds, reserve_funds
+from saanphaen.workflows.budget.ledger.lines import Portion
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.ledger.projects_from_plan import load_project_brief
+from saanphaen.workflows.budget.ledger.shares import confirm_shares
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
+from saanphaen.workflows.budget.ledger.states import ProjectState
+from saanphaen.workflows.budget.ledger.years import amend_project, open_year
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ledger import DAY, MILLION, funded_year, project_rows
-from workflows.budget.ledger import errors
-from workflows.budget.ledger.balances import load_year_position, load_year_positions
-from workflows.budget.ledger.corrections import ProjectDetails, correct_project
-from workflows.budget.ledger.funds import Move, free_reservation, move_funds, reserve_funds
-from workflows.budget.ledger.lines import Portion
-from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.projects_from_plan import load_project_brief
-from workflows.budget.ledger.shares import confirm_shares
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
-from workflows.budget.ledger.states import ProjectState
-from workflows.budget.ledger.years import amend_project, open_year
 
 # The ids that `funded_year` gives its year, projects and activities in an empty database.
 YEAR = 1

@@ -5,18 +5,18 @@ from contextlib import closing
 
 import pytest
 
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.breakdown import BudgetBreakdown, budget_breakdown, project_breakdown
+from saanphaen.workflows.budget.ledger.errors import BudgetChanged
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.monitoring.overview import MonitoringOverview, UnitMoney, money_from_ledger
+from saanphaen.workflows.budget.monitoring.progress_sheet.prefilled import prefilled_sheet
+from saanphaen.workflows.budget.monitoring.reports.money_input import read_money
+from saanphaen.workflows.budget.monitoring.reports.queries import funded_project_progress
+from saanphaen.workflows.budget.monitoring.reports.recording import NewReport, Spending, require_same_money
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.progress import ReportOffice
-from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.breakdown import BudgetBreakdown, budget_breakdown, project_breakdown
-from workflows.budget.ledger.errors import BudgetChanged
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.monitoring.overview import MonitoringOverview, UnitMoney, money_from_ledger
-from workflows.budget.monitoring.progress_sheet.prefilled import prefilled_sheet
-from workflows.budget.monitoring.reports.money_input import read_money
-from workflows.budget.monitoring.reports.queries import funded_project_progress
-from workflows.budget.monitoring.reports.recording import NewReport, Spending, require_same_money
 
 PAVING, LIGHTS, WEIR = 1, 2, 3
 EARLIER, TODAY = dt.date(2027, 1, 10), dt.date(2027, 2, 10)

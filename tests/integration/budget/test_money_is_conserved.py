@@ -13,26 +13,26 @@ from threading import Barrier
 
 import pytest
 
-from engine import InstanceNotActive, TaskNotActive
-from tests.support.budget.year_end import YearEndOffice
-from tests.support.plans.paper_records import ago
-from tests.support.speedups.sampling import rounds
-from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.errors import FundsInUse, InsufficientFunds
-from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.states import ScreeningOutcome, StatementKind
-from workflows.budget.ledger.years import activities_of, find_year, set_screening
-from workflows.budget.monitoring.year_end.commands import (
+from saanphaen.engine import InstanceNotActive, TaskNotActive
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.errors import FundsInUse, InsufficientFunds
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.ledger.states import ScreeningOutcome, StatementKind
+from saanphaen.workflows.budget.ledger.years import activities_of, find_year, set_screening
+from saanphaen.workflows.budget.monitoring.year_end.commands import (
     extend_carry_over,
     release_leftover,
     reverse_year_end,
     settle_year,
 )
-from workflows.budget.monitoring.year_end.settlement import SettlementDecision
-from workflows.budget.project_changes.errors import ChangeClosed, ChangePending, NotCompensable
-from workflows.budget.project_changes.proposals import ProjectEdit
-from workflows.budget.project_changes.values import ProjectChangeStep
+from saanphaen.workflows.budget.monitoring.year_end.settlement import SettlementDecision
+from saanphaen.workflows.budget.project_changes.errors import ChangeClosed, ChangePending, NotCompensable
+from saanphaen.workflows.budget.project_changes.proposals import ProjectEdit
+from saanphaen.workflows.budget.project_changes.values import ProjectChangeStep
+from tests.support.budget.year_end import YearEndOffice
+from tests.support.plans.paper_records import ago
+from tests.support.speedups.sampling import rounds
 
 ROUNDS = 4
 

@@ -6,17 +6,17 @@ from contextlib import closing
 import lxml.html
 import pytest
 
-from engine import NotAuthorized
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.budget.ledger.corrections import ProjectDetails, correct_project
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.ledger.states import ProjectState
+from saanphaen.workflows.budget.ledger.years import amend_project
+from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
+from saanphaen.workflows.budget.monitoring.reports.tasks import IncompleteReport
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
 from tests.support.budget.ledger import project_rows
 from tests.support.budget.progress import ReportOffice
-from workflows.budget.ledger.corrections import ProjectDetails, correct_project
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.states import ProjectState
-from workflows.budget.ledger.years import amend_project
-from workflows.budget.monitoring.reports.models import ProgressReport
-from workflows.budget.monitoring.reports.tasks import IncompleteReport
-from workflows.core.calendar import day_of
-from workflows.deadlines.due_dates.models import TaskDeadline
 
 PLANNERS = "province_strategy"
 AUGUST = dt.date(2027, 8, 31)

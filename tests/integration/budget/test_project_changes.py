@@ -5,25 +5,25 @@ from dataclasses import replace
 
 import pytest
 
-from engine import SYSTEM, EngineError, InvalidArgument, NotAuthorized, RepairAct, RepairPlan, RepairStep
+from saanphaen.engine import SYSTEM, EngineError, InvalidArgument, NotAuthorized, RepairAct, RepairPlan, RepairStep
+from saanphaen.workflows.budget.ledger.errors import BudgetNotFound, InsufficientFunds
+from saanphaen.workflows.budget.ledger.projects_from_plan import load_project_brief
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.budget.ledger.years import open_year
+from saanphaen.workflows.budget.project_changes import errors
+from saanphaen.workflows.budget.project_changes.approval_routes import position_for_change_step
+from saanphaen.workflows.budget.project_changes.contract import ACTIONS_BY_STEP
+from saanphaen.workflows.budget.project_changes.projects import find_project
+from saanphaen.workflows.budget.project_changes.proposals import ProjectEdit
+from saanphaen.workflows.budget.project_changes.queries import report_entries
+from saanphaen.workflows.budget.project_changes.values import BODIES, ProjectChangeStep
+from saanphaen.workflows.plans.errors import LetterRequired
+from saanphaen.workflows.plans.paper_records.errors import BodyNotExternal, DateOutOfOrder
+from saanphaen.workflows.processes.definitions import bundle
 from tests.support.budget.ledger import DAY, MILLION, project_rows
 from tests.support.budget.project_changes import ANSWERS, CUT, ChangeOffice
 from tests.support.plans.paper_records import ago
-from workflows.budget.ledger.errors import BudgetNotFound, InsufficientFunds
-from workflows.budget.ledger.projects_from_plan import load_project_brief
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.states import StatementKind
-from workflows.budget.ledger.years import open_year
-from workflows.budget.project_changes import errors
-from workflows.budget.project_changes.approval_routes import position_for_change_step
-from workflows.budget.project_changes.contract import ACTIONS_BY_STEP
-from workflows.budget.project_changes.projects import find_project
-from workflows.budget.project_changes.proposals import ProjectEdit
-from workflows.budget.project_changes.queries import report_entries
-from workflows.budget.project_changes.values import BODIES, ProjectChangeStep
-from workflows.plans.errors import LetterRequired
-from workflows.plans.paper_records.errors import BodyNotExternal, DateOutOfOrder
-from workflows.processes.definitions import bundle
 
 FUNDED = {"paving": 6 * MILLION, "lights": 2 * MILLION, "weir": 4 * MILLION}
 CUT_FLAGSHIP = ProjectEdit("water", budgets={"weir": 3 * MILLION})

@@ -7,19 +7,19 @@ from dataclasses import replace
 import pytest
 from lxml import html
 
+from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress
+from saanphaen.workflows.budget.monitoring.reports.models import ReportRequest
+from saanphaen.workflows.budget.monitoring.reports.recording import Spending, withdraw_reports
+from saanphaen.workflows.budget.monitoring.reports.status import reported_statuses
+from saanphaen.workflows.budget.monitoring.schedule import Schedule, set_schedule
+from saanphaen.workflows.budget.monitoring.signals.models import SignalItem
+from saanphaen.workflows.budget.monitoring.visits.checks import load_completion_checks
+from saanphaen.workflows.core.calendar import day_of
 from tests.support.budget.ledger import MILLION, funded_year, project_rows
 from tests.support.budget.progress import ReportOffice, report
 from tests.support.core.task_forms import date_fields
 from tests.support.pages.crawl import traced_statements
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
-from workflows.budget.monitoring.releases.commands import publish_year_progress
-from workflows.budget.monitoring.reports.models import ReportRequest
-from workflows.budget.monitoring.reports.recording import Spending, withdraw_reports
-from workflows.budget.monitoring.reports.status import reported_statuses
-from workflows.budget.monitoring.schedule import Schedule, set_schedule
-from workflows.budget.monitoring.signals.models import SignalItem
-from workflows.budget.monitoring.visits.checks import load_completion_checks
-from workflows.core.calendar import day_of
 
 JUNE = dt.date(2028, 6, 30)
 JULY = dt.date(2028, 7, 30)

@@ -6,16 +6,16 @@ from contextlib import closing
 import pytest
 from lxml import html
 
+from saanphaen.workflows.budget.contracts.commands import record_contract
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.contracts.values import ShareKey, Terms
+from saanphaen.workflows.budget.ledger.funds import Move, last_transfer_id, move_funds, reserve_funds
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.monitoring.year_end.commands import settle_year
+from saanphaen.workflows.budget.monitoring.year_end.errors import BelowRecall
+from saanphaen.workflows.budget.monitoring.year_end.settlement import SettlementDecision
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.progress import ReportOffice
-from workflows.budget.contracts.commands import record_contract
-from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.contracts.values import ShareKey, Terms
-from workflows.budget.ledger.funds import Move, last_transfer_id, move_funds, reserve_funds
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.monitoring.year_end.commands import settle_year
-from workflows.budget.monitoring.year_end.errors import BelowRecall
-from workflows.budget.monitoring.year_end.settlement import SettlementDecision
 
 PAVING, WEIR = 1, 3  # Their budgets are 6 and 4 million baht.
 

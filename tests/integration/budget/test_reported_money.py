@@ -7,25 +7,25 @@ from contextlib import closing
 import pytest
 from lxml import html
 
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.breakdown import budget_breakdown
+from saanphaen.workflows.budget.ledger.errors import BudgetNotFound
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.budget.monitoring.national.commands import record_report
+from saanphaen.workflows.budget.monitoring.national.figures import SpendingFigures
+from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
+from saanphaen.workflows.budget.monitoring.reports.recording import Spending, withdraw_reports
+from saanphaen.workflows.budget.monitoring.reports.status import reported_statuses
+from saanphaen.workflows.budget.monitoring.signals import commands
+from saanphaen.workflows.budget.monitoring.signals.models import SignalDecision
+from saanphaen.workflows.budget.monitoring.year_end.commands import settle_year
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.organization.geography import provinces
 from tests.support.budget.ledger import MILLION, PROJECTS
 from tests.support.budget.progress import report
 from tests.support.budget.signals import SignalOffice
 from tests.support.files.pdf_text import bare, bare_text_of
-from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.breakdown import budget_breakdown
-from workflows.budget.ledger.errors import BudgetNotFound
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.states import StatementKind
-from workflows.budget.monitoring.national.commands import record_report
-from workflows.budget.monitoring.national.figures import SpendingFigures
-from workflows.budget.monitoring.reports.models import ProgressReport
-from workflows.budget.monitoring.reports.recording import Spending, withdraw_reports
-from workflows.budget.monitoring.reports.status import reported_statuses
-from workflows.budget.monitoring.signals import commands
-from workflows.budget.monitoring.signals.models import SignalDecision
-from workflows.budget.monitoring.year_end.commands import settle_year
-from workflows.core.calendar import day_of
-from workflows.organization.geography import provinces
 
 RECORD = "/budget/1/progress/reports"
 

@@ -9,25 +9,25 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
-from engine import NotAuthorized
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.budget.ledger.errors import BudgetChanged
+from saanphaen.workflows.budget.ledger.funds import Move, move_funds
+from saanphaen.workflows.budget.ledger.statements import withdraw_statement
+from saanphaen.workflows.budget.monitoring.actuals import record_actual
+from saanphaen.workflows.budget.monitoring.indicators import IndicatorPoint
+from saanphaen.workflows.budget.monitoring.national.commands import record_report
+from saanphaen.workflows.budget.monitoring.national.figures import SpendingFigures
+from saanphaen.workflows.budget.monitoring.signals import commands
+from saanphaen.workflows.budget.monitoring.signals.queries import warning_rule_scores
+from saanphaen.workflows.budget.monitoring.signals.recompute import RecomputeSignals, recompute_signals
+from saanphaen.workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.plans.models import Consultation, Document, Effect, Opinion, OpinionGroup
 from tests.support.budget.ledger import MILLION, PROJECTS
 from tests.support.budget.progress import report
 from tests.support.budget.signals import SignalOffice
 from tests.support.budget.spending import register_indicators, submit
-from workflows.budget.ledger.errors import BudgetChanged
-from workflows.budget.ledger.funds import Move, move_funds
-from workflows.budget.ledger.statements import withdraw_statement
-from workflows.budget.monitoring.actuals import record_actual
-from workflows.budget.monitoring.indicators import IndicatorPoint
-from workflows.budget.monitoring.national.commands import record_report
-from workflows.budget.monitoring.national.figures import SpendingFigures
-from workflows.budget.monitoring.signals import commands
-from workflows.budget.monitoring.signals.queries import warning_rule_scores
-from workflows.budget.monitoring.signals.recompute import RecomputeSignals, recompute_signals
-from workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
-from workflows.core.calendar import day_of
-from workflows.organization.geography import provinces
-from workflows.plans.models import Consultation, Document, Effect, Opinion, OpinionGroup
 
 DUE = dt.date(2027, 4, 20)
 

@@ -9,32 +9,32 @@ from decimal import Decimal
 import pytest
 from sqlalchemy import select
 
-from engine import NotAuthorized
+from saanphaen.engine import NotAuthorized
+from saanphaen.web.administration.backups.stores import referenced_upload_hashes
+from saanphaen.web.administration.privacy.retention import purge_expired
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.workflows.budget.evaluation.commands import conclude_evaluation
+from saanphaen.workflows.budget.evaluation.queries import evaluation_figures
+from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope
+from saanphaen.workflows.budget.ledger.errors import BudgetNotFound
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.budget.monitoring.reports.recording import withdraw_reports
+from saanphaen.workflows.budget.monitoring.visits import commands, photos
+from saanphaen.workflows.budget.monitoring.visits.commands import NewVisit
+from saanphaen.workflows.budget.monitoring.visits.errors import CheckNotOpen, IncompleteCheck
+from saanphaen.workflows.budget.monitoring.visits.models import Photo
+from saanphaen.workflows.budget.monitoring.visits.queries import approved_photo, approved_photos
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.organization.structure.calendar_areas import proposed_due_day
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.rows import file_of_items, load_plan_frame
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Place
+from saanphaen.workflows.plans.models import Document
 from tests.support.budget.visits import BANGKOK, FINDING, VisitOffice, phone_photo, visit
 from tests.support.files.images import store_of
 from tests.support.pages.edit_forms import OpenForm
-from web.administration.backups.stores import referenced_upload_hashes
-from web.administration.privacy.retention import purge_expired
-from web.core.composition import EXTENSION
-from workflows.budget.evaluation.commands import conclude_evaluation
-from workflows.budget.evaluation.queries import evaluation_figures
-from workflows.budget.evaluation.scopes import EvaluationScope
-from workflows.budget.ledger.errors import BudgetNotFound
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.monitoring.reports.recording import withdraw_reports
-from workflows.budget.monitoring.visits import commands, photos
-from workflows.budget.monitoring.visits.commands import NewVisit
-from workflows.budget.monitoring.visits.errors import CheckNotOpen, IncompleteCheck
-from workflows.budget.monitoring.visits.models import Photo
-from workflows.budget.monitoring.visits.queries import approved_photo, approved_photos
-from workflows.core.calendar import day_of
-from workflows.notifications.models import Notification
-from workflows.organization.structure.calendar_areas import proposed_due_day
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.rows import file_of_items, load_plan_frame
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Place
-from workflows.plans.models import Document
 
 NEW = NewVisit(dt.date(2027, 2, 10), "คณะติดตาม", FINDING)
 PAGE, SCOPE = "/budget/1/visits/1", EvaluationScope("TH-55", 2570, 2570)

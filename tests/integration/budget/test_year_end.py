@@ -6,30 +6,36 @@ from contextlib import closing
 import pytest
 from lxml import html
 
-from engine import NotAuthorized
-from tests.support.budget.ledger import MILLION
-from tests.support.budget.year_end import SPENT, YearEndOffice
-from workflows.budget.contracts.commands import record_contract
-from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.breakdown import budget_breakdown
-from workflows.budget.ledger.contracts.values import Terms
-from workflows.budget.ledger.errors import BudgetChanged, FundsInUse, ImpossibleFigures, InsufficientFunds, InvalidEntry
-from workflows.budget.ledger.funds import Move, append_moves
-from workflows.budget.ledger.models import BudgetYear, YearEvent
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.monitoring.releases.commands import publish_year_progress
-from workflows.budget.monitoring.reports.form_input import read_report_form
-from workflows.budget.monitoring.reports.queries import all_progress
-from workflows.budget.monitoring.year_end import errors
-from workflows.budget.monitoring.year_end.commands import (
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.budget.contracts.commands import record_contract
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.breakdown import budget_breakdown
+from saanphaen.workflows.budget.ledger.contracts.values import Terms
+from saanphaen.workflows.budget.ledger.errors import (
+    BudgetChanged,
+    FundsInUse,
+    ImpossibleFigures,
+    InsufficientFunds,
+    InvalidEntry,
+)
+from saanphaen.workflows.budget.ledger.funds import Move, append_moves
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearEvent
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress
+from saanphaen.workflows.budget.monitoring.reports.form_input import read_report_form
+from saanphaen.workflows.budget.monitoring.reports.queries import all_progress
+from saanphaen.workflows.budget.monitoring.year_end import errors
+from saanphaen.workflows.budget.monitoring.year_end.commands import (
     extend_carry_over,
     release_leftover,
     reverse_year_end,
     settle_year,
 )
-from workflows.budget.monitoring.year_end.settlement import SettlementDecision
-from workflows.budget.project_changes.errors import NotCompensable
-from workflows.budget.project_changes.proposals import ProjectEdit
+from saanphaen.workflows.budget.monitoring.year_end.settlement import SettlementDecision
+from saanphaen.workflows.budget.project_changes.errors import NotCompensable
+from saanphaen.workflows.budget.project_changes.proposals import ProjectEdit
+from tests.support.budget.ledger import MILLION
+from tests.support.budget.year_end import SPENT, YearEndOffice
 
 PAVING, WEIR = 1, 3
 MARKET = ProjectEdit("market", budgets={"fair": MILLION})

@@ -9,13 +9,13 @@ from decimal import Decimal
 import pytest
 from sqlalchemy import select, update
 
-from engine import DatabaseUnavailable
-from web.administration.privacy.retention import purge_expired
-from web.core.config.settings import Settings
-from workflows.core.files.store import DirectoryStore
-from workflows.core.jobs.backoff import DEFAULT_BACKOFF
-from workflows.core.jobs.models import QueuedJob
-from workflows.core.jobs.queue import QueueRunner
+from saanphaen.engine import DatabaseUnavailable
+from saanphaen.web.administration.privacy.retention import purge_expired
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.core.jobs.backoff import DEFAULT_BACKOFF
+from saanphaen.workflows.core.jobs.models import QueuedJob
+from saanphaen.workflows.core.jobs.queue import QueueRunner
 
 
 @dataclass(frozen=True)
@@ -44,7 +44,7 @@ class Example(QueueRunner[Order]):
 @pytest.fixture
 def engine(driver, monkeypatch):
     """An engine with the job `a` in its queue, and no heartbeat."""
-    monkeypatch.setattr("workflows.core.jobs.queue.HEARTBEAT_SECONDS", 600)
+    monkeypatch.setattr("saanphaen.workflows.core.jobs.queue.HEARTBEAT_SECONDS", 600)
     enqueue(driver.engine, Order("a"))
     return driver.engine
 
@@ -111,7 +111,7 @@ def test_a_runner_that_lost_its_lease_cannot_end_the_job(engine):
 
 @pytest.mark.both_databases
 def test_the_heartbeat_stores_progress_and_keeps_the_lease(engine, monkeypatch):
-    monkeypatch.setattr("workflows.core.jobs.queue.HEARTBEAT_SECONDS", 0.01)
+    monkeypatch.setattr("saanphaen.workflows.core.jobs.queue.HEARTBEAT_SECONDS", 0.01)
 
     def long_work():
         engine.clock.advance(hours=1)
@@ -185,11 +185,11 @@ def test_a_stopped_worker_releases_its_job_without_using_an_attempt(engine):
 
 
 def test_a_hung_job_fails_and_the_next_job_runs_in_the_same_worker(engine, monkeypatch):
-    monkeypatch.setattr("workflows.core.jobs.queue.HEARTBEAT_SECONDS", 0.01)
+    monkeypatch.setattr("saanphaen.workflows.core.jobs.queue.HEARTBEAT_SECONDS", 0.01)
     hung, failed, wake = [], threading.Event(), threading.Event()
     runner = Example(engine, lambda: (hung.append(threading.current_thread()), wake.wait(60)))
     runner.stall_timeout = dt.timedelta(seconds=0.02)
-    monkeypatch.setattr("workflows.core.jobs.runner.log.log", lambda *_args, **_more: failed.set())
+    monkeypatch.setattr("saanphaen.workflows.core.jobs.runner.log.log", lambda *_args, **_more: failed.set())
     runner(engine.clock.now())
     assert failed.wait(60)
 

@@ -6,9 +6,9 @@ import threading
 
 import pytest
 
-from engine import ProcessEngine
+from saanphaen.engine import ProcessEngine
+from saanphaen.workflows.processes.tasks import drafts
 from tests.support.engine.driver import Driver
-from workflows.processes.tasks import drafts
 
 
 def keep(engine: ProcessEngine, typed: str) -> drafts.Draft:

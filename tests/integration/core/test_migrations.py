@@ -6,8 +6,8 @@ import pytest
 from alembic.autogenerate import compare_metadata
 from alembic.migration import MigrationContext
 
-from engine import current_revision, head_revision, open_database
-from migrations.models import is_modelled, metadata_of_all_rooms
+from saanphaen.engine import current_revision, head_revision, open_database
+from saanphaen.migrations.models import is_modelled, metadata_of_all_rooms
 
 
 @pytest.mark.both_databases

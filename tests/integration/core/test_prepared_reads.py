@@ -26,7 +26,7 @@ from sqlalchemy import (
 )
 from sqlalchemy.exc import DataError, NotSupportedError, ProgrammingError
 
-from workflows.install import open_engine
+from saanphaen.workflows.install import open_engine
 
 NUMBERS = func.generate_series(1, 5).column_valued("number")
 HALF = NUMBERS // 2

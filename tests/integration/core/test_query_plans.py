@@ -13,17 +13,17 @@ from collections.abc import Iterator
 import pytest
 from sqlalchemy import select, text, update
 
-from engine import Actor, HistoryFilter, InboxFilter, TaskList
+from saanphaen.engine import Actor, HistoryFilter, InboxFilter, TaskList
+from saanphaen.workflows import install
+from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.workflows.notifications import messages as notifications
+from saanphaen.workflows.organization.people_search import POSTGRESQL_INDEX, SQLITE_INDEX, Among, Others, find_people
+from saanphaen.workflows.plans.commands import open_cycle
+from saanphaen.workflows.plans.rules.steps import usual_calendar
+from saanphaen.workflows.plans.schedule.cycles import NewCycle
+from saanphaen.workflows.plans.states import CycleKind
 from tests.benchmarks.throwaway_postgres import Postgres
 from tests.support.core.query_plans import ADMIN, MINISTRY, NOW, PLANNER, QueryPlanInspector
-from workflows import install
-from workflows.deadlines.due_dates.models import TaskDeadline
-from workflows.notifications import messages as notifications
-from workflows.organization.people_search import POSTGRESQL_INDEX, SQLITE_INDEX, Among, Others, find_people
-from workflows.plans.commands import open_cycle
-from workflows.plans.rules.steps import usual_calendar
-from workflows.plans.schedule.cycles import NewCycle
-from workflows.plans.states import CycleKind
 
 
 @pytest.fixture(scope="module", params=["sqlite", "postgresql"])
@@ -197,8 +197,8 @@ def test_a_search_among_what_one_can_take_looks_at_no_task(country: QueryPlanIns
 def test_what_waits_for_who_has_done_much_is_walked_along_the_due_moments(
     country: QueryPlanInspector, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("engine.services.inbox._MAX_SORTED_TASKS", 0)
-    monkeypatch.setattr("engine.services.inbox._MAX_TASKS_AT_STEPS", 0)
+    monkeypatch.setattr("saanphaen.engine.services.inbox._MAX_SORTED_TASKS", 0)
+    monkeypatch.setattr("saanphaen.engine.services.inbox._MAX_TASKS_AT_STEPS", 0)
     wanted = InboxFilter(person=country.person(MINISTRY), groups=frozenset({MINISTRY}), process_id="provincial-plan")
 
     with country.recorded() as statements, country.engine.reading() as reading:

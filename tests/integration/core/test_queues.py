@@ -16,7 +16,34 @@ from types import SimpleNamespace
 import pytest
 from sqlalchemy import make_url, select
 
-from engine import ProcessEngine, SigningKey, sqlite3
+from saanphaen.engine import ProcessEngine, SigningKey, sqlite3
+from saanphaen.web.administration.audit.anchors import delivery as anchors
+from saanphaen.web.administration.audit.anchors.latest import count_undelivered_anchors
+from saanphaen.web.administration.audit.anchors.worker import Anchoring
+from saanphaen.web.cli import worker
+from saanphaen.web.cli.doctor import database as doctor
+from saanphaen.web.cli.doctor.queues import check_queues
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.notifications.delivery import worker as notifications
+from saanphaen.web.organization.accounts.authentication import worker as password_requests
+from saanphaen.web.organization.accounts.models import Account
+from saanphaen.web.organization.accounts.service import request_password_links
+from saanphaen.web.participation.invitations.worker import InvitationMailer
+from saanphaen.web.public.worker import Teller
+from saanphaen.workflows import install
+from saanphaen.workflows.core.jobs.runner import poll_each
+from saanphaen.workflows.core.search import indexing
+from saanphaen.workflows.core.search.queries import has_backlog
+from saanphaen.workflows.data.subscriptions import job as subscriptions
+from saanphaen.workflows.data.subscriptions.models import SubscribedTable
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.notifications.channels import EXTERNAL_CHANNELS
+from saanphaen.workflows.participation.documents import public_books
+from saanphaen.workflows.participation.opinions.classification.comparison_job import Comparer
+from saanphaen.workflows.participation.opinions.process.closing import publish
+from saanphaen.workflows.participation.partnerships.models import Partnership
+from saanphaen.workflows.plans.models import Opinion
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
 from tests.support.environment.repository import SOURCES
@@ -26,33 +53,6 @@ from tests.support.participation.invitations import MEETING, open_invitations, p
 from tests.support.participation.opinions import group_opinions, open_hearing, round_transaction
 from tests.support.participation.public_client import rows, send_public_opinion
 from tests.support.servers.scripted_smtp import scripted_smtp_server
-from web.administration.audit.anchors import delivery as anchors
-from web.administration.audit.anchors.latest import count_undelivered_anchors
-from web.administration.audit.anchors.worker import Anchoring
-from web.cli import worker
-from web.cli.doctor import database as doctor
-from web.cli.doctor.queues import check_queues
-from web.core.composition import EXTENSION
-from web.core.config.settings import Settings
-from web.notifications.delivery import worker as notifications
-from web.organization.accounts.authentication import worker as password_requests
-from web.organization.accounts.models import Account
-from web.organization.accounts.service import request_password_links
-from web.participation.invitations.worker import InvitationMailer
-from web.public.worker import Teller
-from workflows import install
-from workflows.core.jobs.runner import poll_each
-from workflows.core.search import indexing
-from workflows.core.search.queries import has_backlog
-from workflows.data.subscriptions import job as subscriptions
-from workflows.data.subscriptions.models import SubscribedTable
-from workflows.imports.models import StoredImport
-from workflows.notifications.channels import EXTERNAL_CHANNELS
-from workflows.participation.documents import public_books
-from workflows.participation.opinions.classification.comparison_job import Comparer
-from workflows.participation.opinions.process.closing import publish
-from workflows.participation.partnerships.models import Partnership
-from workflows.plans.models import Opinion
 
 MAIL = {"mail_from": "plan@example.go.th", "site_url": "https://plan.example.go.th"}
 

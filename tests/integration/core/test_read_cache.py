@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 from sqlalchemy import func, select, table
 
-from engine import ProcessEngine
+from saanphaen.engine import ProcessEngine
+from saanphaen.workflows.core.database.read_cache import last_per_reading, once_per_reading
 from tests.support.engine.bpmn import process
-from workflows.core.database.read_cache import last_per_reading, once_per_reading
 
 
 @pytest.mark.both_databases

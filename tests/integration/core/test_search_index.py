@@ -10,14 +10,14 @@ from alembic.migration import MigrationContext
 from alembic.operations import Operations
 from sqlalchemy import delete, select, text, update
 
-from workflows import install
-from workflows.core.search.indexing import Indexer, queue_record
-from workflows.core.search.models import SearchEntry
-from workflows.core.search.queries import NEAR_SCOPES, ReadableEntries, find_entries, similar_texts
-from workflows.core.search.terms import SearchTerms
-from workflows.core.search.typing_errors import TypedWord
-from workflows.participation.partnerships.models import Partnership
-from workflows.participation.search.records import AGREEMENTS
+from saanphaen.workflows import install
+from saanphaen.workflows.core.search.indexing import Indexer, queue_record
+from saanphaen.workflows.core.search.models import SearchEntry
+from saanphaen.workflows.core.search.queries import NEAR_SCOPES, ReadableEntries, find_entries, similar_texts
+from saanphaen.workflows.core.search.terms import SearchTerms
+from saanphaen.workflows.core.search.typing_errors import TypedWord
+from saanphaen.workflows.participation.partnerships.models import Partnership
+from saanphaen.workflows.participation.search.records import AGREEMENTS
 
 NEAR = ["TH-52"]
 DISTANT = [*range(NEAR_SCOPES), "TH-52"]
@@ -48,7 +48,7 @@ def execute(engine, statement):
 @pytest.mark.both_databases
 @pytest.mark.parametrize(("has_index", "max_rare"), [(True, 500), (True, -1), (False, 500)])
 def test_the_scan_and_the_index_find_the_same(engine, database_url, has_index, max_rare, monkeypatch):
-    monkeypatch.setattr("workflows.core.search.queries._MAX_RARE", max_rare)
+    monkeypatch.setattr("saanphaen.workflows.core.search.queries._MAX_RARE", max_rare)
     install.search_indexer(engine).run_due()
     if not has_index:
         is_sqlite = database_url.startswith("sqlite")

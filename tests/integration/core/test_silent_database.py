@@ -11,10 +11,10 @@ import pytest
 from flask import Flask
 from sqlalchemy import make_url, text
 
-from engine import open_database
+from saanphaen.engine import open_database
+from saanphaen.web.cli.serve.application import make_application
+from saanphaen.web.core.config.settings import Settings
 from tests.support.servers.silent_connection import PausableProxy
-from web.cli.serve.application import make_application
-from web.core.config.settings import Settings
 
 pytestmark = pytest.mark.timeout(120)  # without limits a page would wait for as long as the server is silent
 

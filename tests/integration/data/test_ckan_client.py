@@ -6,13 +6,13 @@ import threading
 
 import pytest
 
+from saanphaen.web.core.outbound import http_client
+from saanphaen.web.data.subscriptions.transport import CheckedTransport
+from saanphaen.workflows.data.subscriptions import ckan
+from saanphaen.workflows.data.subscriptions.datasets import read_dataset
+from saanphaen.workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
+from saanphaen.workflows.data.subscriptions.urls import CkanAddress, parse_address
 from tests.support.servers.ckan import LOOPBACK, PUBLISHER, Response, ckan_site, error, success
-from web.core.outbound import http_client
-from web.data.subscriptions.transport import CheckedTransport
-from workflows.data.subscriptions import ckan
-from workflows.data.subscriptions.datasets import read_dataset
-from workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
-from workflows.data.subscriptions.urls import CkanAddress, parse_address
 
 SITE = "https://data.example"
 TABLE = "ปี,จำนวน\r\n" + "".join(f"{2540 + number},{number}.10\r\n" for number in range(25))

@@ -9,32 +9,37 @@ from unittest.mock import Mock
 import pytest
 from sqlalchemy import select, update
 
-from engine import SYSTEM, NotAuthorized, events
+from saanphaen.engine import SYSTEM, NotAuthorized, events
+from saanphaen.web.administration.privacy.anonymisation import anonymise
+from saanphaen.web.administration.privacy.person import find_subject, named_subject
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.deadlines.conversation import commands, errors, queries, time_requests
+from saanphaen.workflows.deadlines.conversation.commands import add_comment, answer_question, ask_colleague
+from saanphaen.workflows.deadlines.conversation.form_files import file_answer
+from saanphaen.workflows.deadlines.conversation.listener import close_unanswered_notes
+from saanphaen.workflows.deadlines.conversation.models import CaseFile, CaseNote
+from saanphaen.workflows.deadlines.conversation.permissions import TASK_SIDE, participant_in
+from saanphaen.workflows.deadlines.conversation.time_requests import (
+    decline_time,
+    extend_by_order,
+    grant_time,
+    request_time,
+)
+from saanphaen.workflows.deadlines.conversation.time_rules import Extension, time_rule_for
+from saanphaen.workflows.deadlines.due_dates import find_deadline
+from saanphaen.workflows.deadlines.due_dates.escalation_recipients import Ownership, find_recipients
+from saanphaen.workflows.deadlines.due_dates.extensions import Order
+from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.workflows.deadlines.overview import Cause
+from saanphaen.workflows.deadlines.recalculation.notifications import notify_rescheduled_owners
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.organization.directory.position_holders import CachedPositions, OrganizationPositions
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.organization.roles import ROLES, group
 from tests.support.deadlines.conversation import AGENCY, GOVERNOR, HEAD, NESDC, PLANNER, act, give_task
 from tests.support.plans.editions import at_once
 from tests.support.product import Product
 from tests.support.security.identities import HOME
-from web.administration.privacy.anonymisation import anonymise
-from web.administration.privacy.person import find_subject, named_subject
-from workflows.core.calendar import day_of
-from workflows.deadlines.conversation import commands, errors, queries, time_requests
-from workflows.deadlines.conversation.commands import add_comment, answer_question, ask_colleague
-from workflows.deadlines.conversation.form_files import file_answer
-from workflows.deadlines.conversation.listener import close_unanswered_notes
-from workflows.deadlines.conversation.models import CaseFile, CaseNote
-from workflows.deadlines.conversation.permissions import TASK_SIDE, participant_in
-from workflows.deadlines.conversation.time_requests import decline_time, extend_by_order, grant_time, request_time
-from workflows.deadlines.conversation.time_rules import Extension, time_rule_for
-from workflows.deadlines.due_dates import find_deadline
-from workflows.deadlines.due_dates.escalation_recipients import Ownership, find_recipients
-from workflows.deadlines.due_dates.extensions import Order
-from workflows.deadlines.due_dates.models import TaskDeadline
-from workflows.deadlines.overview import Cause
-from workflows.deadlines.recalculation.notifications import notify_rescheduled_owners
-from workflows.notifications.models import Notification
-from workflows.organization.directory.position_holders import CachedPositions, OrganizationPositions
-from workflows.organization.models import Person
-from workflows.organization.roles import ROLES, group
 
 LATER = dt.date(2026, 3, 20)
 SUPERIORS = {"governor", "deputy_governor", "province_office_head"}

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine import MigrationPlan
+from saanphaen.engine import MigrationPlan
 from tests.support.engine.bpmn import Builder
 from tests.support.engine.driver import Driver
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine import Instance, RepairAct, RepairPlan, RepairStep, RepairVerdict, TimeChoice
+from saanphaen.engine import Instance, RepairAct, RepairPlan, RepairStep, RepairVerdict, TimeChoice
 from tests.support.engine.driver import Driver
 
 

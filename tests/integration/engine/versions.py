@@ -8,7 +8,7 @@ from typing import Final
 
 from sqlalchemy import text
 
-from engine import Instance, JobKind
+from saanphaen.engine import Instance, JobKind
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver
 

@@ -4,28 +4,28 @@ from contextlib import closing
 
 import pytest
 
+from saanphaen.web.core.text.areas import find_area
+from saanphaen.workflows.core.calendar import CalendarChange
+from saanphaen.workflows.deadlines.holidays.commands import ChangeCalendar
+from saanphaen.workflows.deadlines.holidays.imports import open_holidays
+from saanphaen.workflows.deadlines.holidays.stored_imports import HolidayReader, load_holidays
+from saanphaen.workflows.imports.errors import QuestionsOpen
+from saanphaen.workflows.imports.models import ImportKind
+from saanphaen.workflows.imports.reading import read_table
+from saanphaen.workflows.imports.store import add_import
+from saanphaen.workflows.organization.approvals import changes
+from saanphaen.workflows.organization.staff_import import applying as staff
+from saanphaen.workflows.organization.staff_import.preview import StaffImportChoices
+from saanphaen.workflows.organization.staff_import.reader import read_staff
+from saanphaen.workflows.participation.opinions.intake import importing as opinions
+from saanphaen.workflows.participation.opinions.rounds import get_round
+from saanphaen.workflows.participation.readers.opinions import read_opinions
+from saanphaen.workflows.plans.content.imports import applying as content
+from saanphaen.workflows.plans.content.imports.reading import read_list
+from saanphaen.workflows.plans.states import OpinionChannel
 from tests.support.imports.import_cases import CASES
 from tests.support.participation.opinions import ROUND, open_hearing
 from tests.support.plans.drafting import LAMPANG
-from web.core.text.areas import find_area
-from workflows.core.calendar import CalendarChange
-from workflows.deadlines.holidays.commands import ChangeCalendar
-from workflows.deadlines.holidays.imports import open_holidays
-from workflows.deadlines.holidays.stored_imports import HolidayReader, load_holidays
-from workflows.imports.errors import QuestionsOpen
-from workflows.imports.models import ImportKind
-from workflows.imports.reading import read_table
-from workflows.imports.store import add_import
-from workflows.organization.approvals import changes
-from workflows.organization.staff_import import applying as staff
-from workflows.organization.staff_import.preview import StaffImportChoices
-from workflows.organization.staff_import.reader import read_staff
-from workflows.participation.opinions.intake import importing as opinions
-from workflows.participation.opinions.rounds import get_round
-from workflows.participation.readers.opinions import read_opinions
-from workflows.plans.content.imports import applying as content
-from workflows.plans.content.imports.reading import read_list
-from workflows.plans.states import OpinionChannel
 
 
 def import_projects(uow, file, choices):

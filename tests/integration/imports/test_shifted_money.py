@@ -6,18 +6,18 @@ import pytest
 from flask import Flask
 from flask_babel import Babel
 
+from saanphaen.web.plans.projects.importing.preview import ListReview
+from saanphaen.web.plans.projects.importing.store import ListReader, load_list
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.reading import read_table
+from saanphaen.workflows.plans.content.imports.applying import frame_for_list, preview_list_import
+from saanphaen.workflows.plans.content.objects.kinds import Activity
+from saanphaen.workflows.plans.content.objects.values import Money
 from tests.support.imports.list_files import workbook
 from tests.support.imports.project_lists import HEADINGS, POND, edit, import_list
 from tests.support.participation.opinions import open_hearing, round_transaction
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import content_of
-from web.plans.projects.importing.preview import ListReview
-from web.plans.projects.importing.store import ListReader, load_list
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.reading import read_table
-from workflows.plans.content.imports.applying import frame_for_list, preview_list_import
-from workflows.plans.content.objects.kinds import Activity
-from workflows.plans.content.objects.values import Money
 
 BOTH_YEARS = (*HEADINGS, "ปี 2572 (บาท)")
 

@@ -7,19 +7,19 @@ from dataclasses import replace
 import pytest
 from sqlalchemy import select
 
-from engine import Actor, NotAuthorized
+from saanphaen.engine import Actor, NotAuthorized
+from saanphaen.workflows.core.calendar import CalendarChange, HolidayKind, SeedHoliday, day_of
+from saanphaen.workflows.core.calendar.models import Holiday
+from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.workflows.deadlines.holidays.commands import ChangeCalendar
+from saanphaen.workflows.imports.models import ImportKind
+from saanphaen.workflows.imports.store import ParsedFile, add_import
+from saanphaen.workflows.imports.undo import ImportInUse
+from saanphaen.workflows.organization.approvals import changes
 from tests.support.engine.bpmn import process
 from tests.support.imports.undo import FIRST, approve, dependencies, undo
 from tests.support.product import Product
 from tests.support.security.permissions import A_FORM
-from workflows.core.calendar import CalendarChange, HolidayKind, SeedHoliday, day_of
-from workflows.core.calendar.models import Holiday
-from workflows.deadlines.due_dates.models import TaskDeadline
-from workflows.deadlines.holidays.commands import ChangeCalendar
-from workflows.imports.models import ImportKind
-from workflows.imports.store import ParsedFile, add_import
-from workflows.imports.undo import ImportInUse
-from workflows.organization.approvals import changes
 
 HOLIDAY = SeedHoliday(dt.date(2026, 3, 4), "วันหยุดพิเศษ", HolidayKind.SPECIAL)
 

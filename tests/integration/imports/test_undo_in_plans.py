@@ -6,7 +6,25 @@ from contextlib import closing
 import pytest
 from sqlalchemy import select
 
-from engine import NotAuthorized
+from saanphaen.engine import NotAuthorized
+from saanphaen.web.participation.opinions.import_store import OpinionReader, apply_opinions
+from saanphaen.web.plans.projects.importing.store import apply_text
+from saanphaen.workflows.imports.models import ImportKind
+from saanphaen.workflows.imports.readers.formats.docx.passages import Passage, PassageKind, Text, TextFragment
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.reading import read_table
+from saanphaen.workflows.imports.store import ParsedFile, add_import
+from saanphaen.workflows.imports.undo import AlreadyUndone, ImportInUse, NothingToUndo
+from saanphaen.workflows.install import UNDO_COMMANDS
+from saanphaen.workflows.participation.opinions.intake.importing import imports_of, withhold_imported_opinions
+from saanphaen.workflows.participation.opinions.intake.public_text import release_as_proposed
+from saanphaen.workflows.plans.content.editing.comments import add_comment, settle_comment
+from saanphaen.workflows.plans.content.imports.chapters import TextImportChoices
+from saanphaen.workflows.plans.content.models import Offer
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.values import Kind, Link, Money
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
+from saanphaen.workflows.plans.models import Edition, Opinion, OpinionGroup
 from tests.support.imports.list_files import workbook
 from tests.support.imports.project_lists import POND, edit, import_list
 from tests.support.imports.undo import dependencies, undo
@@ -21,24 +39,6 @@ from tests.support.participation.opinions import (
 )
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import WRITERS, add_content_object, content_of
-from web.participation.opinions.import_store import OpinionReader, apply_opinions
-from web.plans.projects.importing.store import apply_text
-from workflows.imports.models import ImportKind
-from workflows.imports.readers.formats.docx.passages import Passage, PassageKind, Text, TextFragment
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.reading import read_table
-from workflows.imports.store import ParsedFile, add_import
-from workflows.imports.undo import AlreadyUndone, ImportInUse, NothingToUndo
-from workflows.install import UNDO_COMMANDS
-from workflows.participation.opinions.intake.importing import imports_of, withhold_imported_opinions
-from workflows.participation.opinions.intake.public_text import release_as_proposed
-from workflows.plans.content.editing.comments import add_comment, settle_comment
-from workflows.plans.content.imports.chapters import TextImportChoices
-from workflows.plans.content.models import Offer
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.values import Kind, Link, Money
-from workflows.plans.content.storage.working_copy import edit_working_copy
-from workflows.plans.models import Edition, Opinion, OpinionGroup
 
 INCOME = "รายได้เฉลี่ย"
 

@@ -5,18 +5,18 @@ import subprocess
 
 import pytest
 
+from saanphaen.web.cli.doctor.line import line
+from saanphaen.web.cli.doctor.mail import mail
+from saanphaen.web.cli.doctor.providers import check_providers
+from saanphaen.web.core.config.providers import Provider
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.outbound.http_client import CertificateRejected, request
+from saanphaen.web.core.text.certificates import describe_certificate_problem
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.delivery.log import count_refused_deliveries
 from tests.support.notifications.sending import NotificationOffice
 from tests.support.servers.certificates import self_signed, server_context
 from tests.support.servers.http_mocks import HttpMock
-from web.cli.doctor.line import line
-from web.cli.doctor.mail import mail
-from web.cli.doctor.providers import check_providers
-from web.core.config.providers import Provider
-from web.core.config.settings import Settings
-from web.core.outbound.http_client import CertificateRejected, request
-from web.core.text.certificates import describe_certificate_problem
-from workflows.notifications.channels import Channel
-from workflows.notifications.delivery.log import count_refused_deliveries
 
 
 @pytest.fixture

@@ -8,17 +8,17 @@ from pathlib import Path
 
 import pytest
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.core.encryption import cipher_for_settings
+from saanphaen.web.core.outbound.http_client import AddressForbidden, NotReached, post
+from saanphaen.web.notifications.delivery.http_transports import new_webhook_secret
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.preference_commands import add_address
 from tests.support.notifications.sending import NotificationOffice
 from tests.support.servers.fake_dns import fake_getaddrinfo, refusing_port
 from tests.support.servers.http_receiver_process import Receiver, receiver
 from tests.support.servers.web_push import Subscriber, write_push_key
 from tests.support.speedups.sampling import rounds
-from web.core.encryption import cipher_for_settings
-from web.core.outbound.http_client import AddressForbidden, NotReached, post
-from web.notifications.delivery.http_transports import new_webhook_secret
-from workflows.notifications.channels import Channel
-from workflows.notifications.preference_commands import add_address
 
 HOST = "service.example.go.th"
 HOURS = rounds(6, 1)  # between two looks of the worker

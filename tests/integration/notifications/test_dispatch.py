@@ -10,18 +10,11 @@ from sqlalchemy import text
 from sqlalchemy.exc import OperationalError
 from sqlalchemy.orm import Session
 
-from engine import Actor
-from tests.support.notifications.deliveries import (
-    EMAIL,
-    january_at,
-    lease_parcels,
-    open_office_database,
-    parcel_contents,
-)
-from workflows.core.calendar import CalendarChange, Hours, change_calendar
-from workflows.core.jobs.backoff import DEFAULT_BACKOFF
-from workflows.notifications.channels import Channel
-from workflows.notifications.delivery.dispatch import (
+from saanphaen.engine import Actor
+from saanphaen.workflows.core.calendar import CalendarChange, Hours, change_calendar
+from saanphaen.workflows.core.jobs.backoff import DEFAULT_BACKOFF
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.delivery.dispatch import (
     LEASE,
     MAX_RETRY_PERIOD,
     drop_parcel,
@@ -31,7 +24,7 @@ from workflows.notifications.delivery.dispatch import (
     record_delivery_failure,
     release_parcels,
 )
-from workflows.notifications.delivery.log import (
+from saanphaen.workflows.notifications.delivery.log import (
     DeliveryNotFound,
     DeliveryStillQueued,
     LogFilter,
@@ -40,11 +33,18 @@ from workflows.notifications.delivery.log import (
     oldest_overdue_due_at,
     resend_delivery,
 )
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.notifications.preference_commands import save_preferences
-from workflows.notifications.preferences import NotificationPreferences, QuietHours
-from workflows.notifications.states import DeliveryState
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.notifications.preference_commands import save_preferences
+from saanphaen.workflows.notifications.preferences import NotificationPreferences, QuietHours
+from saanphaen.workflows.notifications.states import DeliveryState
+from tests.support.notifications.deliveries import (
+    EMAIL,
+    january_at,
+    lease_parcels,
+    open_office_database,
+    parcel_contents,
+)
 
 ADMIN = Actor("admin", "system_admin@TH")
 

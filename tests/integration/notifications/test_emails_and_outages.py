@@ -1,10 +1,10 @@
 """An email that the mail server has accepted is not sent again after a database outage."""
 
-from engine import DatabaseUnavailable
+from saanphaen.engine import DatabaseUnavailable
+from saanphaen.web.notifications.delivery import worker
+from saanphaen.workflows.notifications.channels import Channel
 from tests.support.notifications.sending import NotificationOffice
 from tests.support.servers.smtp_process import running_smtp_server
-from web.notifications.delivery import worker
-from workflows.notifications.channels import Channel
 
 
 def test_an_arrival_is_written_down_when_the_database_is_back(sqlite_url, tmp_path, monkeypatch):

@@ -15,20 +15,20 @@ from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.asymmetric.utils import encode_dss_signature
 
-from engine import SYSTEM, SystemClock
+from saanphaen.engine import SYSTEM, SystemClock
+from saanphaen.web.core.outbound import http_client
+from saanphaen.web.notifications.delivery.http_transports import new_webhook_secret
+from saanphaen.web.notifications.delivery.web_push import public_key
+from saanphaen.web.organization.accounts.owner_notifications import set_closed
+from saanphaen.web.organization.accounts.service import any_account
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.preference_commands import addresses_of
 from tests.support.notifications.deliveries import LOOPBACK, Reaching
 from tests.support.notifications.sending import SITE
 from tests.support.servers.fake_dns import refusing_port
 from tests.support.servers.http_mocks import LineMock
 from tests.support.servers.http_receiver_process import Receiver, receiver
 from tests.support.servers.web_push import Subscriber, write_push_key
-from web.core.outbound import http_client
-from web.notifications.delivery.http_transports import new_webhook_secret
-from web.notifications.delivery.web_push import public_key
-from web.organization.accounts.owner_notifications import set_closed
-from web.organization.accounts.service import any_account
-from workflows.notifications.channels import Channel
-from workflows.notifications.preference_commands import addresses_of
 
 
 @pytest.fixture(scope="module")

@@ -6,22 +6,22 @@ from dataclasses import replace
 
 import pytest
 
+from saanphaen.web.cli.doctor.line import line as check_line
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.encryption import cipher_for_settings
+from saanphaen.web.core.text.truncation import truncate, utf16_length
+from saanphaen.web.notifications.delivery.http_transports import new_webhook_secret
+from saanphaen.web.notifications.delivery.line_api import LineApi, in_external_browser
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, list_notifications, notify
+from saanphaen.workflows.notifications.preference_commands import add_address, save_preferences
+from saanphaen.workflows.notifications.preferences import NotificationPreferences
 from tests.support.notifications.deliveries import LOOPBACK, Reaching
 from tests.support.notifications.sending import SITE
 from tests.support.organization.staffed_installation import StaffedInstallation
 from tests.support.servers.http_mocks import HttpMock, LineMock
 from tests.support.servers.scripted_smtp import scripted_smtp_server
-from web.cli.doctor.line import line as check_line
-from web.core.config.settings import Settings
-from web.core.encryption import cipher_for_settings
-from web.core.text.truncation import truncate, utf16_length
-from web.notifications.delivery.http_transports import new_webhook_secret
-from web.notifications.delivery.line_api import LineApi, in_external_browser
-from workflows.notifications.channels import Channel
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, list_notifications, notify
-from workflows.notifications.preference_commands import add_address, save_preferences
-from workflows.notifications.preferences import NotificationPreferences
 
 REROUTED, SENT = ("dropped", "line_quota_rerouted", 1), ("sent", "", 1)
 

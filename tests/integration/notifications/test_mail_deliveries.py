@@ -11,18 +11,18 @@ from urllib.parse import quote
 
 import pytest
 
-from engine import SYSTEM, SystemClock
+from saanphaen.engine import SYSTEM, SystemClock
+from saanphaen.web.core.outbound.smtp import MailUnavailable, check, read_address, send
+from saanphaen.web.notifications.delivery import worker as courier
+from saanphaen.web.notifications.delivery.worker import Courier
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.delivery.dispatch import MAX_RETRY_PERIOD
+from saanphaen.workflows.notifications.preference_commands import mute
+from saanphaen.workflows.organization.models import Person
 from tests.support.notifications.sending import SITE, NotificationOffice
 from tests.support.servers.certificates import self_signed
 from tests.support.servers.fake_dns import refusing_port
 from tests.support.servers.smtp_process import SmtpProcess, running_smtp_server
-from web.core.outbound.smtp import MailUnavailable, check, read_address, send
-from web.notifications.delivery import worker as courier
-from web.notifications.delivery.worker import Courier
-from workflows.notifications.channels import Channel
-from workflows.notifications.delivery.dispatch import MAX_RETRY_PERIOD
-from workflows.notifications.preference_commands import mute
-from workflows.organization.models import Person
 
 EMAIL = Channel.EMAIL
 

@@ -8,11 +8,11 @@ import pytest
 from aiosmtpd.controller import Controller
 from aiosmtpd.smtp import AuthResult
 
+from saanphaen.web.cli.doctor.mail import mail
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.outbound.smtp import MailUnavailable, connection, read_address, send
 from tests.soak.harness.site import free_port
 from tests.support.servers.certificates import self_signed, server_context
-from web.cli.doctor.mail import mail
-from web.core.config.settings import Settings
-from web.core.outbound.smtp import MailUnavailable, connection, read_address, send
 
 ELSEWHERE = "mail.example"  # The tests resolve it to the loopback address.
 

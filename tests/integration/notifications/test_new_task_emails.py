@@ -8,13 +8,20 @@ from collections.abc import Iterator
 import pytest
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.notifications.delivery.dispatch import mark_sent
+from saanphaen.workflows.notifications.delivery.log import LogFilter, find_deliveries
+from saanphaen.workflows.notifications.kinds import MessageKind, NewTaskCause
+from saanphaen.workflows.notifications.messages import (
+    Notice,
+    list_notifications,
+    mark_all_read,
+    mark_read,
+    notify,
+    unread_count,
+)
+from saanphaen.workflows.notifications.preference_commands import get_preferences, mute, save_preferences
+from saanphaen.workflows.notifications.preferences import NewTaskTiming, NotificationPreferences
 from tests.support.notifications.deliveries import january_at, lease_parcels, open_office_database, parcel_contents
-from workflows.notifications.delivery.dispatch import mark_sent
-from workflows.notifications.delivery.log import LogFilter, find_deliveries
-from workflows.notifications.kinds import MessageKind, NewTaskCause
-from workflows.notifications.messages import Notice, list_notifications, mark_all_read, mark_read, notify, unread_count
-from workflows.notifications.preference_commands import get_preferences, mute, save_preferences
-from workflows.notifications.preferences import NewTaskTiming, NotificationPreferences
 
 
 @pytest.fixture

@@ -9,11 +9,18 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.orm import Session
 
-from engine import open_database
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, list_notifications, mark_all_read, mark_read, notify, unread_count
-from workflows.notifications.models import Delivery, Mute
-from workflows.organization.models import Person
+from saanphaen.engine import open_database
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import (
+    Notice,
+    list_notifications,
+    mark_all_read,
+    mark_read,
+    notify,
+    unread_count,
+)
+from saanphaen.workflows.notifications.models import Delivery, Mute
+from saanphaen.workflows.organization.models import Person
 
 NOW = dt.datetime(2026, 11, 25, 3, 0, tzinfo=dt.UTC)
 

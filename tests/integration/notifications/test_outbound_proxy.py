@@ -9,20 +9,20 @@ import threading
 
 import pytest
 
+from saanphaen.web.cli.context import read_settings
+from saanphaen.web.core.config.providers import Provider
+from saanphaen.web.core.outbound.http_client import AddressForbidden, NoAnswer, NotReached, post
+from saanphaen.web.core.outbound.proxies import proxy_url_for
+from saanphaen.web.core.outbound.smtp.oauth import OAuthClient, new_token
+from saanphaen.web.notifications.delivery.http_transports import new_webhook_secret
+from saanphaen.web.organization.accounts.authentication import provider_status
+from saanphaen.web.organization.accounts.authentication.openid_client import client_of
+from saanphaen.workflows.notifications.channels import Channel
 from tests.support.notifications.deliveries import Reaching
 from tests.support.servers.certificates import self_signed, server_context
 from tests.support.servers.fake_dns import refusing_port
 from tests.support.servers.http_mocks import HttpMock, ProxyMock
 from tests.support.servers.web_push import Subscriber, write_push_key
-from web.cli.context import read_settings
-from web.core.config.providers import Provider
-from web.core.outbound.http_client import AddressForbidden, NoAnswer, NotReached, post
-from web.core.outbound.proxies import proxy_url_for
-from web.core.outbound.smtp.oauth import OAuthClient, new_token
-from web.notifications.delivery.http_transports import new_webhook_secret
-from web.organization.accounts.authentication import provider_status
-from web.organization.accounts.authentication.openid_client import client_of
-from workflows.notifications.channels import Channel
 
 HOST = "service.example"
 URL = f"https://{HOST}/a?b=c"

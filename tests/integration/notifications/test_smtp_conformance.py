@@ -9,11 +9,11 @@ from typing import Any
 
 import pytest
 
+from saanphaen.web.core.outbound.smtp import MailUnavailable, check, read_address, send
+from saanphaen.workflows.notifications.channels import Channel
 from tests.support.notifications.sending import NotificationOffice
 from tests.support.servers.fake_dns import fake_getaddrinfo, refusing_port
 from tests.support.servers.scripted_smtp import ScriptedSmtp, scripted_smtp_server
-from web.core.outbound.smtp import MailUnavailable, check, read_address, send
-from workflows.notifications.channels import Channel
 
 EMAIL = Channel.EMAIL
 ANN = "ann@example.go.th"

@@ -7,16 +7,16 @@ from dataclasses import replace
 
 import pytest
 
+from saanphaen.web.cli.doctor.mail import mail
+from saanphaen.web.cli.doctor.report_email import send_findings
+from saanphaen.web.core.config.settings import Settings, SettingsError
+from saanphaen.web.core.outbound.smtp import MailUnavailable, check, oauth
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.delivery.log import count_refused_deliveries
 from tests.support.notifications.sending import NotificationOffice
 from tests.support.servers.certificates import self_signed, server_context
 from tests.support.servers.http_mocks import TokenMock, serving
 from tests.support.servers.xoauth2_server import MAILBOX, XOAuth2Server
-from web.cli.doctor.mail import mail
-from web.cli.doctor.report_email import send_findings
-from web.core.config.settings import Settings, SettingsError
-from web.core.outbound.smtp import MailUnavailable, check, oauth
-from workflows.notifications.channels import Channel
-from workflows.notifications.delivery.log import count_refused_deliveries
 
 
 @pytest.fixture

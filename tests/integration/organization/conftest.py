@@ -12,13 +12,13 @@ import pytest
 from sqlalchemy import Engine
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Actor, ProcessEngine, open_database
+from saanphaen.engine import SYSTEM, Actor, ProcessEngine, open_database
+from saanphaen.workflows import install
+from saanphaen.workflows.organization.safeguards.two_person_rule import actions_needing_approval, save_rule
+from saanphaen.workflows.simulation.replay import people
 from tests.benchmarks.throwaway_postgres import Postgres
 from tests.support.clock import ManualClock
 from tests.support.speedups.database_cache import fill_once
-from workflows import install
-from workflows.organization.safeguards.two_person_rule import actions_needing_approval, save_rule
-from workflows.simulation.replay import people
 
 NOW = dt.datetime(2025, 6, 13, 3, 0, tzinfo=dt.UTC)
 CLERK = Actor("clerk", "system_admin@TH")

@@ -9,17 +9,22 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from sqlalchemy import select
 
-from engine import Actor, ProcessEngine
+from saanphaen.engine import Actor, ProcessEngine
+from saanphaen.workflows.deadlines.due_dates import OrganizationPositions
+from saanphaen.workflows.organization.delegation.absences import (
+    absences_of,
+    end_absence,
+    record_absence,
+    uncovered_positions,
+)
+from saanphaen.workflows.organization.errors import AbsenceRefused
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.organization.positions.appointments import appoint, end_appointment
+from saanphaen.workflows.organization.positions.capacities import capacities_of, holders_of
+from saanphaen.workflows.organization.positions.substitutes import eligible_positions, holders_at
 from tests.integration.organization.conftest import NOW
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
-from workflows.deadlines.due_dates import OrganizationPositions
-from workflows.organization.delegation.absences import absences_of, end_absence, record_absence, uncovered_positions
-from workflows.organization.errors import AbsenceRefused
-from workflows.organization.models import PositionAppointment
-from workflows.organization.positions.appointments import appoint, end_appointment
-from workflows.organization.positions.capacities import capacities_of, holders_of
-from workflows.organization.positions.substitutes import eligible_positions, holders_at
 
 DAY = dt.timedelta(days=1)
 HEAD, STRATEGY, GOVERNOR = "province_office_head@TH-52", "province_strategy@TH-52", "governor@TH-52"

@@ -7,17 +7,17 @@ from collections.abc import Iterator
 import pytest
 from sqlalchemy.orm import Session
 
-from engine import ProcessEngine, SystemClock
-from web.organization.accounts.models import Account
-from web.organization.accounts.service import create_account, disable_account
-from web.organization.accounts.sign_in_names import (
+from saanphaen.engine import ProcessEngine, SystemClock
+from saanphaen.web.organization.accounts.models import Account
+from saanphaen.web.organization.accounts.service import create_account, disable_account
+from saanphaen.web.organization.accounts.sign_in_names import (
     find_account,
     format_login,
     new_account_numbers,
     reserve_email_for_sign_in,
     sign_in_names_of,
 )
-from workflows.organization.models import Person
+from saanphaen.workflows.organization.models import Person
 
 REGISTER = {
     "kanda": "kanda@lampang.go.th",

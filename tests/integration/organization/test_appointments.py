@@ -12,9 +12,8 @@ from sqlalchemy import delete, select
 from sqlalchemy.exc import DBAPIError
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Actor, open_database, upgrade
-from tests.integration.organization.conftest import CLERK, NOW
-from workflows.organization.errors import (
+from saanphaen.engine import SYSTEM, Actor, open_database, upgrade
+from saanphaen.workflows.organization.errors import (
     OrderRefused,
     PeriodRefused,
     PositionTaken,
@@ -22,10 +21,15 @@ from workflows.organization.errors import (
     UnknownRecord,
     UnknownRole,
 )
-from workflows.organization.models import ActingOrder, PositionAppointment
-from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order, withdraw_order
-from workflows.organization.positions.appointments import appoint, end_appointment, record_departure, register_person
-from workflows.organization.positions.capacities import (
+from saanphaen.workflows.organization.models import ActingOrder, PositionAppointment
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind, issue_acting_order, withdraw_order
+from saanphaen.workflows.organization.positions.appointments import (
+    appoint,
+    end_appointment,
+    record_departure,
+    register_person,
+)
+from saanphaen.workflows.organization.positions.capacities import (
     Directory,
     capacities_of,
     holders_of,
@@ -33,7 +37,8 @@ from workflows.organization.positions.capacities import (
     may_act_in,
     split_capacity,
 )
-from workflows.organization.units import seed_units
+from saanphaen.workflows.organization.units import seed_units
+from tests.integration.organization.conftest import CLERK, NOW
 
 DAY = dt.timedelta(days=1)
 TICK = dt.timedelta(microseconds=1)
@@ -256,7 +261,7 @@ def test_a_capacity_names_a_position_and_perhaps_an_order(capacity: str, split: 
 @pytest.fixture(scope="module")
 def memory() -> Iterator[Session]:
     database = open_database("sqlite://")
-    upgrade(database)
+    upgrade(database, engine_only=False)
     with Session(database) as opened:
         seed_units(opened)
         yield opened

@@ -9,17 +9,22 @@ from collections.abc import Sequence
 import pytest
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Actor, NotAuthorized, ProcessEngine, Task, TaskAlreadyClaimed, TaskState
+from saanphaen.engine import SYSTEM, Actor, NotAuthorized, ProcessEngine, Task, TaskAlreadyClaimed, TaskState
+from saanphaen.workflows.organization.authority import Authority
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind, issue_acting_order, withdraw_order
+from saanphaen.workflows.organization.positions.appointments import record_departure
+from saanphaen.workflows.organization.positions.capacities import (
+    Directory,
+    capacities_of,
+    capacities_of_any,
+    holders_of,
+)
+from saanphaen.workflows.organization.roles import ADMIN, CYCLE_MANAGER
+from saanphaen.workflows.organization.safeguards.two_person_rule import SecondPersonNeeded, save_rule
+from saanphaen.workflows.simulation.replay.people import people
 from tests.integration.organization.conftest import CLERK, NOW
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
-from workflows.organization.authority import Authority
-from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order, withdraw_order
-from workflows.organization.positions.appointments import record_departure
-from workflows.organization.positions.capacities import Directory, capacities_of, capacities_of_any, holders_of
-from workflows.organization.roles import ADMIN, CYCLE_MANAGER
-from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded, save_rule
-from workflows.simulation.replay.people import people
 
 DAY = dt.timedelta(days=1)
 LAMPANG, LAMPHUN = "province_strategy@TH-52", "province_strategy@TH-51"
@@ -238,7 +243,7 @@ def test_a_list_shows_exactly_what_the_policy_lets_one_claim(staffed_engine: Pro
 
 
 def staffed_engine_tasks(read, actor: Actor) -> list[Task]:
-    from engine import TaskFilter
+    from saanphaen.engine import TaskFilter
 
     return read.tasks.find(TaskFilter(actor=actor), limit=100)
 

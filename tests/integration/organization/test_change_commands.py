@@ -5,38 +5,38 @@ from dataclasses import replace
 import pytest
 from sqlalchemy import select
 
-from engine import Actor, InvalidArgument
-from tests.support.organization.approval_cases import HOLIDAY, PLANNER, relaxed
-from web.notifications.messages.template_language import BLOCKS, INLINE_PLACEHOLDERS
-from workflows.core.calendar import CalendarChange
-from workflows.core.calendar.working_hours import DEFAULT_HOURS
-from workflows.core.errors import DomainError
-from workflows.deadlines.due_dates.escalation_commands import SavePolicy
-from workflows.deadlines.due_dates.escalation_defaults import SHIPPED_POLICIES
-from workflows.deadlines.due_dates.escalation_policy import (
+from saanphaen.engine import Actor, InvalidArgument
+from saanphaen.web.notifications.messages.template_language import BLOCKS, INLINE_PLACEHOLDERS
+from saanphaen.workflows.core.calendar import CalendarChange
+from saanphaen.workflows.core.calendar.working_hours import DEFAULT_HOURS
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.deadlines.due_dates.escalation_commands import SavePolicy
+from saanphaen.workflows.deadlines.due_dates.escalation_defaults import SHIPPED_POLICIES
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import (
     EscalationAction,
     EscalationActionKind,
     EscalationLevel,
     parse_levels,
 )
-from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
-from workflows.deadlines.due_dates.models import EscalationPolicyRevision
-from workflows.deadlines.holidays.commands import ChangeCalendar
-from workflows.notifications.template_commands import ChangeMessageText
-from workflows.notifications.template_syntax import BLOCK_NAMES, INLINE_NAMES
-from workflows.organization.approvals import changes
-from workflows.organization.approvals.authors import authors_of_records
-from workflows.organization.approvals.differences import read_differences
-from workflows.organization.approvals.lifecycle import RequestAnswered, RequestOutdated
-from workflows.organization.approvals.models import RequestState
-from workflows.organization.approvals.rule_command import ChangeApprovalRule
-from workflows.organization.models import PositionAppointment
-from workflows.organization.safeguards.two_person_rule import set_single_administrator
-from workflows.organization.staffing.people import CorrectPerson
-from workflows.plans.documents.errors import NotPrinted
-from workflows.plans.documents.form_commands import AddFormVersion
-from workflows.plans.process.step_rule_commands import ChangeRequiredFiles
-from workflows.processes.repairs.requests import close_request
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
+from saanphaen.workflows.deadlines.due_dates.models import EscalationPolicyRevision
+from saanphaen.workflows.deadlines.holidays.commands import ChangeCalendar
+from saanphaen.workflows.notifications.template_commands import ChangeMessageText
+from saanphaen.workflows.notifications.template_syntax import BLOCK_NAMES, INLINE_NAMES
+from saanphaen.workflows.organization.approvals import changes
+from saanphaen.workflows.organization.approvals.authors import authors_of_records
+from saanphaen.workflows.organization.approvals.differences import read_differences
+from saanphaen.workflows.organization.approvals.lifecycle import RequestAnswered, RequestOutdated
+from saanphaen.workflows.organization.approvals.models import RequestState
+from saanphaen.workflows.organization.approvals.rule_command import ChangeApprovalRule
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.organization.safeguards.two_person_rule import set_single_administrator
+from saanphaen.workflows.organization.staffing.people import CorrectPerson
+from saanphaen.workflows.plans.documents.errors import NotPrinted
+from saanphaen.workflows.plans.documents.form_commands import AddFormVersion
+from saanphaen.workflows.plans.process.step_rule_commands import ChangeRequiredFiles
+from saanphaen.workflows.processes.repairs.requests import close_request
+from tests.support.organization.approval_cases import HOLIDAY, PLANNER, relaxed
 
 FIRST, SECOND = Actor("demo-th-system-admin"), Actor("demo-th-second-admin")
 SHIPPED = SHIPPED_POLICIES["default"]

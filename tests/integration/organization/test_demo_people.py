@@ -8,14 +8,14 @@ import pytest
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from engine import ProcessEngine
+from saanphaen.engine import ProcessEngine
+from saanphaen.workflows.organization.errors import UnknownPerson
+from saanphaen.workflows.organization.models import ActingOrder, Person, Position, PositionAppointment
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind
+from saanphaen.workflows.organization.positions.capacities import capacities_of_any, holders_of
+from saanphaen.workflows.organization.roles import ADMIN, ROLES, split_group
+from saanphaen.workflows.simulation.replay import people as cast
 from tests.integration.organization.conftest import NOW
-from workflows.organization.errors import UnknownPerson
-from workflows.organization.models import ActingOrder, Person, Position, PositionAppointment
-from workflows.organization.positions.acting_orders import ActingKind
-from workflows.organization.positions.capacities import capacities_of_any, holders_of
-from workflows.organization.roles import ADMIN, ROLES, split_group
-from workflows.simulation.replay import people as cast
 
 
 def local(year: int, month: int, day: int) -> dt.datetime:

@@ -9,18 +9,23 @@ from threading import Event, Thread
 import pytest
 from sqlalchemy import select
 
-from engine import SYSTEM, ProcessEngine, UnitOfWork
+from saanphaen.engine import SYSTEM, ProcessEngine, UnitOfWork
+from saanphaen.web.organization.accounts.models import Account, can_sign_in_query
+from saanphaen.web.organization.accounts.service import create_account, disable_account
+from saanphaen.workflows import install
+from saanphaen.workflows.organization.errors import AdministratorNeeded
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.organization.positions.appointments import (
+    appoint,
+    end_appointment,
+    record_departure,
+    register_person,
+)
+from saanphaen.workflows.organization.positions.reversals import cancel_appointment, correct_appointment
+from saanphaen.workflows.organization.positions.successions import appoint_successor, transfer_person
+from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.organization.safeguards.last_administrator import protect_last_administrator
 from tests.support.clock import ManualClock
-from web.organization.accounts.models import Account, can_sign_in_query
-from web.organization.accounts.service import create_account, disable_account
-from workflows import install
-from workflows.organization.errors import AdministratorNeeded
-from workflows.organization.models import PositionAppointment
-from workflows.organization.positions.appointments import appoint, end_appointment, record_departure, register_person
-from workflows.organization.positions.reversals import cancel_appointment, correct_appointment
-from workflows.organization.positions.successions import appoint_successor, transfer_person
-from workflows.organization.roles import ADMIN
-from workflows.organization.safeguards.last_administrator import protect_last_administrator
 
 DAY = dt.timedelta(days=1)
 SAID = {"reason": "ทดสอบ", "actor": SYSTEM}

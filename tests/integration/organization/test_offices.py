@@ -7,20 +7,24 @@ import datetime as dt
 import pytest
 from sqlalchemy.orm import Session
 
-from engine import ProcessEngine
-from tests.integration.organization.conftest import CLERK, NOW
-from tests.support.clock import ManualClock
-from workflows import install
-from workflows.organization.directory.staff import OfficeFilter, offices_below
-from workflows.organization.errors import OfficeExists, OfficeRefused, PeriodRefused, PositionTaken, UnknownUnit
-from workflows.organization.models import Position
-from workflows.organization.positions.appointments import appoint, correct_person, get_person, register_person
-from workflows.organization.positions.capacities import capacities_of, holders_of
-from workflows.organization.positions.corrections import corrections_of
-from workflows.organization.positions.successions import appoint_successor, transfer_person
-from workflows.organization.roles import UnitKind
-from workflows.organization.structure.office_names import unique_office_key
-from workflows.organization.structure.offices import (
+from saanphaen.engine import ProcessEngine
+from saanphaen.workflows import install
+from saanphaen.workflows.organization.directory.staff import OfficeFilter, offices_below
+from saanphaen.workflows.organization.errors import (
+    OfficeExists,
+    OfficeRefused,
+    PeriodRefused,
+    PositionTaken,
+    UnknownUnit,
+)
+from saanphaen.workflows.organization.models import Position
+from saanphaen.workflows.organization.positions.appointments import appoint, correct_person, get_person, register_person
+from saanphaen.workflows.organization.positions.capacities import capacities_of, holders_of
+from saanphaen.workflows.organization.positions.corrections import corrections_of
+from saanphaen.workflows.organization.positions.successions import appoint_successor, transfer_person
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.office_names import unique_office_key
+from saanphaen.workflows.organization.structure.offices import (
     add_districts,
     add_office,
     close_office,
@@ -28,8 +32,10 @@ from workflows.organization.structure.offices import (
     offices_by_name,
     reopen_office,
 )
-from workflows.organization.units import unit_names, units_below
-from workflows.plans.consultation.organization_parties import KnownParties
+from saanphaen.workflows.organization.units import unit_names, units_below
+from saanphaen.workflows.plans.consultation.organization_parties import KnownParties
+from tests.integration.organization.conftest import CLERK, NOW
+from tests.support.clock import ManualClock
 
 HEALTH = "สำนักงานสาธารณสุขจังหวัดลำปาง"
 OCTOBER = dt.datetime(2025, 9, 30, 17, tzinfo=dt.UTC)  # midnight in Thailand

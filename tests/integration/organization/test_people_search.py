@@ -5,10 +5,15 @@ from __future__ import annotations
 import pytest
 from sqlalchemy import select
 
-from engine import SYSTEM, ProcessEngine, UnitOfWork, downgrade, open_database, upgrade
-from workflows.organization.models import PositionAppointment, SearchableText, Unit
-from workflows.organization.people_search import Among, Others, Post, find_people, find_selectable_person
-from workflows.organization.positions.appointments import appoint, end_appointment, record_departure, register_person
+from saanphaen.engine import SYSTEM, ProcessEngine, UnitOfWork, downgrade, open_database, upgrade
+from saanphaen.workflows.organization.models import PositionAppointment, SearchableText, Unit
+from saanphaen.workflows.organization.people_search import Among, Others, Post, find_people, find_selectable_person
+from saanphaen.workflows.organization.positions.appointments import (
+    appoint,
+    end_appointment,
+    record_departure,
+    register_person,
+)
 
 EVERYBODY = Among(others=Others.EVERYBODY)
 
@@ -124,7 +129,7 @@ def test_the_migration_writes_what_is_kept_from_then_on(staffed_engine: ProcessE
     before = written()
     database = open_database(database_url)
     downgrade(database, "20261224_1021")
-    upgrade(database)
+    upgrade(database, engine_only=False)
     database.dispose()
 
     stays = {

@@ -4,16 +4,23 @@ from __future__ import annotations
 
 import pytest
 
-from engine import Actor, Instance, NotAuthorized, ProcessEngine, RepairAct, RepairPlan, RepairRefused, RepairStep
-from tests.support.engine.bpmn import process
-from tests.support.security.permissions import A_FORM
-from workflows.notifications.messages import NotificationMessage, list_notifications
-from workflows.organization.approvals.lifecycle import RequestAnswered, RequestNotFound
-from workflows.organization.approvals.models import RequestState
-from workflows.organization.positions.capacities import holders_of
-from workflows.organization.roles import ADMIN
-from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded, save_rule
-from workflows.processes.repairs import (
+from saanphaen.engine import (
+    Actor,
+    Instance,
+    NotAuthorized,
+    ProcessEngine,
+    RepairAct,
+    RepairPlan,
+    RepairRefused,
+    RepairStep,
+)
+from saanphaen.workflows.notifications.messages import NotificationMessage, list_notifications
+from saanphaen.workflows.organization.approvals.lifecycle import RequestAnswered, RequestNotFound
+from saanphaen.workflows.organization.approvals.models import RequestState
+from saanphaen.workflows.organization.positions.capacities import holders_of
+from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.organization.safeguards.two_person_rule import SecondPersonNeeded, save_rule
+from saanphaen.workflows.processes.repairs import (
     approve_request,
     ask_for_repair,
     close_request,
@@ -21,6 +28,8 @@ from workflows.processes.repairs import (
     list_repair_requests,
     needs_second_approver,
 )
+from tests.support.engine.bpmn import process
+from tests.support.security.permissions import A_FORM
 
 
 @pytest.fixture

@@ -7,29 +7,34 @@ import datetime as dt
 import pytest
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Actor, ProcessEngine
-from tests.integration.organization.conftest import CLERK, NOW
-from tests.support.clock import ManualClock
-from tests.support.organization.appointments import a_planner, a_task_of
-from workflows.organization.errors import PeriodRefused, PositionTaken
-from workflows.organization.models import ActingOrder, Person, PositionAppointment
-from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
-from workflows.organization.positions.appointments import appoint, end_appointment, record_departure, register_person
-from workflows.organization.positions.capacities import holders_of
-from workflows.organization.positions.corrections import corrections_of
-from workflows.organization.positions.reversals import (
+from saanphaen.engine import SYSTEM, Actor, ProcessEngine
+from saanphaen.workflows.organization.errors import PeriodRefused, PositionTaken
+from saanphaen.workflows.organization.models import ActingOrder, Person, PositionAppointment
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
+from saanphaen.workflows.organization.positions.appointments import (
+    appoint,
+    end_appointment,
+    record_departure,
+    register_person,
+)
+from saanphaen.workflows.organization.positions.capacities import holders_of
+from saanphaen.workflows.organization.positions.corrections import corrections_of
+from saanphaen.workflows.organization.positions.reversals import (
     cancel_appointment,
     correct_appointment,
     undo_appointment,
     undo_appointment_end,
     undo_departure,
 )
-from workflows.organization.positions.successions import (
+from saanphaen.workflows.organization.positions.successions import (
     appoint_successor,
     positions_recorded_since,
     transfer_person,
     was_transferred,
 )
+from tests.integration.organization.conftest import CLERK, NOW
+from tests.support.clock import ManualClock
+from tests.support.organization.appointments import a_planner, a_task_of
 
 DAY = dt.timedelta(days=1)
 GOVERNOR, PLANNERS, AGENCY = "governor@TH-81", "province_strategy@TH-81", "province_office_head@TH-81"

@@ -7,14 +7,14 @@ import datetime as dt
 import pytest
 from sqlalchemy import event
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.organization.directory.staff import count_people
+from saanphaen.workflows.organization.directory.vacancies import filter_vacant_positions
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
+from saanphaen.workflows.organization.positions.appointments import appoint, end_appointment, register_person
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.offices import add_office
 from tests.integration.organization.conftest import CLERK, NOW
-from workflows.organization.directory.staff import count_people
-from workflows.organization.directory.vacancies import filter_vacant_positions
-from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
-from workflows.organization.positions.appointments import appoint, end_appointment, register_person
-from workflows.organization.roles import UnitKind
-from workflows.organization.structure.offices import add_office
 
 GOVERNOR = "governor@TH-52"
 

@@ -9,30 +9,34 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from sqlalchemy import event, func, select
 
-from tests.integration.organization.conftest import CLERK, NOW
-from tests.support.organization.staff_lists import staff_line, staff_list_of
-from workflows import install
-from workflows.core.calendar import day_of, moment_of
-from workflows.organization.models import Person, PositionAppointment, Unit
-from workflows.organization.positions.appointments import (
+from saanphaen.workflows import install
+from saanphaen.workflows.core.calendar import day_of, moment_of
+from saanphaen.workflows.organization.models import Person, PositionAppointment, Unit
+from saanphaen.workflows.organization.positions.appointments import (
     appoint,
     correct_person,
     end_appointment,
     record_departure,
     register_person,
 )
-from workflows.organization.positions.capacities import holders_of
-from workflows.organization.positions.corrections import apply_corrections
-from workflows.organization.positions.reversals import correct_appointment, undo_appointment, undo_appointment_end
-from workflows.organization.positions.successions import transfer_person
-from workflows.organization.staff_import.applying import (
+from saanphaen.workflows.organization.positions.capacities import holders_of
+from saanphaen.workflows.organization.positions.corrections import apply_corrections
+from saanphaen.workflows.organization.positions.reversals import (
+    correct_appointment,
+    undo_appointment,
+    undo_appointment_end,
+)
+from saanphaen.workflows.organization.positions.successions import transfer_person
+from saanphaen.workflows.organization.staff_import.applying import (
     ListChanged,
     SeenPreview,
     import_staff_list,
     preview_staff_import,
 )
-from workflows.organization.staff_import.preview import LineState, StaffImportChoices
-from workflows.organization.staff_import.questions import QuestionKind, grant_role_answer
+from saanphaen.workflows.organization.staff_import.preview import LineState, StaffImportChoices
+from saanphaen.workflows.organization.staff_import.questions import QuestionKind, grant_role_answer
+from tests.integration.organization.conftest import CLERK, NOW
+from tests.support.organization.staff_lists import staff_line, staff_list_of
 
 LAMPANG = "TH-52"
 SINCE = dt.date(2024, 10, 1)

@@ -6,45 +6,48 @@ from dataclasses import replace
 import pytest
 from sqlalchemy import delete, select
 
-from engine import Actor, Base, NotAuthorized
-from tests.support.organization.staff_list_pages import workbook
-from tests.support.organization.staffing_forms import IDS, PLANNERS, add_people
-from web.administration.first_steps.views import AddFirstColleague
-from web.administration.privacy.anonymisation import anonymise
-from web.administration.privacy.person import find_subject, named_subject
-from web.core.config.settings import Settings
-from web.organization.accounts.address_changes import StoredAccounts
-from web.organization.accounts.commands import IssueSignInSlip, ResetSecondFactor, SetAccountClosed, UnlinkIdentity
-from web.organization.accounts.models import Account, AccountAction, Identity, OneTimeLink, SecondFactor
-from web.organization.staffing.staff_import.command import ImportStaffList, Selection, StaffImportPreview
-from web.organization.staffing.staff_import.store import dump_staff, load_staff, save_choice
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.store import ParsedFile, add_import
-from workflows.organization.approvals import changes
-from workflows.organization.approvals.commands import command_of
-from workflows.organization.approvals.differences import CodedValue, read_differences, text
-from workflows.organization.approvals.lifecycle import RequestOutdated, as_requester
-from workflows.organization.approvals.models import ChangeRequest
-from workflows.organization.area import STAFFING_COMMANDS
-from workflows.organization.delegation.absences import record_absence
-from workflows.organization.models import ActingOrder, Person, PositionAppointment, SecondPersonRule, Unit
-from workflows.organization.positions.acting_orders import ActingKind
-from workflows.organization.positions.dates import end_of_day, start_of_day
-from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
-from workflows.organization.staff_import.applying import preview_staff_import
-from workflows.organization.staff_import.preview import StaffImportChoices
-from workflows.organization.staff_import.reader import read_staff
-from workflows.organization.staffing.accounts import connect_accounts
-from workflows.organization.staffing.appointments import (
+from saanphaen.engine import Actor, Base, NotAuthorized
+from saanphaen.web.administration.first_steps.views import AddFirstColleague
+from saanphaen.web.administration.privacy.anonymisation import anonymise
+from saanphaen.web.administration.privacy.person import find_subject, named_subject
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.organization.accounts.address_changes import StoredAccounts
+from saanphaen.web.organization.accounts.commands import (
+    IssueSignInSlip,
+    ResetSecondFactor,
+    SetAccountClosed,
+    UnlinkIdentity,
+)
+from saanphaen.web.organization.accounts.models import Account, AccountAction, Identity, OneTimeLink, SecondFactor
+from saanphaen.web.organization.staffing.staff_import.command import ImportStaffList, Selection, StaffImportPreview
+from saanphaen.web.organization.staffing.staff_import.store import dump_staff, load_staff, save_choice
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.store import ParsedFile, add_import
+from saanphaen.workflows.organization.approvals import changes
+from saanphaen.workflows.organization.approvals.commands import command_of
+from saanphaen.workflows.organization.approvals.differences import CodedValue, read_differences, text
+from saanphaen.workflows.organization.approvals.lifecycle import RequestOutdated, as_requester
+from saanphaen.workflows.organization.approvals.models import ChangeRequest
+from saanphaen.workflows.organization.area import STAFFING_COMMANDS
+from saanphaen.workflows.organization.delegation.absences import record_absence
+from saanphaen.workflows.organization.models import ActingOrder, Person, PositionAppointment, SecondPersonRule, Unit
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind
+from saanphaen.workflows.organization.positions.dates import end_of_day, start_of_day
+from saanphaen.workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
+from saanphaen.workflows.organization.staff_import.applying import preview_staff_import
+from saanphaen.workflows.organization.staff_import.preview import StaffImportChoices
+from saanphaen.workflows.organization.staff_import.reader import read_staff
+from saanphaen.workflows.organization.staffing.accounts import connect_accounts
+from saanphaen.workflows.organization.staffing.appointments import (
     AddMember,
     AppointmentCandidate,
     AppointPerson,
     IssueActingOrder,
     NameSuccessor,
 )
-from workflows.organization.staffing.people import CorrectPerson, EndLastDay, RecordDeparture, UndoDeparture
-from workflows.organization.staffing.preview import staff_label
-from workflows.organization.staffing.term_commands import (
+from saanphaen.workflows.organization.staffing.people import CorrectPerson, EndLastDay, RecordDeparture, UndoDeparture
+from saanphaen.workflows.organization.staffing.preview import staff_label
+from saanphaen.workflows.organization.staffing.term_commands import (
     CloseOffice,
     CorrectTerm,
     EndTerm,
@@ -52,6 +55,8 @@ from workflows.organization.staffing.term_commands import (
     UndoAppointment,
     UndoEnd,
 )
+from tests.support.organization.staff_list_pages import workbook
+from tests.support.organization.staffing_forms import IDS, PLANNERS, add_people
 
 FIRST, SECOND = Actor("demo-th-system-admin"), Actor("demo-th-second-admin")
 GOVERNOR, HEAD, DEPUTY = Actor("demo-th52-governor"), Actor("demo-th52-head"), Actor("demo-th52-deputy")

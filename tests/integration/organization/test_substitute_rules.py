@@ -8,15 +8,15 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from engine import SYSTEM, ProcessEngine
-from tests.integration.organization.conftest import NOW
-from workflows.organization.positions.substitute_rules import (
+from saanphaen.engine import SYSTEM, ProcessEngine
+from saanphaen.workflows.organization.positions.substitute_rules import (
     DEFAULT_SUBSTITUTES,
     Substitutes,
     SubstitutesChanged,
     change_substitute_rule,
     substitutes_at,
 )
+from tests.integration.organization.conftest import NOW
 
 DAY = dt.timedelta(days=1)
 

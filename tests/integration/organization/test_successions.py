@@ -5,19 +5,19 @@ from __future__ import annotations
 import datetime as dt
 from functools import partial
 
-from engine import SYSTEM, ProcessEngine
+from saanphaen.engine import SYSTEM, ProcessEngine
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import list_notifications
+from saanphaen.workflows.organization.delegation.absences import absences_of, record_absence, substitutes_of_absent
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
+from saanphaen.workflows.organization.positions.appointments import appoint, end_appointment, register_person
+from saanphaen.workflows.organization.positions.capacities import capacities_of, holders_of
+from saanphaen.workflows.organization.positions.departures import orders_ending_with, settle_dependent_terms
+from saanphaen.workflows.organization.positions.successions import appoint_successor
 from tests.integration.organization.conftest import CLERK, NOW
 from tests.support.clock import ManualClock
 from tests.support.organization.appointments import STRATEGY, a_planner, a_task_of
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import list_notifications
-from workflows.organization.delegation.absences import absences_of, record_absence, substitutes_of_absent
-from workflows.organization.models import PositionAppointment
-from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
-from workflows.organization.positions.appointments import appoint, end_appointment, register_person
-from workflows.organization.positions.capacities import capacities_of, holders_of
-from workflows.organization.positions.departures import orders_ending_with, settle_dependent_terms
-from workflows.organization.positions.successions import appoint_successor
 
 DAY = dt.timedelta(days=1)
 OCTOBER = dt.datetime(2025, 9, 30, 17, tzinfo=dt.UTC)

@@ -5,30 +5,26 @@ import datetime as dt
 import pytest
 from sqlalchemy import delete, select
 
-from engine import SYSTEM, Actor, NotAuthorized, TaskFilter
-from tests.support.engine.bpmn import process
-from tests.support.imports.list_files import HEADS, workbook
-from tests.support.imports.undo import FIRST, approve, dependencies, undo
-from tests.support.security.permissions import A_FORM
-from web.administration.privacy.anonymisation import anonymise
-from web.administration.privacy.person import find_subject
-from web.core.config.settings import Settings
-from web.organization.accounts.address_changes import StoredAccounts, account_settings
-from web.organization.accounts.credentials.one_time_links import Purpose
-from web.organization.accounts.invites.invitations import issue_links
-from web.organization.accounts.models import Account, OneTimeLink
-from web.organization.staffing.staff_import.command import ImportStaffList
-from web.organization.staffing.staff_import.store import StaffReader
-from workflows.imports.models import ImportKind
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.reading import read_table
-from workflows.imports.store import add_import
-from workflows.imports.undo import ImportInUse, UndoUnavailable
-from workflows.organization.approvals import changes
-from workflows.organization.approvals.commands import register
-from workflows.organization.approvals.differences import read_differences
-from workflows.organization.delegation.absences import record_absence
-from workflows.organization.models import (
+from saanphaen.engine import SYSTEM, Actor, NotAuthorized, TaskFilter
+from saanphaen.web.administration.privacy.anonymisation import anonymise
+from saanphaen.web.administration.privacy.person import find_subject
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.organization.accounts.address_changes import StoredAccounts, account_settings
+from saanphaen.web.organization.accounts.credentials.one_time_links import Purpose
+from saanphaen.web.organization.accounts.invites.invitations import issue_links
+from saanphaen.web.organization.accounts.models import Account, OneTimeLink
+from saanphaen.web.organization.staffing.staff_import.command import ImportStaffList
+from saanphaen.web.organization.staffing.staff_import.store import StaffReader
+from saanphaen.workflows.imports.models import ImportKind
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.reading import read_table
+from saanphaen.workflows.imports.store import add_import
+from saanphaen.workflows.imports.undo import ImportInUse, UndoUnavailable
+from saanphaen.workflows.organization.approvals import changes
+from saanphaen.workflows.organization.approvals.commands import register
+from saanphaen.workflows.organization.approvals.differences import read_differences
+from saanphaen.workflows.organization.delegation.absences import record_absence
+from saanphaen.workflows.organization.models import (
     Absence,
     ActingOrder,
     Person,
@@ -38,8 +34,12 @@ from workflows.organization.models import (
     Unit,
     covers,
 )
-from workflows.organization.positions.appointments import ProposedAppointment, appoint_all, record_departure
-from workflows.organization.staffing.accounts import connect_accounts
+from saanphaen.workflows.organization.positions.appointments import ProposedAppointment, appoint_all, record_departure
+from saanphaen.workflows.organization.staffing.accounts import connect_accounts
+from tests.support.engine.bpmn import process
+from tests.support.imports.list_files import HEADS, workbook
+from tests.support.imports.undo import FIRST, approve, dependencies, undo
+from tests.support.security.permissions import A_FORM
 
 KONG, BUN, JOB, OFFICE = "นายก้อง สมมติ", "นางสาวบุญ ทดลอง", "นักวิเคราะห์นโยบายและแผน", "สนง.เกษตร จ.น่าน"
 

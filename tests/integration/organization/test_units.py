@@ -10,14 +10,13 @@ from sqlalchemy import Engine, delete, func, select
 from sqlalchemy.exc import DBAPIError
 from sqlalchemy.orm import Session
 
-from engine import ProcessEngine
-from tests.integration.organization.conftest import NOW
-from workflows import install
-from workflows.organization import geography
-from workflows.organization.errors import GroupingFixed, PeriodRefused, UnknownUnit
-from workflows.organization.models import ClusterMembership, Position, Unit
-from workflows.organization.roles import UnitKind
-from workflows.organization.units import (
+from saanphaen.engine import ProcessEngine
+from saanphaen.workflows import install
+from saanphaen.workflows.organization import geography
+from saanphaen.workflows.organization.errors import GroupingFixed, PeriodRefused, UnknownUnit
+from saanphaen.workflows.organization.models import ClusterMembership, Position, Unit
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.units import (
     add_unit,
     cluster_at,
     cluster_members_at,
@@ -27,10 +26,11 @@ from workflows.organization.units import (
     units_below,
     units_of_kind,
 )
-from workflows.plans.consultation.organization_parties import KnownParties
-from workflows.plans.errors import CycleRefused
-from workflows.plans.states import PlanLevel, Sector
-from workflows.simulation.replay import people
+from saanphaen.workflows.plans.consultation.organization_parties import KnownParties
+from saanphaen.workflows.plans.errors import CycleRefused
+from saanphaen.workflows.plans.states import PlanLevel, Sector
+from saanphaen.workflows.simulation.replay import people
+from tests.integration.organization.conftest import NOW
 
 LATER = NOW + dt.timedelta(days=100)
 

@@ -7,28 +7,28 @@ from dataclasses import replace
 import pytest
 from sqlalchemy import delete
 
-from engine import NotAuthorized, TaskFollowed
+from saanphaen.engine import NotAuthorized, TaskFollowed
+from saanphaen.web.organization.accounts.models import Account
+from saanphaen.workflows.budget.evaluation.commands import save_judgement
+from saanphaen.workflows.budget.evaluation.figures import OVERALL
+from saanphaen.workflows.budget.evaluation.models import Evaluation
+from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope
+from saanphaen.workflows.budget.project_changes.models import ChangeDecision
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.organization.positions.appointments import end_appointment
+from saanphaen.workflows.participation.committees import agenda, errors, meetings
+from saanphaen.workflows.participation.committees.models import Meeting
+from saanphaen.workflows.participation.committees.process import MEETING
+from saanphaen.workflows.participation.committees.quorum_and_votes import Rules, Votes
+from saanphaen.workflows.participation.committees.resolutions import Attendance, Notes, record_attendance, save_notes
+from saanphaen.workflows.participation.committees.seats import save_committee
+from saanphaen.workflows.plans.errors import ReasonRequired
+from saanphaen.workflows.plans.models import Decision
+from saanphaen.workflows.plans.process.take_back import take_back_task
+from saanphaen.workflows.simulation.replay.participation.committees import hold_meeting
 from tests.support.participation.committees import SIX_SEATS, TODAY, MeetingInSession, office_with_matters
 from tests.support.plans.paper_records import ADOPTED, LoneOffice
-from web.organization.accounts.models import Account
-from workflows.budget.evaluation.commands import save_judgement
-from workflows.budget.evaluation.figures import OVERALL
-from workflows.budget.evaluation.models import Evaluation
-from workflows.budget.evaluation.scopes import EvaluationScope
-from workflows.budget.project_changes.models import ChangeDecision
-from workflows.core.calendar import day_of
-from workflows.organization.models import PositionAppointment
-from workflows.organization.positions.appointments import end_appointment
-from workflows.participation.committees import agenda, errors, meetings
-from workflows.participation.committees.models import Meeting
-from workflows.participation.committees.process import MEETING
-from workflows.participation.committees.quorum_and_votes import Rules, Votes
-from workflows.participation.committees.resolutions import Attendance, Notes, record_attendance, save_notes
-from workflows.participation.committees.seats import save_committee
-from workflows.plans.errors import ReasonRequired
-from workflows.plans.models import Decision
-from workflows.plans.process.take_back import take_back_task
-from workflows.simulation.replay.participation.committees import hold_meeting
 
 PLAN, CHANGE, EVALUATION, FREE = "ร่าง", "คำขอ", "ประเมิน", "งานประจำปี"
 

@@ -7,17 +7,17 @@ from dataclasses import replace
 import pytest
 from sqlalchemy import delete
 
-from engine import NotAuthorized
+from saanphaen.engine import NotAuthorized
+from saanphaen.web.organization.accounts.models import Account
+from saanphaen.workflows.budget.ledger.models import YearEvent
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
+from saanphaen.workflows.participation.partnerships import commands, deliveries, errors, offers, queries
+from saanphaen.workflows.participation.partnerships.models import Commitment, Offer, Partnership, PartnershipEvent
+from saanphaen.workflows.simulation.replay.participation import partnerships as replay
 from tests.support.budget.project_changes import ANSWERS, ChangeOffice
 from tests.support.participation.partnerships import deliver, offered, pledge, proof, proposed, recorded, terms
-from web.organization.accounts.models import Account
-from workflows.budget.ledger.models import YearEvent
-from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
-from workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
-from workflows.participation.partnerships import commands, deliveries, errors, offers, queries
-from workflows.participation.partnerships.models import Commitment, Offer, Partnership, PartnershipEvent
-from workflows.simulation.replay.participation import partnerships as replay
 
 UNIT = "TH-55"
 

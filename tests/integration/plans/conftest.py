@@ -8,11 +8,11 @@ from collections.abc import Iterator
 import pytest
 from sqlalchemy.orm import Session
 
-from engine import Actor, open_database
-from workflows.plans.models import Cycle, Document
-from workflows.plans.rules.steps import usual_calendar
-from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle, create_cycle, issue, set_calendar
-from workflows.plans.states import CycleKind, PlanLevel
+from saanphaen.engine import Actor, open_database
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.rules.steps import usual_calendar
+from saanphaen.workflows.plans.schedule.cycles import NewCycle, UnitOfCycle, create_cycle, issue, set_calendar
+from saanphaen.workflows.plans.states import CycleKind, PlanLevel
 
 NOW = dt.datetime(2025, 6, 13, 3, 0, tzinfo=dt.UTC)
 PLANNER = Actor("planner", "province_strategy@TH-52")

@@ -6,23 +6,23 @@ from contextlib import closing
 
 import pytest
 
-from engine import SYSTEM, NotAuthorized
+from saanphaen.engine import SYSTEM, NotAuthorized
+from saanphaen.workflows.budget.action_plans.process.opening import add_to_cycle, set_envelope
+from saanphaen.workflows.budget.action_plans.ranking.commands import move_project
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.install import deploy_definitions, units_for_cycle
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
+from saanphaen.workflows.plans.content.annual.requests import basis_of
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.content.storage.sealing import read_content_bytes
+from saanphaen.workflows.plans.handover.ranked_list_sealing import NoProjects
+from saanphaen.workflows.plans.models import Cycle, Decision, Document, Edition, PlanFile
+from saanphaen.workflows.plans.process.join_open_cycle import proposed_dates
+from saanphaen.workflows.plans.schedule.cycles import get_cycle
+from saanphaen.workflows.processes.definitions import bundle
 from tests.support.budget.action_plans import ENVELOPE, MEETING, ActionOffice
 from tests.support.plans.paper_records import ADOPTED, AGENCY, decided
-from workflows.budget.action_plans.process.opening import add_to_cycle, set_envelope
-from workflows.budget.action_plans.ranking.commands import move_project
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.core.errors import DomainError
-from workflows.install import deploy_definitions, units_for_cycle
-from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
-from workflows.plans.content.annual.requests import basis_of
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.storage.sealing import read_content_bytes
-from workflows.plans.handover.ranked_list_sealing import NoProjects
-from workflows.plans.models import Cycle, Decision, Document, Edition, PlanFile
-from workflows.plans.process.join_open_cycle import proposed_dates
-from workflows.plans.schedule.cycles import get_cycle
-from workflows.processes.definitions import bundle
 
 
 @pytest.fixture

@@ -10,16 +10,14 @@ import pytest
 from sqlalchemy import event
 from sqlalchemy.orm import Session
 
-from tests.integration.plans.conftest import NOW, PLANNER
-from tests.support.plans.approval_steps import add_step
-from workflows.core.calendar import end_of
-from workflows.core.form_values import as_day
-from workflows.organization import geography
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.plans.access.visibility import Sight, seen_plans, sees_plan
-from workflows.plans.consultation.consultations import invite
-from workflows.plans.models import Consultation, Cycle, Document
-from workflows.plans.queries import (
+from saanphaen.workflows.core.calendar import end_of
+from saanphaen.workflows.core.form_values import as_day
+from saanphaen.workflows.organization import geography
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.plans.access.visibility import Sight, seen_plans, sees_plan
+from saanphaen.workflows.plans.consultation.consultations import invite
+from saanphaen.workflows.plans.models import Consultation, Cycle, Document
+from saanphaen.workflows.plans.queries import (
     BoardCell,
     BoardRow,
     CellState,
@@ -29,10 +27,19 @@ from workflows.plans.queries import (
     cycles,
     next_dues,
 )
-from workflows.plans.review.decisions import DecisionTarget, record_decision
-from workflows.plans.rules.steps import usual_calendar
-from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle, create_cycle, issue, reschedule_step, set_calendar
-from workflows.plans.states import CycleKind, DocumentState, PlanLevel, StepState
+from saanphaen.workflows.plans.review.decisions import DecisionTarget, record_decision
+from saanphaen.workflows.plans.rules.steps import usual_calendar
+from saanphaen.workflows.plans.schedule.cycles import (
+    NewCycle,
+    UnitOfCycle,
+    create_cycle,
+    issue,
+    reschedule_step,
+    set_calendar,
+)
+from saanphaen.workflows.plans.states import CycleKind, DocumentState, PlanLevel, StepState
+from tests.integration.plans.conftest import NOW, PLANNER
+from tests.support.plans.approval_steps import add_step
 
 
 def calendar_days(_session: Session, start: dt.datetime, end: dt.datetime, _unit: str) -> int:

@@ -9,13 +9,12 @@ from sqlalchemy import text
 from sqlalchemy.exc import DBAPIError
 from sqlalchemy.orm import Session
 
-from tests.integration.plans.conftest import NOW, PLANNER, UNITS
-from workflows.core.calendar import end_of
-from workflows.plans.errors import CalendarRefused, CycleRefused, ReasonRequired
-from workflows.plans.models import Cycle, Document
-from workflows.plans.queries import cycle_page
-from workflows.plans.rules.steps import usual_calendar
-from workflows.plans.schedule.cycles import (
+from saanphaen.workflows.core.calendar import end_of
+from saanphaen.workflows.plans.errors import CalendarRefused, CycleRefused, ReasonRequired
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.queries import cycle_page
+from saanphaen.workflows.plans.rules.steps import usual_calendar
+from saanphaen.workflows.plans.schedule.cycles import (
     NewCycle,
     calendar_rows,
     create_cycle,
@@ -25,7 +24,8 @@ from workflows.plans.schedule.cycles import (
     reschedule_step,
     set_calendar,
 )
-from workflows.plans.states import CycleKind
+from saanphaen.workflows.plans.states import CycleKind
+from tests.integration.plans.conftest import NOW, PLANNER, UNITS
 
 
 def no_days(_session: Session, _start: dt.datetime, _end: dt.datetime, _unit: str) -> int:

@@ -2,17 +2,17 @@
 
 import pytest
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.data.measures import MeasureDescription, add_measure
+from saanphaen.workflows.notifications import models as notifications
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.offices import add_office
+from saanphaen.workflows.plans.data_requests import grid
+from saanphaen.workflows.plans.data_requests.models import DataRequest
+from saanphaen.workflows.plans.data_requests.selection import default_choice
 from tests.support.data.catalogue import record_values
 from tests.support.plans.data_requests import PLANNER, UNIT, Province, texts_at_xpath
 from tests.support.product import Product
-from workflows.data.measures import MeasureDescription, add_measure
-from workflows.notifications import models as notifications
-from workflows.organization.roles import UnitKind
-from workflows.organization.structure.offices import add_office
-from workflows.plans.data_requests import grid
-from workflows.plans.data_requests.models import DataRequest
-from workflows.plans.data_requests.selection import default_choice
 
 
 @pytest.fixture

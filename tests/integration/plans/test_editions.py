@@ -11,20 +11,20 @@ from sqlalchemy import text
 from sqlalchemy.exc import DBAPIError
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.files.errors import FileRefused
+from saanphaen.workflows.core.files.kinds import DOCX, PDF
+from saanphaen.workflows.core.files.limits import Limits
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.plans.editions.files import add_file, remove_file
+from saanphaen.workflows.plans.editions.lifecycle import add_edition, files_of, submit
+from saanphaen.workflows.plans.editions.submission_package import build_submission_package
+from saanphaen.workflows.plans.errors import EditionFrozen, ReasonRequired
+from saanphaen.workflows.plans.handover.file_copies import get_or_start_draft
+from saanphaen.workflows.plans.models import Cycle, Document, Edition, PlanFile
+from saanphaen.workflows.plans.review.decisions import DecisionTarget, open_observations, record_decision
+from saanphaen.workflows.plans.states import EditionState, FileRole
 from tests.integration.plans.conftest import NOW, PLANNER
-from workflows.core.files.errors import FileRefused
-from workflows.core.files.kinds import DOCX, PDF
-from workflows.core.files.limits import Limits
-from workflows.core.files.store import DirectoryStore
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.plans.editions.files import add_file, remove_file
-from workflows.plans.editions.lifecycle import add_edition, files_of, submit
-from workflows.plans.editions.submission_package import build_submission_package
-from workflows.plans.errors import EditionFrozen, ReasonRequired
-from workflows.plans.handover.file_copies import get_or_start_draft
-from workflows.plans.models import Cycle, Document, Edition, PlanFile
-from workflows.plans.review.decisions import DecisionTarget, open_observations, record_decision
-from workflows.plans.states import EditionState, FileRole
 
 A_PDF = b"%PDF-1.7\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
 

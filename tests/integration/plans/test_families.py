@@ -4,29 +4,29 @@ from contextlib import closing
 
 import pytest
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.install import units_for_cycle
+from saanphaen.workflows.organization.units import get_unit
+from saanphaen.workflows.participation.opinions.public_queries import plans_of
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.content.projects.project_search import get_search_scope
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.handover.file_copies import last_announced_edition
+from saanphaen.workflows.plans.models import Observation
+from saanphaen.workflows.plans.queries.remarks import observations, remarks_for_plans
+from saanphaen.workflows.plans.queries.review.dossiers import plan_in_force
+from saanphaen.workflows.plans.registration.commands import RegisterPlan
+from saanphaen.workflows.plans.registration.lists import read_lists
+from saanphaen.workflows.plans.registration.period import FiscalYearRange
+from saanphaen.workflows.plans.rules.steps import usual_calendar
+from saanphaen.workflows.plans.schedule.cycles import NewCycle
+from saanphaen.workflows.plans.schedule.periods import nearest_period
+from saanphaen.workflows.plans.states import CarriedBy, CycleKind
+from saanphaen.workflows.plans.tracking.carried_remarks import carry_over_open_remarks
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.plans.paper_records import ago, decided
-from workflows.install import units_for_cycle
-from workflows.organization.units import get_unit
-from workflows.participation.opinions.public_queries import plans_of
-from workflows.plans import commands
-from workflows.plans.access.visibility import Sight
-from workflows.plans.content.projects.project_search import get_search_scope
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.handover.file_copies import last_announced_edition
-from workflows.plans.models import Observation
-from workflows.plans.queries.remarks import observations, remarks_for_plans
-from workflows.plans.queries.review.dossiers import plan_in_force
-from workflows.plans.registration.commands import RegisterPlan
-from workflows.plans.registration.lists import read_lists
-from workflows.plans.registration.period import FiscalYearRange
-from workflows.plans.rules.steps import usual_calendar
-from workflows.plans.schedule.cycles import NewCycle
-from workflows.plans.schedule.periods import nearest_period
-from workflows.plans.states import CarriedBy, CycleKind
-from workflows.plans.tracking.carried_remarks import carry_over_open_remarks
 
 SIGHT = Sight("TH-55")
 REVISION = "FY2572-REV/TH-55"

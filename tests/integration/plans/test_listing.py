@@ -8,13 +8,13 @@ import pytest
 from sqlalchemy import update
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.plans.access.visibility import Sight, seen_plans
+from saanphaen.workflows.plans.models import Cycle, Document, PlanStep
+from saanphaen.workflows.plans.queries import PlanFilter, choices, list_plans, listing
+from saanphaen.workflows.plans.queries.cycle import calendar_of
+from saanphaen.workflows.plans.schedule.cycles import reschedule_step
+from saanphaen.workflows.plans.states import StepState
 from tests.integration.plans.conftest import NOW, PLANNER
-from workflows.plans.access.visibility import Sight, seen_plans
-from workflows.plans.models import Cycle, Document, PlanStep
-from workflows.plans.queries import PlanFilter, choices, list_plans, listing
-from workflows.plans.queries.cycle import calendar_of
-from workflows.plans.schedule.cycles import reschedule_step
-from workflows.plans.states import StepState
 
 NATION = Sight("TH")
 

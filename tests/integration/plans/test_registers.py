@@ -7,18 +7,18 @@ import datetime as dt
 import pytest
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.participation.opinions.errors import OpinionsUnanswered
+from saanphaen.workflows.participation.opinions.process.handlers import store_meeting_opinions
+from saanphaen.workflows.participation.opinions.process.legacy_answers_form import store_form_answers
+from saanphaen.workflows.participation.opinions.process.unanswered_check import ensure_answered
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.plans.consultation import consultations
+from saanphaen.workflows.plans.data_requests import inputs
+from saanphaen.workflows.plans.errors import PlanNotFound, ReasonRequired
+from saanphaen.workflows.plans.models import Attendance, Consultation, Cycle, Document
+from saanphaen.workflows.plans.queries.registers import agencies_asked_for_data, inputs_to
+from saanphaen.workflows.plans.queries.rounds import consultations_of
 from tests.integration.plans.conftest import NOW, PLANNER
-from workflows.participation.opinions.errors import OpinionsUnanswered
-from workflows.participation.opinions.process.handlers import store_meeting_opinions
-from workflows.participation.opinions.process.legacy_answers_form import store_form_answers
-from workflows.participation.opinions.process.unanswered_check import ensure_answered
-from workflows.participation.opinions.rounds import Round
-from workflows.plans.consultation import consultations
-from workflows.plans.data_requests import inputs
-from workflows.plans.errors import PlanNotFound, ReasonRequired
-from workflows.plans.models import Attendance, Consultation, Cycle, Document
-from workflows.plans.queries.registers import agencies_asked_for_data, inputs_to
-from workflows.plans.queries.rounds import consultations_of
 
 MEETING = {
     "date": dt.date(2025, 7, 22),

@@ -8,9 +8,7 @@ import pytest
 from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 
-from tests.integration.plans.conftest import NOW, PLANNER
-from tests.support.plans.approval_steps import add_step
-from workflows.core.calendar import (
+from saanphaen.workflows.core.calendar import (
     CalendarPeriod,
     CountedDate,
     DueDates,
@@ -20,14 +18,16 @@ from workflows.core.calendar import (
     add_holidays,
     read_calendar,
 )
-from workflows.core.form_values import as_day
-from workflows.organization.structure.calendar_areas import areas_of
-from workflows.plans.errors import CalendarRefused
-from workflows.plans.models import Cycle, CycleDue, Document, PlanStep
-from workflows.plans.schedule.cycles import find_cycle_due, reschedule_step
-from workflows.plans.schedule.due_dates import CycleDueDates
-from workflows.plans.schedule.rescheduling import find_following_tasks, find_moved_tasks, preview
-from workflows.plans.states import StepState
+from saanphaen.workflows.core.form_values import as_day
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.plans.errors import CalendarRefused
+from saanphaen.workflows.plans.models import Cycle, CycleDue, Document, PlanStep
+from saanphaen.workflows.plans.schedule.cycles import find_cycle_due, reschedule_step
+from saanphaen.workflows.plans.schedule.due_dates import CycleDueDates
+from saanphaen.workflows.plans.schedule.rescheduling import find_following_tasks, find_moved_tasks, preview
+from saanphaen.workflows.plans.states import StepState
+from tests.integration.plans.conftest import NOW, PLANNER
+from tests.support.plans.approval_steps import add_step
 
 TODAY = as_day(NOW)
 DRAFT_DUE = TODAY + dt.timedelta(days=40)

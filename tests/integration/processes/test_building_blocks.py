@@ -6,12 +6,12 @@ import datetime as dt
 
 import pytest
 
-from engine import DiagramSteps, EngineConfig, InstanceState, Ports, Rehearsal, validate
+from saanphaen.engine import DiagramSteps, EngineConfig, InstanceState, Ports, Rehearsal, validate
+from saanphaen.web.processes.editor.building_blocks import READY_BLOCKS
+from saanphaen.workflows.core.calendar import BANGKOK
+from saanphaen.workflows.install import rules
+from saanphaen.workflows.processes.drafts.new_process import new_diagram
 from tests.support.processes.building_block_runs import Weekdays, play_pieces
-from web.processes.editor.building_blocks import READY_BLOCKS
-from workflows.core.calendar import BANGKOK
-from workflows.install import rules
-from workflows.processes.drafts.new_process import new_diagram
 
 
 def _process(*names: str) -> dict[str, bytes]:

@@ -10,11 +10,19 @@ from typing import Any
 import pytest
 from sqlalchemy import Connection, insert, select, update
 
-from engine import CameLate, InvalidArgument, Named, ProcessDefinition, describe_subjects, open_database
-from engine.search_text import fold
-from engine.services.inbox import Inbox, InboxFilter, TaskList, Withheld
-from engine.store import DefinitionRow, DeploymentRow, InstanceRow, SubjectRow, TaskCandidateRow, TaskNameRow, TaskRow
-from engine.store.task import ANYBODY, NEVER, NO_ASSIGNEE
+from saanphaen.engine import CameLate, InvalidArgument, Named, ProcessDefinition, describe_subjects, open_database
+from saanphaen.engine.search_text import fold
+from saanphaen.engine.services.inbox import Inbox, InboxFilter, TaskList, Withheld
+from saanphaen.engine.store import (
+    DefinitionRow,
+    DeploymentRow,
+    InstanceRow,
+    SubjectRow,
+    TaskCandidateRow,
+    TaskNameRow,
+    TaskRow,
+)
+from saanphaen.engine.store.task import ANYBODY, NEVER, NO_ASSIGNEE
 
 NOW = dt.datetime(2026, 11, 24, 2, 30, tzinfo=dt.UTC)
 HOUR = dt.timedelta(hours=1)
@@ -199,7 +207,7 @@ def test_numbers_that_come_with_a_page_are_those_of_the_whole_list(
         rows.task(f"{hours}", groups=(LAMPHUN,), due=NOW + hours * HOUR, business_key="plan-1")
     rows.task("undated", groups=(LAMPHUN,), business_key="plan-1")
     if through == "steps":
-        monkeypatch.setattr("engine.services.inbox._MAX_SORTED_TASKS", 0)
+        monkeypatch.setattr("saanphaen.engine.services.inbox._MAX_SORTED_TASKS", 0)
     wanted, bounds = me(process_id="plan"), (NOW, NOW + 12 * HOUR, NOW + 100 * HOUR)
 
     read = inbox(rows)
@@ -216,8 +224,8 @@ def test_numbers_that_come_with_a_page_are_those_of_the_whole_list(
 def test_what_waits_is_the_same_in_every_way_to_find_it(
     rows: Rows, monkeypatch: pytest.MonkeyPatch, few: int, some: int
 ) -> None:
-    monkeypatch.setattr("engine.services.inbox._MAX_SORTED_TASKS", few)
-    monkeypatch.setattr("engine.services.inbox._MAX_COMPLETED_STEPS", some)
+    monkeypatch.setattr("saanphaen.engine.services.inbox._MAX_SORTED_TASKS", few)
+    monkeypatch.setattr("saanphaen.engine.services.inbox._MAX_COMPLETED_STEPS", some)
     rows.task("done", state="completed", completed_by="me", ended_at=NOW, business_key="plan-1")
     rows.task("mine", assignee="me", due=NOW, business_key="plan-1")
     rows.task("takeable", due=NOW, business_key="plan-1")
@@ -242,7 +250,7 @@ def test_what_waits_is_the_same_in_every_way_to_find_it(
 def test_pages_of_what_waits_go_on_from_what_is_due_to_what_is_not(
     rows: Rows, monkeypatch: pytest.MonkeyPatch, few: int, bounds: tuple[dt.datetime, ...]
 ) -> None:
-    monkeypatch.setattr("engine.services.inbox._MAX_SORTED_TASKS", few)
+    monkeypatch.setattr("saanphaen.engine.services.inbox._MAX_SORTED_TASKS", few)
     rows.task("done", state="completed", completed_by="me", ended_at=NOW, business_key="plan-1")
     never = [rows.task(f"never {n}", groups=(LAMPHUN,), business_key="plan-1") for n in range(5)]
     dated = [rows.task(f"{n}", groups=(LAMPHUN,), due=NOW + n // 2 * HOUR, business_key="plan-1") for n in range(5)]
@@ -264,7 +272,7 @@ def test_pages_of_what_waits_go_on_from_what_is_due_to_what_is_not(
 def test_numbers_are_those_of_the_whole_list_on_every_page(
     rows: Rows, monkeypatch: pytest.MonkeyPatch, few: int
 ) -> None:
-    monkeypatch.setattr("engine.services.inbox._MAX_SORTED_TASKS", few)
+    monkeypatch.setattr("saanphaen.engine.services.inbox._MAX_SORTED_TASKS", few)
     rows.task("done", state="completed", completed_by="me", ended_at=NOW, business_key="plan-1")
     for hours in (-2, -1, 1, 2, 3, None, None):
         due = None if hours is None else NOW + hours * HOUR
@@ -283,7 +291,7 @@ def test_numbers_are_those_of_the_whole_list_on_every_page(
 def test_what_came_late_is_counted_apart_whether_a_page_was_read_or_not(
     rows: Rows, monkeypatch: pytest.MonkeyPatch, limit: int, handed: bool, numbers: list[int]
 ) -> None:
-    monkeypatch.setattr("engine.services.inbox.PART_LIMIT", limit)
+    monkeypatch.setattr("saanphaen.engine.services.inbox.PART_LIMIT", limit)
     rows.task("done", state="completed", completed_by="me", ended_at=NOW, business_key="plan-1")
     for came, due in ((-9, -1), (-9, -2), (0, -1), (0, -2), (0, -3), (0, -4), (0, 1)):
         rows.task("open", groups=(LAMPHUN,), due=NOW + due * HOUR, created_at=NOW + came * HOUR, business_key="plan-1")
@@ -335,9 +343,9 @@ def test_text_is_found_in_names_keys_and_what_the_host_says_of_them(rows: Rows, 
 def test_each_word_is_found_on_its_own_in_every_way_to_walk(
     rows: Rows, monkeypatch: pytest.MonkeyPatch, few_tasks: int, few: int, many: int
 ) -> None:
-    monkeypatch.setattr("engine.services.inbox._MAX_SORTED_TASKS", few_tasks)
-    monkeypatch.setattr("engine.services.inbox._MAX_TASKS_AT_STEPS", few)
-    monkeypatch.setattr("engine.services.search.MANY_TASKS", many)
+    monkeypatch.setattr("saanphaen.engine.services.inbox._MAX_SORTED_TASKS", few_tasks)
+    monkeypatch.setattr("saanphaen.engine.services.inbox._MAX_TASKS_AT_STEPS", few)
+    monkeypatch.setattr("saanphaen.engine.services.search.MANY_TASKS", many)
     for key, title in (("north", "แผนเชียงใหม่"), ("south", "แผนลำปาง")):
         mine = {"completed_by": "me", "candidate_groups": f'["{LAMPANG}"]'}
         rows.task(f"วางแผน {title[3:5]}", state="completed", ended_at=NOW, business_key=key, **mine)

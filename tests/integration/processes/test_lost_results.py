@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from engine import Ports, ProcessEngine, validate
+from saanphaen.engine import Ports, ProcessEngine, validate
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.deploy_rules.lost_results import lost_results
 from tests.support.engine.bpmn import process
-from workflows.processes.definitions import bundle
-from workflows.processes.deploy_rules.lost_results import lost_results
 
 
 @pytest.mark.both_databases

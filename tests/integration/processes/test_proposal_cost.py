@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections import Counter
 from contextlib import closing
 
-from engine.bpmn import reader
-from workflows.install import open_engine
-from workflows.processes.definitions import bundle
+from saanphaen.engine.bpmn import reader
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.processes.definitions import bundle
 
 
 def test_checking_and_deploying_a_version_parses_no_diagram_again(sqlite_url, monkeypatch):

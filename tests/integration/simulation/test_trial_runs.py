@@ -8,16 +8,14 @@ from contextlib import contextmanager
 
 import pytest
 
-from engine import DeploymentRejected, InstanceState
-from tests.support.engine.bpmn import Builder, process
-from tests.support.engine.driver import Driver
-from workflows.core.calendar import OFFICE_OPENS, end_of, moment_of, read_calendar
-from workflows.install import known_work
-from workflows.organization.structure.calendar_areas import areas_of
-from workflows.simulation.test_runs.environment import environment_for_draft
-from workflows.simulation.test_runs.reminders import reminders
-from workflows.simulation.test_runs.runner import RefusalReason, Trial, play_script
-from workflows.simulation.test_runs.script import (
+from saanphaen.engine import DeploymentRejected, InstanceState
+from saanphaen.workflows.core.calendar import OFFICE_OPENS, end_of, moment_of, read_calendar
+from saanphaen.workflows.install import known_work
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.simulation.test_runs.environment import environment_for_draft
+from saanphaen.workflows.simulation.test_runs.reminders import reminders
+from saanphaen.workflows.simulation.test_runs.runner import RefusalReason, Trial, play_script
+from saanphaen.workflows.simulation.test_runs.script import (
     AdvanceClock,
     AdvanceToLastDay,
     MessageMove,
@@ -28,8 +26,10 @@ from workflows.simulation.test_runs.script import (
     read_script,
     serialize_script,
 )
-from workflows.simulation.test_runs.start_data import planning_data
-from workflows.simulation.test_runs.stubs import StubHandlers
+from saanphaen.workflows.simulation.test_runs.start_data import planning_data
+from saanphaen.workflows.simulation.test_runs.stubs import StubHandlers
+from tests.support.engine.bpmn import Builder, process
+from tests.support.engine.driver import Driver
 
 OFFICE = '="province_strategy@" + unit'
 APPROVAL = (

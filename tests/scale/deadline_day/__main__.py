@@ -14,13 +14,13 @@ import click
 from rich.console import Console
 from rich.progress import Progress
 
+from saanphaen.workflows.install import open_engine
 from tests.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 from tests.scale import programs
 from tests.scale.cluster import ClusterLayout, running_cluster
 from tests.scale.deadline_day.country import Country, prepare
 from tests.scale.deadline_day.day import Day
 from tests.scale.deadline_day.report import print_report
-from workflows.install import open_engine
 
 _SERVER = {"shared_buffers": "512MB", "max_wal_size": "4GB"}
 

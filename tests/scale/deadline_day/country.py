@@ -14,29 +14,29 @@ from functools import partial
 from pathlib import Path
 from unittest.mock import patch
 
-from engine import SYSTEM, ProcessEngine
+from saanphaen.engine import SYSTEM, ProcessEngine
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
+from saanphaen.web.organization.accounts.service import create_account
+from saanphaen.web.plans.seals.office_seal import office_seal
+from saanphaen.workflows import install
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.organization.geography import clusters, provinces, regions
+from saanphaen.workflows.organization.positions.appointments import appoint, register_person
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.storage.working_copy import derive_uid, edit_working_copy
+from saanphaen.workflows.plans.rules.steps import usual_calendar
+from saanphaen.workflows.plans.schedule.cycles import NewCycle
+from saanphaen.workflows.plans.states import CycleKind
+from saanphaen.workflows.simulation.replay.people import office_holder
+from saanphaen.workflows.simulation.replay.player import sample_pdf
+from saanphaen.workflows.simulation.replay.scenes import FILES_WITHOUT_FORMS
 from tests.benchmarks.workloads import content_plans
 from tests.benchmarks.workloads.bulk import run_maintenance
 from tests.soak.harness.staff import PASSWORD
 from tests.support.participation.comment_period import assume_meeting_day_over
-from web.core.config.settings import Settings
-from web.organization.accounts.credentials.password_hashing import hash_password
-from web.organization.accounts.service import create_account
-from web.plans.seals.office_seal import office_seal
-from workflows import install
-from workflows.core.calendar import day_of
-from workflows.core.files.store import DirectoryStore
-from workflows.organization.geography import clusters, provinces, regions
-from workflows.organization.positions.appointments import appoint, register_person
-from workflows.plans import commands
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.storage.working_copy import derive_uid, edit_working_copy
-from workflows.plans.rules.steps import usual_calendar
-from workflows.plans.schedule.cycles import NewCycle
-from workflows.plans.states import CycleKind
-from workflows.simulation.replay.people import office_holder
-from workflows.simulation.replay.player import sample_pdf
-from workflows.simulation.replay.scenes import FILES_WITHOUT_FORMS
 
 CYCLE = "FY2571-NEW"
 NEXT_CYCLE = "FY2576-NEW"

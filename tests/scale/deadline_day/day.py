@@ -10,19 +10,19 @@ from dataclasses import dataclass, field
 
 from sqlalchemy import func, select
 
-from engine import ProcessEngine, Task
+from saanphaen.engine import ProcessEngine, Task
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.organization.bodies import DecisionBody
+from saanphaen.workflows.plans.documents.models import BookPrinting, GeneratedDocument, Printing, PrintState
+from saanphaen.workflows.plans.documents.print_orders import SETTLED
+from saanphaen.workflows.plans.models import Decision, Document, PlanFile
+from saanphaen.workflows.plans.states import NATIONAL_BODIES, DocumentState
 from tests.scale.cluster import Cluster
 from tests.scale.cpu import cpu_seconds_between, cpu_seconds_used
 from tests.scale.deadline_day.country import CYCLE, NEXT_CYCLE, Country
 from tests.scale.deadline_day.people import People
 from tests.scale.deadline_day.watch import Watch
 from tests.soak.harness.oracle import examine
-from workflows.core.calendar import day_of
-from workflows.organization.bodies import DecisionBody
-from workflows.plans.documents.models import BookPrinting, GeneratedDocument, Printing, PrintState
-from workflows.plans.documents.print_orders import SETTLED
-from workflows.plans.models import Decision, Document, PlanFile
-from workflows.plans.states import NATIONAL_BODIES, DocumentState
 
 _AT_ONCE = 8  # people who send forms at the same time
 _READERS = 6

@@ -13,7 +13,7 @@ from http import HTTPStatus
 from lxml import html
 from werkzeug.datastructures import MultiDict
 
-from engine import Task
+from saanphaen.engine import Task
 from tests.scale.deadline_day.country import CYCLE, MISSING_FILES, NESDC, login_of, positions_of
 from tests.soak.harness.browser import Browser, HttpResponse, LineBroke
 from tests.support.pages.form_users import Page, fill, text_at_xpath

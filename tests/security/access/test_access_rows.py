@@ -6,18 +6,18 @@ import re
 
 from flask import Blueprint, Flask
 
-from tests.support.security.permissions import PermissionSite
-from tests.support.security.route_requests import rule_of
-from tests.support.web_areas import ROUTES, routes_by_key
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, described_routes, set_access_heading
-from web.core.permissions.access_terms import (
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, described_routes, set_access_heading
+from saanphaen.web.core.permissions.access_terms import (
     EVERYBODY,
     VISIBLE_TO,
     AccessTarget,
     ExpectedResponse,
 )
-from web.core.permissions.route_guards import AccessLevel, declared_access
+from saanphaen.web.core.permissions.route_guards import AccessLevel, declared_access
+from tests.support.security.permissions import PermissionSite
+from tests.support.security.route_requests import rule_of
+from tests.support.web_areas import ROUTES, routes_by_key
 
 
 def methods_of(app: Flask) -> set[tuple[str, str]]:

@@ -15,15 +15,7 @@ import pytest
 from lxml import html
 from werkzeug.test import TestResponse
 
-from tests.support.pages.edit_forms import STATE_VERSION
-from tests.support.security.headers import check_headers
-from tests.support.security.identities import ANONYMOUS, NO_POSITION, Identity, identities
-from tests.support.security.permission_requests import address_of, form_of
-from tests.support.security.permissions import PermissionSite
-from tests.support.security.route_requests import rule_of
-from tests.support.speedups.sampling import IN_FULL, counts, one_of_each, sample_cases
-from tests.support.web_areas import ROUTES
-from web.core.permissions.access_terms import (
+from saanphaen.web.core.permissions.access_terms import (
     CYCLE_DESK,
     GUESTS,
     NATION,
@@ -34,7 +26,15 @@ from web.core.permissions.access_terms import (
     ExpectedResponse,
     Route,
 )
-from web.core.permissions.route_guards import AccessLevel, declared_access
+from saanphaen.web.core.permissions.route_guards import AccessLevel, declared_access
+from tests.support.pages.edit_forms import STATE_VERSION
+from tests.support.security.headers import check_headers
+from tests.support.security.identities import ANONYMOUS, NO_POSITION, Identity, identities
+from tests.support.security.permission_requests import address_of, form_of
+from tests.support.security.permissions import PermissionSite
+from tests.support.security.route_requests import rule_of
+from tests.support.speedups.sampling import IN_FULL, counts, one_of_each, sample_cases
+from tests.support.web_areas import ROUTES
 
 ANSWERS = {
     401: ExpectedResponse.SIGN_IN,

@@ -8,8 +8,8 @@ import pytest
 from flask import Blueprint, Flask
 from flask_login import LoginManager
 
-from web.core.permissions import route_guards
-from web.core.users.current_user import Capacity
+from saanphaen.web.core.permissions import route_guards
+from saanphaen.web.core.users.current_user import Capacity
 
 
 @dataclass

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from saanphaen.workflows.deadlines.due_dates.escalation_defaults import DEFAULT
 from tests.support.security.links import refused_links
 from tests.support.security.permissions import PermissionSite
-from workflows.deadlines.due_dates.escalation_defaults import DEFAULT
 
 
 def test_auditors_read_versions_repairs_ladders_and_orders_and_are_offered_no_change(

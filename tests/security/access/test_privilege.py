@@ -11,11 +11,11 @@ from typing import Any, Final
 import pytest
 import structlog
 
-from engine import Actor
+from saanphaen.engine import Actor
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.runtime.logs import configure_logging
 from tests.support.security.permission_requests import ANOTHER_DATE, NEW_CYCLE, a_version
 from tests.support.security.permissions import CYCLE, FINISHED, KRABI, LAMPANG, LAMPHUN, PDF, PermissionSite
-from web.core.config.settings import Settings
-from web.core.runtime.logs import configure_logging
 
 REFUSED: Final = {403, 404}
 PLANNER, GOVERNOR, ADMIN, AUDITOR = "home-province_strategy", "home-governor", "home-system_admin", "home-auditor"

@@ -13,13 +13,13 @@ from openpyxl import load_workbook
 from sqlalchemy import select
 from werkzeug.test import TestResponse
 
-from engine import SYSTEM, Actor, InboxFilter, TaskList
+from saanphaen.engine import SYSTEM, Actor, InboxFilter, TaskList
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.organization.positions.appointments import appoint, end_appointment
+from saanphaen.workflows.plans.models import Observation, PlanFile
 from tests.support.security.canaries import CANARIES, plant, send_to_review
 from tests.support.security.permission_requests import UNKNOWN_ID
 from tests.support.security.permissions import CYCLE, FAR_CYCLE, KRABI, LAMPANG, LAMPHUN, PermissionSite
-from workflows.organization.models import PositionAppointment
-from workflows.organization.positions.appointments import appoint, end_appointment
-from workflows.plans.models import Observation, PlanFile
 
 PROVINCE: Final = ("home-province_strategy", "acting-governor", "home-agency")
 CLUSTER: Final = ("home-cluster_office",)

@@ -7,16 +7,14 @@ from html import unescape
 
 import pytest
 
-from tests.support.security.permissions import PermissionSite
-from tests.support.web_areas import ROUTES
-from web.administration.access_table.labels import (
+from saanphaen.web.administration.access_table.labels import (
     HEADINGS,
     RESPONSE_LABELS,
     TARGET_LABELS,
     describe_user_categories,
     user_category_labels,
 )
-from web.core.permissions.access_terms import (
+from saanphaen.web.core.permissions.access_terms import (
     EVERYBODY,
     IN_OFFICE,
     NATION,
@@ -25,6 +23,8 @@ from web.core.permissions.access_terms import (
     SIGNED_IN,
     ExpectedResponse,
 )
+from tests.support.security.permissions import PermissionSite
+from tests.support.web_areas import ROUTES
 
 LINES = [line for route in ROUTES for line in route.lines]
 

@@ -15,18 +15,18 @@ import pytest
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Actor, NotAuthorized
+from saanphaen.engine import SYSTEM, Actor, NotAuthorized
+from saanphaen.workflows.organization.authority import Authority
+from saanphaen.workflows.organization.positions.capacities import Directory
+from saanphaen.workflows.participation.opinions.process.handlers import store_meeting_opinions
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.plans.commands import attach_file
+from saanphaen.workflows.plans.consultation.consultations import invite, open_consultation
+from saanphaen.workflows.plans.editions.lifecycle import get_edition, seal_edition
+from saanphaen.workflows.plans.models import Consultation, DataReturn, Document, PlanFile, Withholding
+from saanphaen.workflows.plans.states import PERSONAL_DATA_FILE_ROLES, EditionState, FileRole, Sector
 from tests.support.security.links import refused_links
 from tests.support.security.permissions import CYCLE, LAMPANG, PDF, PermissionSite
-from workflows.organization.authority import Authority
-from workflows.organization.positions.capacities import Directory
-from workflows.participation.opinions.process.handlers import store_meeting_opinions
-from workflows.participation.opinions.rounds import Round
-from workflows.plans.commands import attach_file
-from workflows.plans.consultation.consultations import invite, open_consultation
-from workflows.plans.editions.lifecycle import get_edition, seal_edition
-from workflows.plans.models import Consultation, DataReturn, Document, PlanFile, Withholding
-from workflows.plans.states import PERSONAL_DATA_FILE_ROLES, EditionState, FileRole, Sector
 
 MANUAL: Final = Path(__file__).parents[3] / "docs/organization/access-control.md"
 CLUSTER: Final = f"{CYCLE}/NU1"

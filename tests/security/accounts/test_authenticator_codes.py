@@ -9,10 +9,10 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from saanphaen.web.core.encryption import SealBroken, SecretCipher
+from saanphaen.web.organization.accounts.credentials.readable_codes import clean_code
+from saanphaen.web.organization.accounts.credentials.two_factor import STEP_SECONDS, matching_step
 from tests.support.organization.accounts import code_at
-from web.core.encryption import SealBroken, SecretCipher
-from web.organization.accounts.credentials.readable_codes import clean_code
-from web.organization.accounts.credentials.two_factor import STEP_SECONDS, matching_step
 
 SECRET = "JBSWY3DPEHPK3PXPJBSWY3DPEHPK3PXP"
 MOMENT = dt.datetime(2026, 11, 24, 2, 30, tzinfo=dt.UTC)

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from sqlalchemy import select
 
-from engine import ProcessEngine
+from saanphaen.engine import ProcessEngine
+from saanphaen.web import create_app
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.organization.accounts.models import Account
 from tests.support.security.route_urls import addresses
 from tests.support.web import PASSWORD, Browser, OfficeDirectory
-from web import create_app
-from web.core.config.settings import Settings
-from web.organization.accounts.models import Account
 
 
 def test_no_page_makes_an_account_not_even_on_an_empty_database(sqlite_url: str) -> None:

@@ -8,17 +8,17 @@ from pathlib import Path
 
 import pytest
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.core.encryption import SecretCipher
+from saanphaen.web.organization.accounts.credentials import two_factor
+from saanphaen.web.organization.accounts.credentials.one_time_links import Purpose, new_link
+from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
+from saanphaen.web.organization.accounts.models import Account
+from saanphaen.web.organization.accounts.service import any_account, create_account, disable_account
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.organization.positions.appointments import record_departure
 from tests.support.organization.staffed_installation import TUESDAY, StaffedInstallation, set_password
 from tests.support.web import PASSWORD, Browser
-from web.core.encryption import SecretCipher
-from web.organization.accounts.credentials import two_factor
-from web.organization.accounts.credentials.one_time_links import Purpose, new_link
-from web.organization.accounts.credentials.password_hashing import hash_password
-from web.organization.accounts.models import Account
-from web.organization.accounts.service import any_account, create_account, disable_account
-from workflows.organization.models import Person
-from workflows.organization.positions.appointments import record_departure
 
 ADDRESS, NUMBER = "kanda@lampang.go.th", "482710"
 

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.organization.accounts.credentials.one_time_links import Purpose, new_link, one_time_link_url
+from saanphaen.web.organization.accounts.models import OneTimeLink
+from saanphaen.web.organization.accounts.service import disable_account
 from tests.support.organization.accounts import ELSEWHERE, Accounts, attempt_sign_in, is_open
 from tests.support.web import PASSWORD, Browser
-from web.organization.accounts.credentials.one_time_links import Purpose, new_link, one_time_link_url
-from web.organization.accounts.models import OneTimeLink
-from web.organization.accounts.service import disable_account
 
 NEW = "ข้าวเหนียว น้ำพริกอ่อง"
 

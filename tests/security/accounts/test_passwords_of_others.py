@@ -6,10 +6,10 @@ from collections.abc import Iterator
 
 import pytest
 
+from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
+from saanphaen.web.organization.accounts.service import change_password
 from tests.support.organization.accounts import Accounts, attempt_sign_in, begin, enrol, is_open, open_accounts
 from tests.support.web import PASSWORD
-from web.organization.accounts.credentials.password_hashing import hash_password
-from web.organization.accounts.service import change_password
 
 GIVEN, OWN = "ผู้ดูแลตั้งให้ 2569", "ข้าวเหนียว น้ำพริกอ่อง"
 

@@ -7,8 +7,8 @@ import re
 import pytest
 from sqlalchemy import select
 
+from saanphaen.web.organization.accounts.models import RecoveryCode
 from tests.support.organization.accounts import Accounts, enrol, submit_password, submit_two_factor_code
-from web.organization.accounts.models import RecoveryCode
 
 
 def test_a_recovery_code_opens_once_in_any_spelling_and_says_how_many_are_left(office: Accounts) -> None:

@@ -10,7 +10,11 @@ import pyotp
 import pytest
 from sqlalchemy import select, update
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.core.permissions.route_guards import AccessLevel, declared_access
+from saanphaen.web.organization.accounts.credentials import two_factor
+from saanphaen.web.organization.accounts.credentials.two_factor import STEP_SECONDS
+from saanphaen.web.organization.accounts.models import RecoveryCode, SecondFactor
 from tests.support.environment.captured_logs import capture_logs
 from tests.support.organization.accounts import (
     ELSEWHERE,
@@ -27,10 +31,6 @@ from tests.support.organization.accounts import (
 )
 from tests.support.security.route_urls import addresses
 from tests.support.web import PASSWORD
-from web.core.permissions.route_guards import AccessLevel, declared_access
-from web.organization.accounts.credentials import two_factor
-from web.organization.accounts.credentials.two_factor import STEP_SECONDS
-from web.organization.accounts.models import RecoveryCode, SecondFactor
 
 SECRET = "JBSWY3DPEHPK3PXPJBSWY3DPEHPK3PXP"
 
@@ -145,7 +145,7 @@ def test_the_second_step_is_over_after_ten_minutes(office: Accounts) -> None:
 
 @pytest.mark.parametrize("event", ["disabled", "password"])
 def test_a_sign_in_that_waits_for_its_code_ends_with_the_account(office: Accounts, event: str) -> None:
-    from web.organization.accounts import service
+    from saanphaen.web.organization.accounts import service
 
     authenticator = office.give_factor()
     browser = submit_password(office)

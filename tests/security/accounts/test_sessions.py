@@ -7,7 +7,8 @@ import datetime as dt
 import pytest
 from sqlalchemy import MetaData, select
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.organization.accounts import service
 from tests.support.organization.accounts import (
     ELSEWHERE,
     Accounts,
@@ -17,7 +18,6 @@ from tests.support.organization.accounts import (
     with_cookie,
 )
 from tests.support.web import GOVERNOR, PASSWORD
-from web.organization.accounts import service
 
 OTHER = "กาดกองต้า ลำปาง 2570"
 

@@ -4,10 +4,10 @@ from contextlib import closing
 
 import pytest
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.organization.positions.appointments import appoint
+from saanphaen.workflows.organization.positions.successions import transfer_person
 from tests.support.organization.staffed_installation import PLANNERS, StaffedInstallation
-from workflows.organization.positions.appointments import appoint
-from workflows.organization.positions.successions import transfer_person
 
 
 @pytest.mark.parametrize("later_change", ["second position", "transfer that needs a second factor"])

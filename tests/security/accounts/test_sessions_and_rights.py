@@ -6,18 +6,18 @@ import datetime as dt
 
 from sqlalchemy import select
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.core.display.people_directory import OrganizationDirectory
+from saanphaen.workflows.organization.models import ActingOrder, PositionAppointment
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind, issue_acting_order, withdraw_order
+from saanphaen.workflows.organization.positions.appointments import appoint, end_appointment, register_person
+from saanphaen.workflows.organization.positions.successions import appoint_successor
+from saanphaen.workflows.organization.units import seed_units
 from tests.support.organization.accounts import (
     Accounts,
     is_open,
 )
 from tests.support.web import GOVERNOR, PLANNERS
-from web.core.display.people_directory import OrganizationDirectory
-from workflows.organization.models import ActingOrder, PositionAppointment
-from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order, withdraw_order
-from workflows.organization.positions.appointments import appoint, end_appointment, register_person
-from workflows.organization.positions.successions import appoint_successor
-from workflows.organization.units import seed_units
 
 OTHER = "กาดกองต้า ลำปาง 2570"
 

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.organization.accounts import service
+from saanphaen.web.organization.accounts.credentials.password_hashing import Hasher
 from tests.support.organization.accounts import ELSEWHERE, HERE, Accounts, attempt_sign_in, normalized_page
 from tests.support.web import PASSWORD
-from web.organization.accounts import service
-from web.organization.accounts.credentials.password_hashing import Hasher
 
 WRONG = "ไม่ใช่รหัสผ่านนี้"
 TOO_MANY = "ลองหลายครั้งเกินไป โปรดลองใหม่ในอีก"

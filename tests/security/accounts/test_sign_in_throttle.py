@@ -11,14 +11,14 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 from sqlalchemy import select
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.organization.accounts.credentials import lockout
+from saanphaen.web.organization.accounts.credentials.lockout import AttemptLimit, Bucket, network_of
+from saanphaen.web.organization.accounts.models import Account, Throttle
+from saanphaen.workflows.organization.positions.appointments import register_people
 from tests.support.environment.captured_logs import capture_logs
 from tests.support.organization.accounts import ELSEWHERE, HERE, Accounts, attempt_sign_in, is_open
 from tests.support.web import PASSWORD
-from web.organization.accounts.credentials import lockout
-from web.organization.accounts.credentials.lockout import AttemptLimit, Bucket, network_of
-from web.organization.accounts.models import Account, Throttle
-from workflows.organization.positions.appointments import register_people
 
 WRONG = "ไม่ใช่รหัสผ่านนี้"
 WAITS = [1, 2, 4, 8, 15, 15, 15]  # minutes after the 8th, 9th … failure

@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from engine import EngineError, ExpressionError, ProcessEngine
-from engine.feel import environment
+from saanphaen.engine import EngineError, ExpressionError, ProcessEngine
+from saanphaen.engine.feel import environment
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.bpmn_xml import bpmn_file, line
 from tests.support.engine.driver import Driver
@@ -170,7 +170,7 @@ def _is_plain(value: object) -> bool:
         return all(map(_is_plain, value))
     if isinstance(value, dict):
         return all(isinstance(key, str) and _is_plain(item) for key, item in value.items())
-    return isinstance(value, PLAIN) or type(value).__module__.split(".")[0] in {"datetime", "decimal", "engine"}
+    return isinstance(value, PLAIN) or type(value).__module__.startswith(("datetime", "decimal", "saanphaen.engine."))
 
 
 def test_no_known_attack_runs_as_an_expression(

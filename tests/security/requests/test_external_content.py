@@ -4,12 +4,12 @@ import io
 
 import pytest
 
+from saanphaen.web.core.http.uploads import describe_file_refusal
+from saanphaen.workflows.core.files.errors import FileRefused
+from saanphaen.workflows.core.files.kinds import DOCX
+from saanphaen.workflows.core.files.limits import Limits
+from saanphaen.workflows.core.files.type_detection import check_document
 from tests.support.files import hostile_files as made
-from web.core.http.uploads import describe_file_refusal
-from workflows.core.files.errors import FileRefused
-from workflows.core.files.kinds import DOCX
-from workflows.core.files.limits import Limits
-from workflows.core.files.type_detection import check_document
 
 CHART = "http://schemas.openxmlformats.org/drawingml/2006/chart"
 NEWER_CHART = "http://schemas.microsoft.com/office/drawing/2014/chartex"

@@ -21,6 +21,9 @@ from sqlalchemy import event
 from sqlalchemy.exc import OperationalError, ProgrammingError
 from werkzeug.test import TestResponse
 
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.permissions.route_guards import DECLARATION, Access, AccessLevel
+from saanphaen.web.core.runtime.logs import configure_logging
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 from tests.support.plans.drafting import open_drafting, prepare_drafting
@@ -28,9 +31,6 @@ from tests.support.product import Product
 from tests.support.security.route_urls import addresses
 from tests.support.speedups.sampling import sample_cases
 from tests.support.web import Browser
-from web.core.config.settings import Settings
-from web.core.permissions.route_guards import DECLARATION, Access, AccessLevel
-from web.core.runtime.logs import configure_logging
 
 NAME, CARD, TYPED = "นางสาวบัวตอง ใจเย็น", "1-5099-00123-45-6", "บันทึกลับของกองแผน"
 SECRET = "k" * 40  # of tests.support.product

@@ -10,14 +10,14 @@ import pytest
 from itsdangerous import URLSafeTimedSerializer
 from werkzeug.test import TestResponse
 
+from saanphaen.web.core.permissions.access_terms import AccessTarget, Route
+from saanphaen.workflows.plans.models import FileRead
 from tests.support.files.word_files import document, p
 from tests.support.security.permission_requests import form_of
 from tests.support.security.permissions import LAMPANG, PermissionSite
 from tests.support.security.route_requests import WRITES, able, addressed, methods_at, name_of
 from tests.support.speedups.sampling import sample_cases
 from tests.support.web_areas import ROUTES
-from web.core.permissions.access_terms import AccessTarget, Route
-from workflows.plans.models import FileRead
 
 READS: Final = [route for route in ROUTES if route.method == "GET"]
 WITH_A_TRACE: Final = [route for route in READS if route.trace is not None]

@@ -2,12 +2,12 @@
 
 import pytest
 
+from saanphaen.web.core.permissions.access_terms import ExpectedResponse
 from tests.support.security.identities import identities
 from tests.support.security.permission_requests import address_of
 from tests.support.security.route_requests import rule_of
 from tests.support.speedups.sampling import sample_cases
 from tests.support.web_areas import ROUTES
-from web.core.permissions.access_terms import ExpectedResponse
 
 PARAMETERS = ("page", "after", "before", "start", "versions_after", "runs_after", "people", "done", "sets", "offers")
 QUERIES = (

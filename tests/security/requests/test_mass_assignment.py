@@ -11,15 +11,15 @@ from typing import Any, Final
 import pytest
 from werkzeug.datastructures import MultiDict
 
-from engine import Actor
+from saanphaen.engine import Actor
+from saanphaen.web.core.permissions.access_terms import Route
+from saanphaen.workflows.organization.positions import appointments
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.processes.definitions import bundle
 from tests.support.security.permission_requests import form_of
 from tests.support.security.permissions import LAMPANG, PermissionSite
 from tests.support.security.route_requests import WRITES, able, addressed, name_of
 from tests.support.speedups.sampling import is_sampled, sample_cases
-from web.core.permissions.access_terms import Route
-from workflows.organization.positions import appointments
-from workflows.plans.content import commands
-from workflows.processes.definitions import bundle
 
 POISON: Final = (
     "approved",

@@ -15,7 +15,7 @@ from pathlib import Path
 
 import pytest
 
-from engine import EngineError, ProcessEngine
+from saanphaen.engine import EngineError, ProcessEngine
 from tests.support.engine.bpmn import process
 from tests.support.engine.bpmn_xml import bpmn_file, line
 from tests.support.plans.drafting import LAMPANG, open_drafting, prepare_drafting

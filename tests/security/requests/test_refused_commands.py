@@ -9,13 +9,13 @@ import pytest
 from lxml import html
 from werkzeug.test import TestResponse
 
+from saanphaen.web.core.permissions.access_terms import ExpectedResponse, Route
 from tests.support.security.identities import ANONYMOUS
 from tests.support.security.permission_requests import form_of
 from tests.support.security.permissions import PermissionSite
 from tests.support.security.route_requests import SIGNED_OTHERWISE, methods_at, sender
 from tests.support.speedups.sampling import is_sampled, sample_cases
 from tests.support.web_areas import ROUTES
-from web.core.permissions.access_terms import ExpectedResponse, Route
 
 WITHOUT_A_FORM = {
     "picking.search",  # asked by a page's script

@@ -8,15 +8,15 @@ import pytest
 from flask import request
 from lxml import html
 
+from saanphaen.web.core.http.submitted_forms import SENT_FROM
+from saanphaen.web.core.permissions.access_terms import Route
+from saanphaen.workflows.plans.errors import PlanClosed
 from tests.support.security.identities import identities
 from tests.support.security.permission_requests import address_of
 from tests.support.security.permissions import PermissionSite
 from tests.support.security.route_requests import rule_of, sender
 from tests.support.speedups.sampling import one_of_each
 from tests.support.web_areas import ROUTES
-from web.core.http.submitted_forms import SENT_FROM
-from web.core.permissions.access_terms import Route
-from workflows.plans.errors import PlanClosed
 
 TYPED = "บรรทัดแรก <b>\nบรรทัดที่สอง"
 WITH_SECRETS = (

@@ -10,12 +10,12 @@ from pathlib import Path
 
 import pytest
 
+from saanphaen.workflows.core.files.errors import FileRefused
+from saanphaen.workflows.core.files.kinds import DOCX, JPEG, KIND_NAMES, ODT, PDF, PNG, PPTX, XLSX, chosen_kinds
+from saanphaen.workflows.core.files.limits import CHUNK, Limits
+from saanphaen.workflows.core.files.store import DirectoryStore
 from tests.support.files import hostile_files as made
 from tests.support.files.hostile_files import MB
-from workflows.core.files.errors import FileRefused
-from workflows.core.files.kinds import DOCX, JPEG, KIND_NAMES, ODT, PDF, PNG, PPTX, XLSX, chosen_kinds
-from workflows.core.files.limits import CHUNK, Limits
-from workflows.core.files.store import DirectoryStore
 
 SCRIPT = b"<</S/JavaScript/JS(app.alert(1))>>"
 SVG = b"<svg xmlns='http://www.w3.org/2000/svg'><script>alert(1)</script></svg>"

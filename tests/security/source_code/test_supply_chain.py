@@ -13,10 +13,10 @@ import pytest
 from packaging.specifiers import SpecifierSet
 from packaging.utils import canonicalize_name
 
-from web.core.http.assets import DIST
-from web.release import licences, sbom
-from web.release.parts import NPM_LOCKS, PYTHON_LOCK, ROOT, front_end_packages, python_packages
-from web.release.shipped import PRODUCT_LOCK, locks
+from saanphaen.web.core.http.assets import DIST
+from saanphaen.web.release import licences, sbom
+from saanphaen.web.release.parts import NPM_LOCKS, PYTHON_LOCK, ROOT, front_end_packages, python_packages
+from saanphaen.web.release.shipped import PRODUCT_LOCK, locks
 
 
 @pytest.fixture(scope="module")

@@ -8,22 +8,22 @@ from typing import Final
 
 from sqlalchemy import func, insert, select
 
-from engine import SYSTEM, ProcessEngine
+from saanphaen.engine import SYSTEM, ProcessEngine
+from saanphaen.workflows.core.calendar import CalendarChange, HolidayKind, SeedHoliday
+from saanphaen.workflows.core.calendar.models import Holiday
+from saanphaen.workflows.deadlines.due_dates.extensions import Order, Orders
+from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.workflows.deadlines.recalculation import announce
+from saanphaen.workflows.organization.geography import areas_of_code, clusters, provinces
+from saanphaen.workflows.organization.models import Person, PositionAppointment
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from tests.soak.harness.diagrams import plain
 from tests.soak.harness.expected_reminders import ModelDeadline, Office, ReminderModel
 from tests.soak.harness.staff import GOVERNOR, GOVERNORS, PLANNER, PLANNERS
 from tests.support.clock import ManualClock
 from tests.support.core.reference_calendar import DAY, SATURDAY
 from tests.support.engine.bpmn import process
-from workflows.core.calendar import CalendarChange, HolidayKind, SeedHoliday
-from workflows.core.calendar.models import Holiday
-from workflows.deadlines.due_dates.extensions import Order, Orders
-from workflows.deadlines.due_dates.models import TaskDeadline
-from workflows.deadlines.recalculation import announce
-from workflows.organization.geography import areas_of_code, clusters, provinces
-from workflows.organization.models import Person, PositionAppointment
-from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
-from workflows.organization.structure.calendar_areas import areas_of
 
 _LONG_AGO: Final = dt.datetime(2020, 1, 1, tzinfo=dt.UTC)
 _SUBSTITUTES: Final = tuple(f"substitute{number}" for number in range(20))

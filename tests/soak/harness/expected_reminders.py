@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Final, NamedTuple
 
+from saanphaen.workflows.core.calendar.shipped_holidays import shipped_holidays
 from tests.support.core.reference_calendar import slow_count
 from tests.support.deadlines.reference_escalation import (
     THAILAND,
@@ -14,7 +15,6 @@ from tests.support.deadlines.reference_escalation import (
     earliest_reminder_time,
     reference_level_time,
 )
-from workflows.core.calendar.shipped_holidays import shipped_holidays
 
 ESCALATION_DAYS: Final = (-5, -1, 0, 1, 3, 5)
 _END: Final = dt.time(23, 59, 59)

@@ -13,10 +13,10 @@ from typing import Any
 import structlog
 from sqlalchemy.exc import SQLAlchemyError
 
-from engine import EngineError
+from saanphaen.engine import EngineError
+from saanphaen.workflows.install import open_engine
 from tests.support.clock import ManualClock
 from tests.support.engine.killed_workers import FORKS
-from workflows.install import open_engine
 
 _TIMEOUT_SECONDS = 300.0  # seconds: the machine may be very busy
 _RETRY_SECONDS = 0.05

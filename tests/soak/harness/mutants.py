@@ -14,7 +14,7 @@ from typing import Any, Final
 from sqlalchemy import event
 from sqlalchemy.engine import Engine
 
-from engine import sqlite3
+from saanphaen.engine import sqlite3
 
 _LOCK: Final = re.compile(r"\s+FOR (NO KEY )?UPDATE( SKIP LOCKED| NOWAIT)?", re.IGNORECASE)
 _GUARDS: Final = re.compile(
@@ -42,7 +42,7 @@ def two_transactions() -> None:
 
 def no_lock() -> None:
     """Remove row locks and version checks, so that the last writer wins."""
-    from engine.store.database import SqliteDialect
+    from saanphaen.engine.store.database import SqliteDialect
 
     @event.listens_for(Engine, "before_cursor_execute", retval=True)
     def unguard(connection: Any, _cursor: Any, statement: str, parameters: Any, *_: Any) -> tuple[str, Any]:
@@ -64,7 +64,7 @@ MUTANTS: Final[dict[str, Callable[[], None]]] = {"two-transactions": two_transac
 
 def main() -> None:
     """Inject the bug, then run the `saanphaen` command."""
-    from web.cli import main as product
+    from saanphaen.web.cli import main as product
 
     MUTANTS[sys.argv.pop(1)]()
     product()

@@ -7,7 +7,7 @@ from typing import Any
 
 from sqlalchemy import text
 
-from engine import open_database
+from saanphaen.engine import open_database
 
 
 def quantile(values: Sequence[float], share: float) -> float:

@@ -14,7 +14,7 @@ from dataclasses import asdict, dataclass, field
 
 from sqlalchemy import Connection, bindparam, text
 
-from engine import ProcessEngine, SystemClock, UtcDateTime
+from saanphaen.engine import ProcessEngine, SystemClock, UtcDateTime
 from tests.support.engine.soundness import CHECKS
 
 _MAX_DETAILS = 5

@@ -18,8 +18,8 @@ from typing import Self
 
 import psutil
 
+from saanphaen.web.core.config.settings_file import without_installation
 from tests.soak.harness.browser import Browser, LineBroke
-from web.core.config.settings_file import without_installation
 
 ROOT = Path(__file__).resolve().parents[3]
 _SECRET = "s" * 40
@@ -71,7 +71,7 @@ class Site:
     def run(self, *command: str) -> subprocess.CompletedProcess[str]:
         """Run another command of the product in this installation."""
         return subprocess.run(
-            [sys.executable, "-m", "web.cli", *command],
+            [sys.executable, "-m", "saanphaen.web.cli", *command],
             env=self.environment,
             cwd=ROOT,
             capture_output=True,
@@ -168,7 +168,7 @@ class Site:
         self.workers.clear()
 
     def _start(self, *command: str, hands_over: tuple[int, ...] = ()) -> subprocess.Popen[bytes]:
-        module = ["tests.soak.harness.mutants", self._mutant] if self._mutant else ["web.cli"]
+        module = ["tests.soak.harness.mutants", self._mutant] if self._mutant else ["saanphaen.web.cli"]
         with (self.home / f"{command[0]}.log").open("ab") as log:
             part = subprocess.Popen(
                 [sys.executable, "-m", *module, *command],

@@ -5,11 +5,11 @@ from __future__ import annotations
 import datetime as dt
 from typing import Final
 
-from engine import SYSTEM, ProcessEngine
-from web.organization.accounts import service
-from web.organization.accounts.credentials.password_hashing import hash_password
-from workflows.organization.positions.appointments import appoint, register_person
-from workflows.organization.roles import group
+from saanphaen.engine import SYSTEM, ProcessEngine
+from saanphaen.web.organization.accounts import service
+from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
+from saanphaen.workflows.organization.positions.appointments import appoint, register_person
+from saanphaen.workflows.organization.roles import group
 
 PASSWORD: Final = "ดอกฝ้าย ลำปาง 2569 ทดสอบ"
 PLANNER: Final = group("province_strategy", "TH-52")

@@ -11,9 +11,9 @@ from typing import Final
 import psycopg
 from sqlalchemy import make_url
 
+from saanphaen.workflows.install import open_engine
 from tests.benchmarks.throwaway_postgres import Postgres, find_binaries
 from tests.soak.harness.staff import hire
-from workflows.install import open_engine
 
 STORES: Final = ("sqlite", "postgresql")
 

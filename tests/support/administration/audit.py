@@ -13,13 +13,13 @@ from lxml import html
 from sqlalchemy import text
 from werkzeug.test import TestResponse
 
+from saanphaen.web.administration.audit.anchors import verify
 from tests.acceptance.story import Story
 from tests.support.organization.demo_people import AUDITOR
 from tests.support.pages.page_text import words_at
 from tests.support.plans.drafting import LAMPANG
 from tests.support.product import Product
 from tests.support.web import Browser
-from web.administration.audit.anchors import verify
 
 SAME = "ไม่พบข้อแตกต่าง"
 

@@ -6,9 +6,9 @@ from pathlib import Path
 
 from click.testing import CliRunner, Result
 
-from engine import SYSTEM, Actor, open_database
-from web.cli import cli
-from workflows.organization.structure.installation_scope import set_served_unit
+from saanphaen.engine import SYSTEM, Actor, open_database
+from saanphaen.web.cli import cli
+from saanphaen.workflows.organization.structure.installation_scope import set_served_unit
 
 ADMINISTRATOR = ("--admin-name", "นายสมชาย  ใจดี (สมมติ)", "--admin-email", "Somchai@example.go.th")
 
@@ -31,7 +31,7 @@ class Machine:
         return self("init", "--yes", "--language", "en", *places, *ADMINISTRATOR, *more)
 
     def count(self) -> dict[str, int]:
-        from web.administration.backups.stores import count_rows_by_table
+        from saanphaen.web.administration.backups.stores import count_rows_by_table
 
         database = open_database(self.url)
         with database.connect() as connection:

@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 from flask.testing import FlaskClient
 
+from saanphaen.workflows.administration.service_accounts.authentication import SCOPES, TOKEN_PREFIX, hash_service_token
+from saanphaen.workflows.administration.service_accounts.models import ServiceAccount
 from tests.support.product import Product
-from workflows.administration.service_accounts.authentication import SCOPES, TOKEN_PREFIX, hash_service_token
-from workflows.administration.service_accounts.models import ServiceAccount
 
 ALL = SCOPES
 

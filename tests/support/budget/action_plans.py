@@ -4,20 +4,20 @@ from __future__ import annotations
 
 from sqlalchemy import select, update
 
+from saanphaen.workflows import install
+from saanphaen.workflows.budget.action_plans.process.opening import open_action_plans
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.units import add_unit
+from saanphaen.workflows.plans.content.models import ContentObject
+from saanphaen.workflows.plans.content.objects.annual_values import Request
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.rule_facts import Facts, Works
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Money
+from saanphaen.workflows.plans.content.storage.working_copy import derive_uid, edit_working_copy
+from saanphaen.workflows.plans.documents.models import Printing, PrintState
+from saanphaen.workflows.plans.editions.lifecycle import get_document
 from tests.support.plans.paper_records import ADOPTED, AGENCY, LoneOffice, decided
-from workflows import install
-from workflows.budget.action_plans.process.opening import open_action_plans
-from workflows.organization.roles import UnitKind
-from workflows.organization.units import add_unit
-from workflows.plans.content.models import ContentObject
-from workflows.plans.content.objects.annual_values import Request
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.rule_facts import Facts, Works
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Money
-from workflows.plans.content.storage.working_copy import derive_uid, edit_working_copy
-from workflows.plans.documents.models import Printing, PrintState
-from workflows.plans.editions.lifecycle import get_document
 
 ENVELOPE = 300_000_000_00
 MEETING = {"meeting_no": "3/2569", "meeting_date": ADOPTED}

@@ -1,11 +1,11 @@
 """Invented budget files in the layouts of the published ones."""
 
+from saanphaen.workflows.budget.ledger.imports import BudgetReader
+from saanphaen.workflows.imports.models import ImportKind
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.reading import read_table
+from saanphaen.workflows.imports.store import add_import
 from tests.support.imports.list_files import workbook
-from workflows.budget.ledger.imports import BudgetReader
-from workflows.imports.models import ImportKind
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.reading import read_table
-from workflows.imports.store import add_import
 
 FARMING = "โครงการพัฒนาด้านเกษตร"
 WATER = "โครงการบริหารจัดการน้ำ"

@@ -5,9 +5,9 @@ from io import BytesIO
 from lxml import html
 from werkzeug.datastructures import MultiDict
 
+from saanphaen.workflows.budget.ledger.balances import load_year_position
 from tests.support.budget.ledger import funded_year
 from tests.support.imports.list_files import workbook
-from workflows.budget.ledger.balances import load_year_position
 
 ENTRY = "/budget/1/statements/new"
 

@@ -1,13 +1,13 @@
 """Registers a running year whose projects lie in one, two or no known districts."""
 
+from saanphaen.workflows.budget.monitoring.progress_sheet.imports import ProgressSheetReader, apply_sheet
+from saanphaen.workflows.budget.monitoring.progress_sheet.preview import PreviewAnswers
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.imports.models import ImportKind
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.reading import read_table
+from saanphaen.workflows.imports.store import add_import
 from tests.support.imports.list_files import workbook
-from workflows.budget.monitoring.progress_sheet.imports import ProgressSheetReader, apply_sheet
-from workflows.budget.monitoring.progress_sheet.preview import PreviewAnswers
-from workflows.core.calendar import day_of
-from workflows.imports.models import ImportKind
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.reading import read_table
-from workflows.imports.store import add_import
 
 SHEET = [
     ["โครงการ", "กิจกรรม", "อำเภอ", "งบประมาณ (บาท)", "วงเงินตามสัญญา", "เบิกจ่ายสะสม", "ความก้าวหน้า"],

@@ -3,18 +3,18 @@
 import datetime as dt
 from decimal import Decimal
 
+from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Indicator, Issue, Project
+from saanphaen.workflows.plans.content.objects.rows import file_of_items
+from saanphaen.workflows.plans.content.objects.tree import Item, PlanFrame
+from saanphaen.workflows.plans.content.objects.values import Direction, Kind, Link, Money, YearValue
+from saanphaen.workflows.plans.registration.commands import RegisterPlan
+from saanphaen.workflows.plans.registration.lists import ListReport, Lists
+from saanphaen.workflows.plans.registration.period import FiscalYearRange
 from tests.support.budget.ledger import MILLION, PROJECTS, funded_year
 from tests.support.budget.progress import report
-from workflows.budget.evaluation.scopes import EvaluationScope
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.states import StatementKind
-from workflows.plans.content.objects.kinds import Activity, Indicator, Issue, Project
-from workflows.plans.content.objects.rows import file_of_items
-from workflows.plans.content.objects.tree import Item, PlanFrame
-from workflows.plans.content.objects.values import Direction, Kind, Link, Money, YearValue
-from workflows.plans.registration.commands import RegisterPlan
-from workflows.plans.registration.lists import ListReport, Lists
-from workflows.plans.registration.period import FiscalYearRange
 
 YEAR = EvaluationScope("TH-55", 2569, 2569)
 PLAN = EvaluationScope("TH-55", 2566, 2570)

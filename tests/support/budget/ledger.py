@@ -3,9 +3,9 @@
 import datetime as dt
 from dataclasses import dataclass
 
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.states import ScreeningOutcome, StatementKind
-from workflows.budget.ledger.years import ActivityRow, ProjectRow, activities_of, open_year, set_screening
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.ledger.states import ScreeningOutcome, StatementKind
+from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow, activities_of, open_year, set_screening
 
 MILLION = 100_000_000  # satang in a million baht
 DAY = dt.date(2024, 10, 1)

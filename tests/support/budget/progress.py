@@ -1,12 +1,12 @@
 """Records progress reports through the product's own command."""
 
+from saanphaen.workflows.budget.monitoring.reports.models import ReportSchedule
+from saanphaen.workflows.budget.monitoring.reports.recording import NewReport, record_reports
+from saanphaen.workflows.budget.monitoring.reports.states import ReportSource
+from saanphaen.workflows.budget.monitoring.reports.status import reported_statuses
+from saanphaen.workflows.core.calendar.local_time import day_of
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ledger import funded_year
-from workflows.budget.monitoring.reports.models import ReportSchedule
-from workflows.budget.monitoring.reports.recording import NewReport, record_reports
-from workflows.budget.monitoring.reports.states import ReportSource
-from workflows.budget.monitoring.reports.status import reported_statuses
-from workflows.core.calendar.local_time import day_of
 
 
 def report(uow, year, uid, on=None, **values):

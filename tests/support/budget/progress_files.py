@@ -4,12 +4,12 @@ from io import BytesIO
 
 from lxml import html
 
+from saanphaen.workflows.budget.monitoring.progress_sheet.imports import ProgressSheetReader
+from saanphaen.workflows.imports.models import ImportKind
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.reading import read_table
+from saanphaen.workflows.imports.store import add_import
 from tests.support.imports.list_files import workbook
-from workflows.budget.monitoring.progress_sheet.imports import ProgressSheetReader
-from workflows.imports.models import ImportKind
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.reading import read_table
-from workflows.imports.store import add_import
 
 WEIR = "ก่อสร้างฝายบ้านน้ำพาง"
 FAIR = "จัดงานผ้าทอ อำเภอปัว"

@@ -1,17 +1,17 @@
 """A lone province or cluster with a funded year, and the steps of its project changes."""
 
-from engine import TaskFilter
+from saanphaen.engine import TaskFilter
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.years import activities_of
+from saanphaen.workflows.budget.project_changes import commands
+from saanphaen.workflows.budget.project_changes.models import ProjectChange
+from saanphaen.workflows.budget.project_changes.paper_resolution import RecordChangeDecision
+from saanphaen.workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
+from saanphaen.workflows.budget.project_changes.values import ProjectChangeStep
+from saanphaen.workflows.core.calendar import day_of
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.plans.paper_records import ADOPTED
-from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.years import activities_of
-from workflows.budget.project_changes import commands
-from workflows.budget.project_changes.models import ProjectChange
-from workflows.budget.project_changes.paper_resolution import RecordChangeDecision
-from workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
-from workflows.budget.project_changes.values import ProjectChangeStep
-from workflows.core.calendar import day_of
 
 CUT = ProjectEdit("road", budgets={"paving": 5 * MILLION})
 ANSWERS = {"document_number": "21/2569", "document_date": ADOPTED, "comment": "ตามที่เสนอ"}

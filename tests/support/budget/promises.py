@@ -2,14 +2,14 @@
 
 from dataclasses import replace
 
+from saanphaen.workflows.participation.opinions.answers.effects import add_effect
+from saanphaen.workflows.participation.opinions.answers.lost_effects import explain_losses
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.objects.values import Money
+from saanphaen.workflows.plans.models import Effect
 from tests.support.participation.opinions import WEIR, enter_opinions, group_opinions, round_transaction, uid_of
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import content_of
-from workflows.participation.opinions.answers.effects import add_effect
-from workflows.participation.opinions.answers.lost_effects import explain_losses
-from workflows.plans.content import commands
-from workflows.plans.content.objects.values import Money
-from workflows.plans.models import Effect
 
 BEFORE = 2_000_000
 PROMISED = 10_800_000

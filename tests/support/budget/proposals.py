@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Guideline, Issue, Project, ProjectSet, Section
+from saanphaen.workflows.plans.content.objects.rows import file_of_items
+from saanphaen.workflows.plans.content.objects.tree import Item, PlanFrame
+from saanphaen.workflows.plans.content.objects.values import Code, Kind, Link, Money, Party
+from saanphaen.workflows.plans.registration.commands import RegisterPlan
+from saanphaen.workflows.plans.registration.lists import ListReport, Lists
+from saanphaen.workflows.plans.registration.period import FiscalYearRange
 from tests.support.plans.paper_records import ago
-from workflows.plans.content.objects.kinds import Activity, Guideline, Issue, Project, ProjectSet, Section
-from workflows.plans.content.objects.rows import file_of_items
-from workflows.plans.content.objects.tree import Item, PlanFrame
-from workflows.plans.content.objects.values import Code, Kind, Link, Money, Party
-from workflows.plans.registration.commands import RegisterPlan
-from workflows.plans.registration.lists import ListReport, Lists
-from workflows.plans.registration.period import FiscalYearRange
 
 FARMING = Party(name="สำนักงานเกษตรจังหวัดน่าน", unit="TH-55-A1")
 HIGHWAYS = Party(name="แขวงทางหลวงน่าน", unit="TH-55-A2")

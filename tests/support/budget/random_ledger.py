@@ -11,25 +11,30 @@ from itertools import pairwise
 from sqlalchemy import select
 from sqlalchemy.orm import selectinload
 
-from engine import sqlite3
+from saanphaen.engine import sqlite3
+from saanphaen.workflows import install
+from saanphaen.workflows.budget.contracts import commands as contracts
+from saanphaen.workflows.budget.ledger.balances import load_year_positions
+from saanphaen.workflows.budget.ledger.breakdown import budget_breakdown
+from saanphaen.workflows.budget.ledger.contracts.values import ShareKey, Terms
+from saanphaen.workflows.budget.ledger.models import ContractVersion
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
+from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow
+from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
+from saanphaen.workflows.budget.monitoring.reports.recording import (
+    NewReport,
+    Spending,
+    record_reports,
+    withdraw_reports,
+)
+from saanphaen.workflows.budget.monitoring.schedule import Schedule, set_schedule
+from saanphaen.workflows.budget.monitoring.year_end import commands as year_end
+from saanphaen.workflows.budget.monitoring.year_end.settlement import SettlementDecision
+from saanphaen.workflows.core.errors import DomainError
 from tests.support.budget.ledger import funded_year
 from tests.support.budget.money_model import Activity, Contract, Figure
 from tests.support.clock import ManualClock
 from tests.support.random_actions import draw_actions, play_or_shrink
-from workflows import install
-from workflows.budget.contracts import commands as contracts
-from workflows.budget.ledger.balances import load_year_positions
-from workflows.budget.ledger.breakdown import budget_breakdown
-from workflows.budget.ledger.contracts.values import ShareKey, Terms
-from workflows.budget.ledger.models import ContractVersion
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
-from workflows.budget.ledger.years import ActivityRow, ProjectRow
-from workflows.budget.monitoring.reports.models import ProgressReport
-from workflows.budget.monitoring.reports.recording import NewReport, Spending, record_reports, withdraw_reports
-from workflows.budget.monitoring.schedule import Schedule, set_schedule
-from workflows.budget.monitoring.year_end import commands as year_end
-from workflows.budget.monitoring.year_end.settlement import SettlementDecision
-from workflows.core.errors import DomainError
 
 BUDGET = 12
 HISTORY_LENGTH = 25

@@ -12,24 +12,24 @@ from functools import partial
 
 from lxml import html
 
-from tests.support.budget.ledger import MILLION, funded_year
-from tests.support.budget.money_model import Activity, Contract, Figure
-from tests.support.budget.progress import ReportOffice
-from tests.support.budget.progress_files import submit, upload
-from workflows.budget.contracts import commands as contracts
-from workflows.budget.ledger.contracts.values import ShareKey, Terms
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.years import ActivityRow, ProjectRow
-from workflows.budget.monitoring.reports.recording import NewReport, Spending, record_reports
-from workflows.budget.monitoring.reports.states import ReportSource
-from workflows.budget.monitoring.year_end.commands import (
+from saanphaen.workflows.budget.contracts import commands as contracts
+from saanphaen.workflows.budget.ledger.contracts.values import ShareKey, Terms
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow
+from saanphaen.workflows.budget.monitoring.reports.recording import NewReport, Spending, record_reports
+from saanphaen.workflows.budget.monitoring.reports.states import ReportSource
+from saanphaen.workflows.budget.monitoring.year_end.commands import (
     release_leftover,
     reverse_year_end,
     settle_year,
     withdraw_leftover,
 )
-from workflows.budget.monitoring.year_end.settlement import Settlement, SettlementDecision
-from workflows.budget.report_withdrawal import withdraw_report
+from saanphaen.workflows.budget.monitoring.year_end.settlement import Settlement, SettlementDecision
+from saanphaen.workflows.budget.report_withdrawal import withdraw_report
+from tests.support.budget.ledger import MILLION, funded_year
+from tests.support.budget.money_model import Activity, Contract, Figure
+from tests.support.budget.progress import ReportOffice
+from tests.support.budget.progress_files import submit, upload
 
 YEAR_IDS = {2570: 1, 2571: 2}
 PROJECT_IDS = {2570: range(1, 6), 2571: range(6, 8)}

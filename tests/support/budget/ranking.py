@@ -6,21 +6,21 @@ from dataclasses import replace
 
 from sqlalchemy import select
 
-from engine import SYSTEM
-from workflows import install
-from workflows.budget.action_plans.process.opening import open_action_plans
-from workflows.budget.ledger.states import ScreeningOutcome
-from workflows.budget.ledger.years import ActivityRow, ProjectRow, open_year, set_screening
-from workflows.plans.content.annual.ranked_list import ranked_list
-from workflows.plans.content.objects.annual_values import Request
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.rule_facts import Facts, Works
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Money, Party
-from workflows.plans.content.queries import working_copy
-from workflows.plans.content.storage.working_copy import edit_working_copy
-from workflows.plans.models import Document
-from workflows.plans.schedule.cycles import get_cycle
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows import install
+from saanphaen.workflows.budget.action_plans.process.opening import open_action_plans
+from saanphaen.workflows.budget.ledger.states import ScreeningOutcome
+from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow, open_year, set_screening
+from saanphaen.workflows.plans.content.annual.ranked_list import ranked_list
+from saanphaen.workflows.plans.content.objects.annual_values import Request
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.rule_facts import Facts, Works
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Money, Party
+from saanphaen.workflows.plans.content.queries import working_copy
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.schedule.cycles import get_cycle
 
 MILLION = 1_000_000_00
 OFFICE = "สำนักงานเกษตรจังหวัด"

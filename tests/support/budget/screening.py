@@ -1,23 +1,23 @@
 """A submitted action plan with three ranked projects and a request to a ministry."""
 
-from workflows.budget.action_plans.process.opening import open_action_plans
-from workflows.budget.action_plans.screening.imports import ScreeningReader
-from workflows.budget.action_plans.screening.results import submission_results
-from workflows.budget.action_plans.screening.submission import get_submission
-from workflows.budget.ledger.models import YearActivity
-from workflows.imports.models import ImportKind
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.reading import read_table
-from workflows.imports.store import add_import
-from workflows.install import units_for_cycle
-from workflows.plans.content.objects.annual_values import Request
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.rule_facts import Facts, Works
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Money
-from workflows.plans.content.storage.working_copy import edit_working_copy
-from workflows.plans.editions import lifecycle
-from workflows.plans.models import Document
+from saanphaen.workflows.budget.action_plans.process.opening import open_action_plans
+from saanphaen.workflows.budget.action_plans.screening.imports import ScreeningReader
+from saanphaen.workflows.budget.action_plans.screening.results import submission_results
+from saanphaen.workflows.budget.action_plans.screening.submission import get_submission
+from saanphaen.workflows.budget.ledger.models import YearActivity
+from saanphaen.workflows.imports.models import ImportKind
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.reading import read_table
+from saanphaen.workflows.imports.store import add_import
+from saanphaen.workflows.install import units_for_cycle
+from saanphaen.workflows.plans.content.objects.annual_values import Request
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.rule_facts import Facts, Works
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Money
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
+from saanphaen.workflows.plans.editions import lifecycle
+from saanphaen.workflows.plans.models import Document
 
 MILLION = 1_000_000_00
 PROJECTS = {

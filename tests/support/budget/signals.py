@@ -1,14 +1,14 @@
 """A budget year in which one project is far behind the others."""
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.budget.monitoring.signals.models import Signal, SignalItem
+from saanphaen.workflows.budget.monitoring.signals.queries import open_signals
+from saanphaen.workflows.budget.monitoring.signals.states import SignalState, WarningRule
+from saanphaen.workflows.core.calendar import day_of
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ledger import MILLION, funded_year
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.states import StatementKind
-from workflows.budget.monitoring.signals.models import Signal, SignalItem
-from workflows.budget.monitoring.signals.queries import open_signals
-from workflows.budget.monitoring.signals.states import SignalState, WarningRule
-from workflows.core.calendar import day_of
 
 BUDGETS = {"paving": 6, "lights": 2, "weir": 4}
 

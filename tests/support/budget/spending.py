@@ -7,19 +7,19 @@ from decimal import Decimal
 
 from lxml import html
 
+from saanphaen.workflows.budget.monitoring.national.imports import read_report
+from saanphaen.workflows.core.province_table import province_rows
+from saanphaen.workflows.imports.models import ImportKind
+from saanphaen.workflows.imports.store import add_import
+from saanphaen.workflows.plans.content.objects.kinds import Guideline, Indicator, Issue
+from saanphaen.workflows.plans.content.objects.rows import file_of_items
+from saanphaen.workflows.plans.content.objects.tree import Item, PlanFrame
+from saanphaen.workflows.plans.content.objects.values import Baseline, YearValue
+from saanphaen.workflows.plans.registration.commands import RegisterPlan
+from saanphaen.workflows.plans.registration.lists import ListReport, Lists
+from saanphaen.workflows.plans.registration.period import FiscalYearRange
 from tests.support.imports.list_files import delimited_text
 from tests.support.plans.paper_records import ago
-from workflows.budget.monitoring.national.imports import read_report
-from workflows.core.province_table import province_rows
-from workflows.imports.models import ImportKind
-from workflows.imports.store import add_import
-from workflows.plans.content.objects.kinds import Guideline, Indicator, Issue
-from workflows.plans.content.objects.rows import file_of_items
-from workflows.plans.content.objects.tree import Item, PlanFrame
-from workflows.plans.content.objects.values import Baseline, YearValue
-from workflows.plans.registration.commands import RegisterPlan
-from workflows.plans.registration.lists import ListReport, Lists
-from workflows.plans.registration.period import FiscalYearRange
 
 NAMES = {row["iso_code"]: f"จังหวัด{row['province_th']}" for row in province_rows()}
 NAMES |= {row["cluster_code"]: row["cluster_th"] for row in province_rows()}

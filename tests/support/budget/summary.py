@@ -3,27 +3,27 @@
 import datetime as dt
 from decimal import Decimal
 
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow
+from saanphaen.workflows.budget.monitoring.indicators import plans_in_force
+from saanphaen.workflows.budget.monitoring.national.commands import record_report, set_targets
+from saanphaen.workflows.budget.monitoring.national.figures import SpendingFigures
+from saanphaen.workflows.budget.monitoring.national.targets import TargetSlot
+from saanphaen.workflows.budget.monitoring.signals.recompute import recompute_signals
+from saanphaen.workflows.budget.project_changes import commands
+from saanphaen.workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.fiscal_years import fiscal_year
+from saanphaen.workflows.organization.geography import clusters, provinces
+from saanphaen.workflows.plans.content.objects.kinds import Indicator
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import YearValue
+from saanphaen.workflows.plans.models import Consultation, Effect, Opinion, OpinionGroup
 from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.budget.progress import report
 from tests.support.budget.spending import register_indicators
 from tests.support.participation.partnerships import deliver, pledge, recorded
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.states import StatementKind
-from workflows.budget.ledger.years import ActivityRow, ProjectRow
-from workflows.budget.monitoring.indicators import plans_in_force
-from workflows.budget.monitoring.national.commands import record_report, set_targets
-from workflows.budget.monitoring.national.figures import SpendingFigures
-from workflows.budget.monitoring.national.targets import TargetSlot
-from workflows.budget.monitoring.signals.recompute import recompute_signals
-from workflows.budget.project_changes import commands
-from workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
-from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import fiscal_year
-from workflows.organization.geography import clusters, provinces
-from workflows.plans.content.objects.kinds import Indicator
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import YearValue
-from workflows.plans.models import Consultation, Effect, Opinion, OpinionGroup
 
 LONG = "ปรับปรุงระบบประปาภูเขาและฝายชะลอน้ำเพื่อการเกษตร บ้านน้ำพาง หมู่ที่ 4 ตำบลน้ำพาง อำเภอแม่จริม จังหวัดน่าน " * 2
 

@@ -4,12 +4,12 @@ import datetime as dt
 
 from PIL import Image
 
+from saanphaen.workflows.budget.monitoring.visits.commands import NewVisit, record_visit
+from saanphaen.workflows.budget.monitoring.visits.photos import add_photo, approve_photo
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.files.photographs import read_photograph
 from tests.support.budget.progress import ReportOffice
 from tests.support.files.images import picture
-from workflows.budget.monitoring.visits.commands import NewVisit, record_visit
-from workflows.budget.monitoring.visits.photos import add_photo, approve_photo
-from workflows.core.calendar import day_of
-from workflows.core.files.photographs import read_photograph
 
 NAN = ((18, 47, 0), (100, 46, 30))
 BANGKOK = ((13, 45, 0), (100, 30, 0))

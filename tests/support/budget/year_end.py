@@ -1,12 +1,12 @@
 """A lone province whose fiscal year 2569 has just ended, and whose year 2570 is running."""
 
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.ledger.years import activities_of
+from saanphaen.workflows.budget.project_changes.commands import send_change
+from saanphaen.workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
+from saanphaen.workflows.core.calendar import day_of
 from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.budget.project_changes import ChangeOffice
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.years import activities_of
-from workflows.budget.project_changes.commands import send_change
-from workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
-from workflows.core.calendar import day_of
 
 SPENT = {"paving": (3 * MILLION, MILLION), "lights": (2 * MILLION, 0), "weir": (0, 3 * MILLION)}
 

@@ -8,9 +8,20 @@ from decimal import Decimal
 
 from lxml import html
 
-from workflows.core.charts import Area, AreaMap, Bar, BarChart, Break, Line, LineChart, Point, Progress, Sparkline
-from workflows.organization.geography import provinces
-from workflows.organization.structure.districts import districts_of
+from saanphaen.workflows.core.charts import (
+    Area,
+    AreaMap,
+    Bar,
+    BarChart,
+    Break,
+    Line,
+    LineChart,
+    Point,
+    Progress,
+    Sparkline,
+)
+from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.organization.structure.districts import districts_of
 
 LONG_NAME = "โครงการพัฒนาและส่งเสริมการท่องเที่ยวเชิงวัฒนธรรมและเชิงสุขภาพเพื่อยกระดับรายได้ของประชาชนในพื้นที่อย่างยั่งยืน"
 

@@ -2,9 +2,9 @@
 
 from sqlalchemy import delete
 
-from web.conversions.pending import step_modules
-from web.conversions.runner import convert_old_data
-from workflows.core.models import DataConversion
+from saanphaen.web.conversions.pending import step_modules
+from saanphaen.web.conversions.runner import convert_old_data
+from saanphaen.workflows.core.models import DataConversion
 
 
 def make_pending(engine, name):

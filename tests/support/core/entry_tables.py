@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from saanphaen.web.core.task_forms import BoundForm, TaskForm, parse_form
 from tests.support.core.task_forms import TODAY, typed
 from tests.support.participation.answers import single_form_consultation
-from web.core.task_forms import BoundForm, TaskForm, parse_form
 
 INVITED = ["สำนักงานเกษตรจังหวัดลำพูน", "เทศบาลเมืองลำพูน", "หอการค้าจังหวัดลำพูน"]
 KNOWN = {

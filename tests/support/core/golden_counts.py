@@ -11,9 +11,9 @@ import datetime as dt
 from collections.abc import Iterator
 from pathlib import Path
 
+from saanphaen.workflows.core.calendar.shipped_holidays import shipped_holidays
+from saanphaen.workflows.organization.geography import areas_of_code
 from tests.support.core.reference_calendar import DAY, slow_count
-from workflows.core.calendar.shipped_holidays import shipped_holidays
-from workflows.organization.geography import areas_of_code
 
 TABLE = Path(__file__).resolve().parents[2] / "unit" / "core" / "golden_counts.csv"
 HEADS = ("start", "number", "unit", "area", "due", "about")

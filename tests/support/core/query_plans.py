@@ -12,15 +12,15 @@ from typing import Any
 from flask.testing import FlaskClient
 from sqlalchemy import Connection, Engine, event, text
 
-from engine import ProcessEngine
+from saanphaen.engine import ProcessEngine
+from saanphaen.web import create_app
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.display.people_directory import OrganizationDirectory
+from saanphaen.workflows import install
 from tests.benchmarks.workloads.big_country import fill
 from tests.benchmarks.workloads.country_people import PASSWORD
 from tests.benchmarks.workloads.country_scale import RecordCounts
 from tests.support.clock import ManualClock
-from web import create_app
-from web.core.config.settings import Settings
-from web.core.display.people_directory import OrganizationDirectory
-from workflows import install
 
 ON_SQLITE = RecordCounts(plans=200, open_tasks=6_000, done_tasks=14_000, messages=10_000)
 ON_POSTGRESQL = replace(ON_SQLITE, plans=400, open_tasks=12_000)  # among fewer it rightly does without an index

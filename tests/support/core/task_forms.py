@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from typing import Any
 from urllib.parse import quote
 
-from web.core.task_forms import Option, TaskForm, parse_form
+from saanphaen.web.core.task_forms import Option, TaskForm, parse_form
 
 TODAY = dt.date(2026, 11, 24)
 NOON = dt.datetime(2026, 11, 24, 5, tzinfo=dt.UTC)

@@ -6,7 +6,38 @@ A recipe is a generator. It prepares an office, yields a `Scene`, then makes the
 import datetime as dt
 from dataclasses import dataclass, field
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.budget.contracts import commands as contracts
+from saanphaen.workflows.budget.evaluation.commands import conclude_evaluation
+from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope
+from saanphaen.workflows.budget.ledger.contracts.values import ShareKey, Terms
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress
+from saanphaen.workflows.budget.monitoring.reports.recording import Spending
+from saanphaen.workflows.budget.monitoring.signals.commands import OWNERS, assign_signal_items, postpone_or_dismiss
+from saanphaen.workflows.budget.monitoring.visits.commands import NewVisit, assign_follow_up, record_visit
+from saanphaen.workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
+from saanphaen.workflows.budget.project_changes.commands import send_change
+from saanphaen.workflows.budget.project_changes.proposals import ChangeRequest
+from saanphaen.workflows.deadlines.conversation.commands import add_comment, ask_colleague
+from saanphaen.workflows.deadlines.conversation.permissions import TASK_SIDE
+from saanphaen.workflows.deadlines.conversation.return_requests import request_return
+from saanphaen.workflows.organization.custom_cases import NewCase, start_case
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.organization.positions.appointments import appoint
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.staffing.term_commands import EndTerm
+from saanphaen.workflows.organization.units import add_unit
+from saanphaen.workflows.participation.committees import meetings
+from saanphaen.workflows.participation.committees.quorum_and_votes import Rules
+from saanphaen.workflows.participation.committees.seats import save_committee
+from saanphaen.workflows.plans.commands import reissue_due
+from saanphaen.workflows.plans.content import commands as content
+from saanphaen.workflows.plans.content.assignments.assign_parts import assign
+from saanphaen.workflows.plans.content.models import ContentAssignment
+from saanphaen.workflows.plans.content.objects.kinds import Issue
+from saanphaen.workflows.plans.models import Cycle
+from saanphaen.workflows.simulation.replay.participation.committees import SEATS, plan_today
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.progress import ReportOffice, request_now
 from tests.support.budget.project_changes import ANSWERS, CUT
@@ -19,37 +50,6 @@ from tests.support.participation import partnerships
 from tests.support.plans.paper_records import AGENCY, LoneOffice
 from tests.support.plans.proposals import propose_for_office
 from tests.support.security.permissions import A_FORM
-from workflows.budget.contracts import commands as contracts
-from workflows.budget.evaluation.commands import conclude_evaluation
-from workflows.budget.evaluation.scopes import EvaluationScope
-from workflows.budget.ledger.contracts.values import ShareKey, Terms
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.monitoring.releases.commands import publish_year_progress
-from workflows.budget.monitoring.reports.recording import Spending
-from workflows.budget.monitoring.signals.commands import OWNERS, assign_signal_items, postpone_or_dismiss
-from workflows.budget.monitoring.visits.commands import NewVisit, assign_follow_up, record_visit
-from workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
-from workflows.budget.project_changes.commands import send_change
-from workflows.budget.project_changes.proposals import ChangeRequest
-from workflows.deadlines.conversation.commands import add_comment, ask_colleague
-from workflows.deadlines.conversation.permissions import TASK_SIDE
-from workflows.deadlines.conversation.return_requests import request_return
-from workflows.organization.custom_cases import NewCase, start_case
-from workflows.organization.models import PositionAppointment
-from workflows.organization.positions.appointments import appoint
-from workflows.organization.roles import UnitKind
-from workflows.organization.staffing.term_commands import EndTerm
-from workflows.organization.units import add_unit
-from workflows.participation.committees import meetings
-from workflows.participation.committees.quorum_and_votes import Rules
-from workflows.participation.committees.seats import save_committee
-from workflows.plans.commands import reissue_due
-from workflows.plans.content import commands as content
-from workflows.plans.content.assignments.assign_parts import assign
-from workflows.plans.content.models import ContentAssignment
-from workflows.plans.content.objects.kinds import Issue
-from workflows.plans.models import Cycle
-from workflows.simulation.replay.participation.committees import SEATS, plan_today
 
 TODAY = dt.date(2027, 2, 10)
 LATER = dt.date(2027, 3, 1)

@@ -6,13 +6,13 @@ from decimal import Decimal
 
 from sqlalchemy import select
 
-from engine import SYSTEM
-from workflows.data.matching import SeriesMatcher
-from workflows.data.measures import description_of, edit_measure
-from workflows.data.models import Measure, Series, SeriesValue, is_current
-from workflows.data.observations import Observation, ObservationOrigin
-from workflows.data.recording import record
-from workflows.data.states import Channel
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.data.matching import SeriesMatcher
+from saanphaen.workflows.data.measures import description_of, edit_measure
+from saanphaen.workflows.data.models import Measure, Series, SeriesValue, is_current
+from saanphaen.workflows.data.observations import Observation, ObservationOrigin
+from saanphaen.workflows.data.recording import record
+from saanphaen.workflows.data.states import Channel
 
 NOW = dt.datetime(2024, 3, 1, 3, tzinfo=dt.UTC)
 NAME = "จำนวนนักท่องเที่ยว"

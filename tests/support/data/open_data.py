@@ -4,9 +4,9 @@ from dataclasses import replace
 
 from lxml import html
 
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.data.releases import commands, preview
 from tests.support.data.catalogue import record_values
-from workflows.data.models import Measure
-from workflows.data.releases import commands, preview
 
 EMAIL = "data@example.org"
 

@@ -6,9 +6,9 @@ import datetime as dt
 import re
 from html import unescape
 
+from saanphaen.workflows.core.calendar import day_of
 from tests.support.product import Product
 from tests.web.plans.cycles.board import CYCLE
-from workflows.core.calendar import day_of
 
 REISSUE = f"/cycles/{CYCLE}/calendar/reissue"
 

@@ -6,8 +6,8 @@ import uuid
 from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar.models import CalendarRevision, Holiday
-from workflows.core.calendar.reader import clear_cached_revision
+from saanphaen.workflows.core.calendar.models import CalendarRevision, Holiday
+from saanphaen.workflows.core.calendar.reader import clear_cached_revision
 
 CREMATION = dt.date(2026, 12, 16)
 PLOUGHING = dt.date(2027, 5, 10)

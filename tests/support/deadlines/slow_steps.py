@@ -5,8 +5,8 @@ from __future__ import annotations
 import datetime as dt
 from contextlib import closing, contextmanager
 
+from saanphaen.workflows.simulation.replay.script import at
 from tests.support.product import Product
-from workflows.simulation.replay.script import at
 
 WORK_PLAN = {"note": "ประชุมทุกสัปดาห์", "questions": "ผลการดำเนินงาน"}
 

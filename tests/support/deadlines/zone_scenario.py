@@ -6,12 +6,12 @@ import datetime as dt
 import json
 from typing import Any
 
-from engine import EngineConfig, Ports, ProcessEngine
+from saanphaen.engine import EngineConfig, Ports, ProcessEngine
+from saanphaen.workflows.core.calendar import BANGKOK, DueDates, seed_holidays
+from saanphaen.workflows.deadlines.due_dates import explain
+from saanphaen.workflows.organization.geography import areas_of_code
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import Builder, process
-from workflows.core.calendar import BANGKOK, DueDates, seed_holidays
-from workflows.deadlines.due_dates import explain
-from workflows.organization.geography import areas_of_code
 
 # New York turned its clocks forward in this night: 02:30 did not exist there, and the day had 23 hours.
 EVENING = "2026-03-07T22:00:00+07:00"

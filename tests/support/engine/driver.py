@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from engine import SYSTEM, Actor, EngineConfig, Instance, Ports, ProcessEngine, Task
+from saanphaen.engine import SYSTEM, Actor, EngineConfig, Instance, Ports, ProcessEngine, Task
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import Builder, bundle
 

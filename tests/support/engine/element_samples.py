@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from engine.bpmn.model import ElementKind, EventKind
-from engine.validation.whitelist import REJECTION_BY_EVENT_POSITION, EventPosition
+from saanphaen.engine.bpmn.model import ElementKind, EventKind
+from saanphaen.engine.validation.whitelist import REJECTION_BY_EVENT_POSITION, EventPosition
 from tests.support.engine.bpmn_xml import bpmn_file, flow, line
 from tests.support.engine.other_engine_diagrams import definitions
 

@@ -11,15 +11,17 @@ import pickle, sys
 from saanphaen import *
 ProcessEngine.open().close()
 {after}
-for engine_only in (None, False):
+for engine_only in (True, False):
     with ProcessEngine.open("sqlite:///host.db", engine_only=engine_only, migrate=True) as opened:
         database = open_database("sqlite:///host.db")
-        assert has_only_engine_tables(database) is (engine_only is None)
+        assert has_only_engine_tables(database) is engine_only
         database.dispose()
         opened.deploy({{"p.bpmn": {diagram!r}}})
         run = opened.start("p")
         opened.complete(opened.tasks()[0].id)
         assert opened.instance(run.id).state == "completed"
+import saanphaen.workflows.install, saanphaen.web.cli
+assert not [hook for hook in sys.meta_path if type(hook).__module__.startswith("saanphaen")]
 assert pickle.loads(pickle.dumps(Actor("a"))) == Actor("a")
 for module in (engine, workflows, web, migrations):
     assert sys.modules[module.__name__] is module

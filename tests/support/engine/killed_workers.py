@@ -10,7 +10,13 @@ from typing import Any
 
 FORKS = get_context("forkserver")
 FORKS.set_forkserver_preload(
-    ["pytest", "engine", "workflows.install", "tests.support.engine.driver", "tests.soak.harness.manual_clock_workers"]
+    [
+        "pytest",
+        "engine",
+        "saanphaen.workflows.install",
+        "tests.support.engine.driver",
+        "tests.soak.harness.manual_clock_workers",
+    ]
 )
 
 

@@ -9,8 +9,8 @@ from pathlib import Path
 
 from lxml import etree
 
-from engine.bpmn.layout import with_layout
-from engine.bpmn.reader import read
+from saanphaen.engine.bpmn.layout import with_layout
+from saanphaen.engine.bpmn.reader import read
 from tests.support.engine.bpmn_xml import bpmn_file, flow, line
 
 DI = "{http://www.omg.org/spec/BPMN/20100524/DI}"

@@ -9,9 +9,9 @@ from typing import Any, Final
 
 from sqlalchemy import Connection, bindparam, text
 
-from engine import ProcessEngine, UtcDateTime, codec
-from engine.execution import stepper
-from engine.unit_of_work import UnitOfWork
+from saanphaen.engine import ProcessEngine, UtcDateTime, codec
+from saanphaen.engine.execution import stepper
+from saanphaen.engine.unit_of_work import UnitOfWork
 
 Waits = Counter[tuple[int, str, str]]  # run, kind, wait
 

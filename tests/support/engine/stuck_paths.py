@@ -8,13 +8,13 @@ from contextlib import closing
 
 from lxml import etree
 
-from engine import Ports, ProcessEngine, StuckProblem, validate, with_layout
-from engine.services.stuck_versions import StuckVersions
-from engine.validation.stuck.constraints import solve_constraints
-from engine.validation.stuck.findings import find_stuck_steps
-from engine.validation.stuck.symbols import substituted
+from saanphaen.engine import Ports, ProcessEngine, StuckProblem, validate, with_layout
+from saanphaen.engine.services.stuck_versions import StuckVersions
+from saanphaen.engine.validation.stuck.constraints import solve_constraints
+from saanphaen.engine.validation.stuck.findings import find_stuck_steps
+from saanphaen.engine.validation.stuck.symbols import substituted
+from saanphaen.workflows.processes.definitions import bundle
 from tests.support.engine.bpmn import process
-from workflows.processes.definitions import bundle
 
 YES = '=outcome = "yes"'
 NO = '=outcome = "no"'

@@ -16,10 +16,10 @@ from pathlib import Path
 
 from packaging.requirements import Requirement
 
+from saanphaen.web.core.http.assets import DIST
+from saanphaen.web.release.shipped import PRODUCT_LOCK
 from tests.support.environment.settings_isolation import environment_for_downloads
 from tests.support.speedups.sampling import IN_FULL
-from web.core.http.assets import DIST
-from web.release.shipped import PRODUCT_LOCK
 
 ROOT = Path(__file__).resolve().parents[3]
 _SOMEBODY = ("-c", "user.name=x", "-c", "user.email=x@example.go.th", "-c", "commit.gpgsign=false")

@@ -8,9 +8,9 @@ from functools import wraps
 from pathlib import Path
 from typing import Any
 
-from web.cli.doctor import nginx
-from web.core.config import settings_file
-from web.core.outbound.proxies import PROXY_VARIABLES
+from saanphaen.web.cli.doctor import nginx
+from saanphaen.web.core.config import settings_file
+from saanphaen.web.core.outbound.proxies import PROXY_VARIABLES
 
 
 def environment_for_downloads():

@@ -6,13 +6,13 @@ import io
 
 from PIL import Image, ImageDraw
 
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.workflows.core.files.reencoding import reencode
+from saanphaen.workflows.plans.content.objects.kinds import Section
+from saanphaen.workflows.plans.content.storage.images import add_image
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.rich_chapter import rich_blocks
 from tests.support.plans.writing import add_content_object
-from web.core.composition import EXTENSION
-from workflows.core.files.reencoding import reencode
-from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.storage.images import add_image
 
 
 def picture(file_format="PNG", mode="RGB", *, colour="red", size=(120, 60), **options):

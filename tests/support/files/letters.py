@@ -8,9 +8,9 @@ import zipfile
 from lxml import etree
 from sqlalchemy import select
 
-from engine import ProcessEngine
-from workflows.plans.documents.official_letters.printing import build_letter_order, list_plan_letters
-from workflows.plans.models import Document
+from saanphaen.engine import ProcessEngine
+from saanphaen.workflows.plans.documents.official_letters.printing import build_letter_order, list_plan_letters
+from saanphaen.workflows.plans.models import Document
 
 
 def docx_text(docx: bytes) -> str:

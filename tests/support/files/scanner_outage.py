@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from unittest.mock import patch
 
-from workflows.core.files.errors import ScannerUnavailable
-from workflows.core.files.virus_scan import NoScanner
+from saanphaen.workflows.core.files.errors import ScannerUnavailable
+from saanphaen.workflows.core.files.virus_scan import NoScanner
 
 
 @contextmanager

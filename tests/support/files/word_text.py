@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from saanphaen.workflows.plans.content.document_reader.reader import read_text
 from tests.support.files.word_files import BOLD, document, p, r
-from workflows.plans.content.document_reader.reader import read_text
 
 GALLERY = '<w:docPartGallery w:val="Table of Contents"/>'
 TEXT = p("จังหวัดมีภูเขาล้อมรอบ พื้นที่ราบอยู่ตามลำน้ำสายหลัก")

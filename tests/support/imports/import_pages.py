@@ -12,11 +12,11 @@ from lxml import html
 from sqlalchemy import func, select
 from werkzeug.datastructures import MultiDict
 
+from saanphaen.web.administration.privacy.tables import table
+from saanphaen.web.cli import cli
+from saanphaen.workflows.imports.models import StoredImport
 from tests.support.imports.import_cases import CASES
 from tests.support.participation.opinions import open_hearing
-from web.administration.privacy.tables import table
-from web.cli import cli
-from workflows.imports.models import StoredImport
 
 every_kind = pytest.mark.parametrize("case", CASES.values(), ids=CASES)
 TREE_URL = "/references/import"

@@ -7,9 +7,9 @@ from html import escape
 
 import xlwt
 
+from saanphaen.workflows.imports.readers.sheets import column_to_letters
 from tests.support.files.word_files import document, p, table
 from tests.support.imports.list_files import csv_text, open_document, web_page, workbook
-from workflows.imports.readers.sheets import column_to_letters
 
 ABOVE = object()
 LEFT = object()

@@ -6,8 +6,8 @@ import sqlalchemy as sa
 from alembic.migration import MigrationContext
 from alembic.operations import Operations
 
-MIGRATION = import_module("migrations.versions.20261231_0950_imports")
-LATER = import_module("migrations.versions.20261231_0952_import_links")
+MIGRATION = import_module("saanphaen.migrations.versions.20261231_0950_imports")
+LATER = import_module("saanphaen.migrations.versions.20261231_0952_import_links")
 
 
 def migrate_in(engine, **rows_by_table):

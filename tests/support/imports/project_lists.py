@@ -7,6 +7,14 @@ from dataclasses import replace
 
 from lxml import html
 
+from saanphaen.web.plans.projects.importing.store import ListReader, apply_list, load_list
+from saanphaen.workflows.imports.models import ImportKind
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.reading import read_table
+from saanphaen.workflows.imports.store import add_import
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.imports.applying import frame_for_list
 from tests.support.imports.list_files import workbook
 from tests.support.pages.page_text import find_elements, texts_at
 from tests.support.participation.opinions import round_transaction
@@ -14,14 +22,6 @@ from tests.support.plans.drafting import LAMPANG as PLAN
 from tests.support.plans.plan_pages import LAMPANG
 from tests.support.plans.writing import content_of
 from tests.support.product import Product
-from web.plans.projects.importing.store import ListReader, apply_list, load_list
-from workflows.imports.models import ImportKind
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.reading import read_table
-from workflows.imports.store import add_import
-from workflows.organization.models import Unit
-from workflows.plans.content import commands
-from workflows.plans.content.imports.applying import frame_for_list
 
 POND = "ขุดสระเก็บน้ำ"
 HEADINGS = ("ชื่อโครงการ", "ปี 2571 (บาท)")

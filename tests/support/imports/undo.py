@@ -2,11 +2,11 @@
 
 import pytest
 
-from engine import SYSTEM, Actor
-from workflows.imports.models import StoredImport
-from workflows.imports.undo import ImportInUse
-from workflows.organization.approvals import changes
-from workflows.organization.approvals.undo import undo_command
+from saanphaen.engine import SYSTEM, Actor
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.imports.undo import ImportInUse
+from saanphaen.workflows.organization.approvals import changes
+from saanphaen.workflows.organization.approvals.undo import undo_command
 
 FIRST = Actor("demo-th-system-admin")
 SECOND = Actor("demo-th-second-admin")

@@ -10,17 +10,17 @@ from typing import Any
 from sqlalchemy import Engine
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, open_database
+from saanphaen.engine import SYSTEM, open_database
+from saanphaen.web.core.encryption import cipher_for_settings
+from saanphaen.workflows.core.calendar import BANGKOK, seed_holidays
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.delivery.dispatch import Parcel, lease_due_parcels
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, list_notifications, notify
+from saanphaen.workflows.notifications.preference_commands import add_address
+from saanphaen.workflows.organization.models import Person
 from tests.support.notifications.sending import NotificationOffice
 from tests.support.web import PLANNERS, Office
-from web.core.encryption import cipher_for_settings
-from workflows.core.calendar import BANGKOK, seed_holidays
-from workflows.notifications.channels import Channel
-from workflows.notifications.delivery.dispatch import Parcel, lease_due_parcels
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, list_notifications, notify
-from workflows.notifications.preference_commands import add_address
-from workflows.organization.models import Person
 
 EMAIL = Channel.EMAIL
 LOOPBACK = frozenset({"127.0.0.1"})

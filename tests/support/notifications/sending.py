@@ -5,17 +5,17 @@ from __future__ import annotations
 from typing import Any
 from zlib import crc32
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.notifications.delivery.channels import transports_of
+from saanphaen.web.notifications.delivery.worker import Courier
+from saanphaen.workflows.notifications.delivery.log import LogFilter, find_deliveries
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.notifications.preference_commands import save_preferences
+from saanphaen.workflows.notifications.preferences import NotificationPreferences
+from saanphaen.workflows.organization.models import Person
 from tests.support.web import PLANNERS, Office
-from web.core.config.settings import Settings
-from web.notifications.delivery.channels import transports_of
-from web.notifications.delivery.worker import Courier
-from workflows.notifications.delivery.log import LogFilter, find_deliveries
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.notifications.preference_commands import save_preferences
-from workflows.notifications.preferences import NotificationPreferences
-from workflows.organization.models import Person
 
 SITE = "https://plans.example.go.th"
 DUE = "2026-11-26T16:59:59+00:00"

@@ -18,14 +18,21 @@ from sqlalchemy import delete, event, update
 from typing_extensions import override
 from werkzeug.test import TestResponse
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web import create_app
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.encryption import SecretCipher
+from saanphaen.web.organization.accounts import service
+from saanphaen.web.organization.accounts.credentials import password_hashing, two_factor
+from saanphaen.web.organization.accounts.models import (
+    Account,
+    OneTimeLink,
+    RecoveryCode,
+    SecondFactor,
+    Throttle,
+    WebSession,
+)
 from tests.support.web import MORNING, PASSWORD, PEOPLE, Browser, Office
-from web import create_app
-from web.core.config.settings import Settings
-from web.core.encryption import SecretCipher
-from web.organization.accounts import service
-from web.organization.accounts.credentials import password_hashing, two_factor
-from web.organization.accounts.models import Account, OneTimeLink, RecoveryCode, SecondFactor, Throttle, WebSession
 
 HERE = "203.0.113.7"
 ELSEWHERE = "198.51.100.9"

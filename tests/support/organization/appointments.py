@@ -7,19 +7,19 @@ from typing import Any
 
 from sqlalchemy import select
 
-from engine import SYSTEM, Actor, ProcessEngine
+from saanphaen.engine import SYSTEM, Actor, ProcessEngine
+from saanphaen.web.organization.accounts.service import any_account, create_account
+from saanphaen.workflows.core.calendar import moment_of
+from saanphaen.workflows.organization.models import ActingOrder, Person, PositionAppointment
+from saanphaen.workflows.organization.positions.acting_orders import withdraw_order
+from saanphaen.workflows.organization.positions.appointments import appoint, register_person
+from saanphaen.workflows.organization.positions.capacities import holders_of
 from tests.integration.organization.conftest import CLERK
 from tests.support.core.task_forms import date_fields
 from tests.support.engine.bpmn import process
 from tests.support.organization.demo_people import DEPUTY
 from tests.support.product import Product
 from tests.support.web import Office
-from web.organization.accounts.service import any_account, create_account
-from workflows.core.calendar import moment_of
-from workflows.organization.models import ActingOrder, Person, PositionAppointment
-from workflows.organization.positions.acting_orders import withdraw_order
-from workflows.organization.positions.appointments import appoint, register_person
-from workflows.organization.positions.capacities import holders_of
 
 STRATEGY = "province_strategy@TH-52"
 POSITION = "/positions/governor@TH-52"

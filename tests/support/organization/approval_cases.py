@@ -4,28 +4,28 @@ import datetime as dt
 
 from sqlalchemy import select
 
-from workflows.administration.service_accounts.commands import AddServiceAccount
-from workflows.core.calendar import CalendarChange, HolidayKind, day_of
-from workflows.core.calendar.shipped_holidays import SeedHoliday
-from workflows.deadlines.due_dates.escalation_commands import AssignPolicy, SavePolicy
-from workflows.deadlines.due_dates.escalation_policy import EscalationLevel
-from workflows.deadlines.due_dates.escalation_policy_lookup import PolicyTarget
-from workflows.deadlines.holidays.commands import ChangeCalendar
-from workflows.notifications.template_commands import ChangeMessageText
-from workflows.organization.approvals.rule_command import ChangeApprovalRule
-from workflows.organization.models import Person, PositionAppointment
-from workflows.organization.positions.acting_orders import ActingKind
-from workflows.organization.positions.substitute_rules import Substitutes
-from workflows.organization.staffing.appointments import AppointPerson, IssueActingOrder
-from workflows.organization.staffing.people import CorrectPerson
-from workflows.organization.staffing.substitutes import ChangeSubstitutes
-from workflows.organization.staffing.term_commands import EndTerm
-from workflows.plans.documents.form_commands import AddFormVersion
-from workflows.plans.editions.required_files import STEPS_WITH_FILE_RULES, Demand
-from workflows.plans.process.step_rule_commands import ChangeBlockingFindings, ChangeRequiredFiles, RuleChange
-from workflows.plans.seals.certificates import certificate_row
-from workflows.plans.seals.commands import RegisterCertificate
-from workflows.plans.seals.office_key import OfficeKey
+from saanphaen.workflows.administration.service_accounts.commands import AddServiceAccount
+from saanphaen.workflows.core.calendar import CalendarChange, HolidayKind, day_of
+from saanphaen.workflows.core.calendar.shipped_holidays import SeedHoliday
+from saanphaen.workflows.deadlines.due_dates.escalation_commands import AssignPolicy, SavePolicy
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import EscalationLevel
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import PolicyTarget
+from saanphaen.workflows.deadlines.holidays.commands import ChangeCalendar
+from saanphaen.workflows.notifications.template_commands import ChangeMessageText
+from saanphaen.workflows.organization.approvals.rule_command import ChangeApprovalRule
+from saanphaen.workflows.organization.models import Person, PositionAppointment
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind
+from saanphaen.workflows.organization.positions.substitute_rules import Substitutes
+from saanphaen.workflows.organization.staffing.appointments import AppointPerson, IssueActingOrder
+from saanphaen.workflows.organization.staffing.people import CorrectPerson
+from saanphaen.workflows.organization.staffing.substitutes import ChangeSubstitutes
+from saanphaen.workflows.organization.staffing.term_commands import EndTerm
+from saanphaen.workflows.plans.documents.form_commands import AddFormVersion
+from saanphaen.workflows.plans.editions.required_files import STEPS_WITH_FILE_RULES, Demand
+from saanphaen.workflows.plans.process.step_rule_commands import ChangeBlockingFindings, ChangeRequiredFiles, RuleChange
+from saanphaen.workflows.plans.seals.certificates import certificate_row
+from saanphaen.workflows.plans.seals.commands import RegisterCertificate
+from saanphaen.workflows.plans.seals.office_key import OfficeKey
 
 PLANNER = "demo-th52-planner"
 HOLIDAY = SeedHoliday(dt.date(2027, 12, 29), "วันหยุดพิเศษ", HolidayKind.SPECIAL)

@@ -5,13 +5,13 @@ from __future__ import annotations
 import datetime as dt
 import re
 
+from saanphaen.workflows.core.calendar.queries import holidays_between
+from saanphaen.workflows.organization.approvals.change_queries import find_changes
 from tests.support.core.task_forms import date_fields
 from tests.support.pages.edit_forms import send_edit_form
 from tests.support.pages.page_text import words
 from tests.support.product import Product
 from tests.support.web import Browser
-from workflows.core.calendar.queries import holidays_between
-from workflows.organization.approvals.change_queries import find_changes
 
 ALONE = "ท่านกำลังดำเนินการคนเดียว"
 WAS_ALONE = "ดำเนินการคนเดียว ไม่มีผู้อนุมัติคนที่สอง"

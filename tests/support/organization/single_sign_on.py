@@ -12,16 +12,16 @@ import pytest
 import requests
 from werkzeug.test import TestResponse
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.organization.accounts import identities, service
+from saanphaen.web.organization.accounts.credentials import one_time_links
+from saanphaen.web.organization.accounts.credentials.one_time_links import Purpose
+from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
+from saanphaen.web.organization.accounts.service import create_account
 from tests.support.organization.staffed_installation import SITE, StaffedInstallation
 from tests.support.servers.openid_provider import OpenIdProvider, open_provider
 from tests.support.web import PASSWORD, Browser
-from web.core.config.settings import Settings
-from web.organization.accounts import identities, service
-from web.organization.accounts.credentials import one_time_links
-from web.organization.accounts.credentials.one_time_links import Purpose
-from web.organization.accounts.credentials.password_hashing import hash_password
-from web.organization.accounts.service import create_account
 
 EMAIL = "somchai@lampang.go.th"
 

@@ -9,10 +9,10 @@ from typing import Any
 from openpyxl import Workbook
 from sqlalchemy import func, select
 
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.organization.positions.capacities import holders_of
 from tests.support.product import Product
 from tests.support.web import Browser
-from workflows.organization.models import Person
-from workflows.organization.positions.capacities import holders_of
 
 SECRETARY = (8, "นายเลข ประชุมดี", "เลขานุการ ก.บ.จ.", "สำนักงานจังหวัดน่าน")
 GOOD = (

@@ -5,11 +5,11 @@ from __future__ import annotations
 import datetime as dt
 from dataclasses import replace
 
-from workflows.imports.readers.findings import RowLocation
-from workflows.organization.roles import UnitKind
-from workflows.organization.staff_import.preview import StaffImportChoices, propose
-from workflows.organization.staff_import.reader import StaffLine, StaffList
-from workflows.organization.staff_import.register_snapshot import KnownOffice, KnownTerm, RegisterSnapshot
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.staff_import.preview import StaffImportChoices, propose
+from saanphaen.workflows.organization.staff_import.reader import StaffLine, StaffList
+from saanphaen.workflows.organization.staff_import.register_snapshot import KnownOffice, KnownTerm, RegisterSnapshot
 
 LAMPANG = "TH-52"
 THAI = dt.timezone(dt.timedelta(hours=7))

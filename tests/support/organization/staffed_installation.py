@@ -7,21 +7,21 @@ from email.message import EmailMessage
 from pathlib import Path
 from typing import Any
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web import create_app
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.display.people_directory import OrganizationDirectory
+from saanphaen.web.notifications.delivery.channels import transports_of
+from saanphaen.web.notifications.delivery.worker import Courier
+from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
+from saanphaen.web.organization.accounts.models import Account
+from saanphaen.web.organization.accounts.service import create_account
+from saanphaen.workflows import install
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.organization.positions.appointments import appoint, register_person
 from tests.support.clock import ManualClock
 from tests.support.servers.smtp_process import SmtpProcess
 from tests.support.web import PASSWORD, Browser
-from web import create_app
-from web.core.config.settings import Settings
-from web.core.display.people_directory import OrganizationDirectory
-from web.notifications.delivery.channels import transports_of
-from web.notifications.delivery.worker import Courier
-from web.organization.accounts.credentials.password_hashing import hash_password
-from web.organization.accounts.models import Account
-from web.organization.accounts.service import create_account
-from workflows import install
-from workflows.notifications.channels import Channel
-from workflows.organization.positions.appointments import appoint, register_person
 
 SITE = "https://plans.example.go.th"
 PLANNERS = "province_strategy@TH-52"

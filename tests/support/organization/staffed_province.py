@@ -6,25 +6,25 @@ import datetime as dt
 
 from sqlalchemy import select
 
-from engine import SYSTEM, Actor
-from tests.support.organization.staffed_installation import PLANNERS, StaffedInstallation
-from tests.support.web import PASSWORD, Browser
-from web.organization.accounts.commands import ResetSecondFactor
-from web.organization.accounts.credentials.password_hashing import Hasher
-from web.organization.accounts.models import Account, SecondFactor
-from web.organization.accounts.service import any_account, create_account
-from workflows.organization.approvals import changes
-from workflows.organization.approvals.change_queries import find_changes, get_change
-from workflows.organization.models import PositionAppointment
-from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
-from workflows.organization.positions.appointments import appoint, end_appointment
-from workflows.organization.positions.capacities import capacities_of
-from workflows.organization.roles import UnitKind, group
-from workflows.organization.staffing.appointments import (
+from saanphaen.engine import SYSTEM, Actor
+from saanphaen.web.organization.accounts.commands import ResetSecondFactor
+from saanphaen.web.organization.accounts.credentials.password_hashing import Hasher
+from saanphaen.web.organization.accounts.models import Account, SecondFactor
+from saanphaen.web.organization.accounts.service import any_account, create_account
+from saanphaen.workflows.organization.approvals import changes
+from saanphaen.workflows.organization.approvals.change_queries import find_changes, get_change
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
+from saanphaen.workflows.organization.positions.appointments import appoint, end_appointment
+from saanphaen.workflows.organization.positions.capacities import capacities_of
+from saanphaen.workflows.organization.roles import UnitKind, group
+from saanphaen.workflows.organization.staffing.appointments import (
     AddMember,
     AppointmentCandidate,
 )
-from workflows.organization.structure.offices import add_office
+from saanphaen.workflows.organization.structure.offices import add_office
+from tests.support.organization.staffed_installation import PLANNERS, StaffedInstallation
+from tests.support.web import PASSWORD, Browser
 
 TODAY = dt.date(2026, 11, 24)
 HEAD, GOVERNOR, SECRETARY = "province_office_head@TH-52", "governor@TH-52", "province_committee@TH-52"

@@ -2,12 +2,12 @@
 
 import datetime as dt
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.organization.accounts.models import Account, Identity, SecondFactor
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.organization.positions.appointments import end_appointment, record_departure, register_person
 from tests.support.organization.staff_list_pages import GOOD, fields, send, workbook
 from tests.support.pages.edit_forms import OpenForm
-from web.organization.accounts.models import Account, Identity, SecondFactor
-from workflows.organization.models import PositionAppointment
-from workflows.organization.positions.appointments import end_appointment, record_departure, register_person
 
 PLANNERS = "province_strategy@TH-52"
 PEOPLE = "appoint order end member follow correct move leave return term go_on call_off closed factor identity slip"

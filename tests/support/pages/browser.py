@@ -17,7 +17,7 @@ from lxml import html
 from playwright.sync_api import Browser, Locator, Page, sync_playwright
 from werkzeug.serving import make_server
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
 from tests.support.environment.programs import skip_without
 from tests.support.speedups.sampling import IN_FULL
 from tests.support.system_packages import find_chromium

@@ -11,8 +11,8 @@ import re
 from collections import defaultdict
 from functools import cache
 
-from web.frontend import build
-from web.release.parts import SCRIPT_CHECKS
+from saanphaen.web.frontend import build
+from saanphaen.web.release.parts import SCRIPT_CHECKS
 
 _DECLARED = json.loads((build.HERE / "browsers.json").read_text("utf-8"))
 TARGETS = _DECLARED | {"safari_ios": _DECLARED["safari"], "chrome_android": _DECLARED["chrome"]}

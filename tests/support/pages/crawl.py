@@ -12,7 +12,7 @@ from urllib.parse import parse_qs, urlsplit
 
 from werkzeug.exceptions import HTTPException
 
-from engine.store import database
+from saanphaen.engine.store import database
 
 _LINK = re.compile(r'(?:href|hx-get)="(/[^"#]*)')
 _TOKEN = re.compile(r'name="csrf[-_]token" (?:content|value)="([^"]+)"')

@@ -6,7 +6,7 @@ import itertools
 
 from playwright.sync_api import Page
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
 from tests.support.pages.browser import sign_in
 
 RENAME = """([id, name]) => {

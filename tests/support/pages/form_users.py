@@ -9,10 +9,10 @@ from collections.abc import Mapping
 from lxml import html
 from werkzeug.datastructures import MultiDict
 
-from engine import Task
+from saanphaen.engine import Task
+from saanphaen.workflows.core.form_values import mapping, text
 from tests.support.product import Product
 from tests.support.web import Browser
-from workflows.core.form_values import mapping, text
 
 Answers = Mapping[str, object]
 Page = html.HtmlElement

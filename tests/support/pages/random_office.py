@@ -15,10 +15,10 @@ from urllib.parse import urljoin, urlsplit
 
 from werkzeug.exceptions import HTTPException
 
-from engine import EngineError
+from saanphaen.engine import EngineError
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import DomainError
 from tests.support.pages.offered_actions import FormFiller, OfferedPage
-from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
 
 # These errors name no field, although only the input causes them.
 INPUT_ERRORS = frozenset(

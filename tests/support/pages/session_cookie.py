@@ -2,7 +2,7 @@
 
 from urllib.parse import urljoin
 
-from web.core.http.cookies import COOKIE_NAME
+from saanphaen.web.core.http.cookies import COOKIE_NAME
 
 
 def open_as(page, office, login, url):

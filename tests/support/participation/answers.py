@@ -6,15 +6,15 @@ from dataclasses import replace
 from itertools import cycle
 from pathlib import Path
 
-from engine import ProcessEngine
+from saanphaen.engine import ProcessEngine
+from saanphaen.workflows.participation.opinions.process.legacy_answers_form import rows_to_answer, store_form_answers
+from saanphaen.workflows.participation.opinions.rounds import get_round
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.simulation.replay.opinion_answers import record_missing_effects
 from tests.support.participation.opinions import CHAPTER, uid_of
 from tests.support.plans.drafting import CYCLE, LAMPANG
 from tests.support.plans.writing import chapter, content_of
-from workflows.participation.opinions.process.legacy_answers_form import rows_to_answer, store_form_answers
-from workflows.participation.opinions.rounds import get_round
-from workflows.plans.content import commands
-from workflows.processes.definitions import bundle
-from workflows.simulation.replay.opinion_answers import record_missing_effects
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
 REPORT = f"/p/TH-52/{CYCLE}/1/report"

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from sqlalchemy import select
 
-from workflows.core.calendar import day_of
-from workflows.plans.models import Consultation, Document
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.plans.models import Consultation, Document
 
 
 def _open(uow, plan_key):

@@ -5,18 +5,18 @@ import io
 
 from pypdf import PdfReader
 
+from saanphaen.web.participation.committees.worker import PackMaker
+from saanphaen.workflows.participation.committees import agenda, meetings
+from saanphaen.workflows.participation.committees.models import AgendaItem, Meeting, Pack
+from saanphaen.workflows.participation.committees.pending_items import list_pending_items
+from saanphaen.workflows.participation.committees.process import CALL, MEETING
+from saanphaen.workflows.participation.committees.quorum_and_votes import Rules
+from saanphaen.workflows.participation.committees.resolutions import Attendance, record_attendance, resolve
+from saanphaen.workflows.participation.committees.seats import save_committee
+from saanphaen.workflows.simulation.replay.participation.committees import SEATS, plan_today
 from tests.support.budget.project_changes import ChangeOffice, change_at_committee
 from tests.support.files.pdf_text import bare
 from tests.support.plans.paper_records import ADOPTED
-from web.participation.committees.worker import PackMaker
-from workflows.participation.committees import agenda, meetings
-from workflows.participation.committees.models import AgendaItem, Meeting, Pack
-from workflows.participation.committees.pending_items import list_pending_items
-from workflows.participation.committees.process import CALL, MEETING
-from workflows.participation.committees.quorum_and_votes import Rules
-from workflows.participation.committees.resolutions import Attendance, record_attendance, resolve
-from workflows.participation.committees.seats import save_committee
-from workflows.simulation.replay.participation.committees import SEATS, plan_today
 
 SIX_SEATS = [(title, "") for title in SEATS[:6]]
 TODAY = meetings.Schedule(ADOPTED, dt.time(9), "ศาลากลางจังหวัด", "เรื่องเร่งด่วน")

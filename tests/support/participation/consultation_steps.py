@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import datetime as dt
 
-from engine import RepairAct, RepairStep
+from saanphaen.engine import RepairAct, RepairStep
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.participation.opinions.register import NewOpinion, add_opinions
+from saanphaen.workflows.participation.opinions.rounds import get_round
+from saanphaen.workflows.plans.states import OpinionChannel
 from tests.acceptance.story import LETTER, MEETING, Story
 from tests.support.participation.comment_period import wait_for_closing
 from tests.support.processes.protected_decisions import Station
 from tests.support.processes.skipped_steps import BOB
-from workflows.core.calendar import day_of
-from workflows.participation.opinions.register import NewOpinion, add_opinions
-from workflows.participation.opinions.rounds import get_round
-from workflows.plans.states import OpinionChannel
 
 UNIT = "TH-52"
 PLAN = f"FY2570-REV/{UNIT}"

@@ -5,17 +5,17 @@ from __future__ import annotations
 from contextlib import closing
 from itertools import cycle
 
+from saanphaen.workflows.participation.invitations.issuing import add_invitee
+from saanphaen.workflows.participation.invitations.links import link_code
+from saanphaen.workflows.participation.invitations.queries import list_invitees
+from saanphaen.workflows.participation.opinions.rounds import get_round, round_of
+from saanphaen.workflows.participation.stakeholders.commands import find_or_add
+from saanphaen.workflows.plans.models import Consultation
 from tests.support.participation.opinions import write_draft
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import WRITERS
 from tests.support.product import Product
 from tests.support.speedups.database_cache import fill_once
-from workflows.participation.invitations.issuing import add_invitee
-from workflows.participation.invitations.links import link_code
-from workflows.participation.invitations.queries import list_invitees
-from workflows.participation.opinions.rounds import get_round, round_of
-from workflows.participation.stakeholders.commands import find_or_add
-from workflows.plans.models import Consultation
 
 MEETING = "/participation/TH-52/invitations/1"
 EMAIL = "office@example.go.th"

@@ -5,19 +5,19 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 
-from engine import UnitOfWork
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.participation.opinions.answers import groups
+from saanphaen.workflows.participation.opinions.intake import public_submission
+from saanphaen.workflows.participation.opinions.register import NewOpinion, add_opinions
+from saanphaen.workflows.participation.opinions.rounds import Round, get_round
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Issue, Project
+from saanphaen.workflows.plans.content.objects.values import Money
+from saanphaen.workflows.plans.models import Opinion
+from saanphaen.workflows.plans.states import Disposition, OpinionChannel
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import WRITERS, add_content_object, chapter, content_of
 from tests.support.product import Product
 from tests.support.speedups.database_cache import fill_once
-from workflows.participation.opinions.answers import groups
-from workflows.participation.opinions.intake import public_submission
-from workflows.participation.opinions.register import NewOpinion, add_opinions
-from workflows.participation.opinions.rounds import Round, get_round
-from workflows.plans.content.objects.kinds import Activity, Issue, Project
-from workflows.plans.content.objects.values import Money
-from workflows.plans.models import Opinion
-from workflows.plans.states import Disposition, OpinionChannel
 
 ROUND = f"{LAMPANG}/1"
 CHAPTER = "สภาพทั่วไป"

@@ -5,12 +5,12 @@ from dataclasses import replace
 
 from lxml import html
 
-from workflows.core.calendar import day_of
-from workflows.participation.opinions.intake.rate_limits import SubmissionSource
-from workflows.participation.partnerships import commands, deliveries, offers
-from workflows.participation.partnerships.command_support import Proof
-from workflows.participation.partnerships.models import Offer
-from workflows.participation.partnerships.terms import AgreementTerms, Pledge
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.participation.opinions.intake.rate_limits import SubmissionSource
+from saanphaen.workflows.participation.partnerships import commands, deliveries, offers
+from saanphaen.workflows.participation.partnerships.command_support import Proof
+from saanphaen.workflows.participation.partnerships.models import Offer
+from saanphaen.workflows.participation.partnerships.terms import AgreementTerms, Pledge
 
 PARTNER = "บริษัท น้ำใจสมมติ จำกัด"
 

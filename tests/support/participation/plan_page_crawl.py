@@ -7,9 +7,9 @@ from collections.abc import Iterator
 from lxml import html
 from sqlalchemy import select
 
+from saanphaen.workflows.plans.models import PlanStep
 from tests.support.product import Product
 from tests.support.web import Browser
-from workflows.plans.models import PlanStep
 
 _LISTS = ("/tasks?tab=waiting", "/tasks?tab=done", "/notifications", "/plans", "/deadlines", "/deadlines/calendar")
 

@@ -6,9 +6,9 @@ from altcha import Challenge, solve_challenge
 from lxml import html
 from sqlalchemy import select
 
+from saanphaen.web.public.form_tokens import TicketIssuer
+from saanphaen.workflows.participation.opinions.rounds import get_round
 from tests.support.participation.opinions import ROUND
-from web.public.form_tokens import TicketIssuer
-from workflows.participation.opinions.rounds import get_round
 
 PAGES = "/p/TH-52/FY2571-NEW/1"
 SAY = f"{PAGES}/say"

@@ -1,12 +1,12 @@
 """Invented stakeholders, as register entries and as an office's list."""
 
+from saanphaen.workflows.imports.models import ImportKind
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.reading import read_table
+from saanphaen.workflows.imports.store import add_import
+from saanphaen.workflows.participation.stakeholders.classification import district_names
+from saanphaen.workflows.participation.stakeholders.imports import ListReader, locked_registers
 from tests.support.imports.list_files import workbook
-from workflows.imports.models import ImportKind
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.reading import read_table
-from workflows.imports.store import add_import
-from workflows.participation.stakeholders.classification import district_names
-from workflows.participation.stakeholders.imports import ListReader, locked_registers
 
 HEAD = ["ที่", "ชื่อหน่วยงาน/องค์กร", "อำเภอ", "ผู้ประสานงาน", "เบอร์โทร", "E-mail"]
 NAN_LIST = [

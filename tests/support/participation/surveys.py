@@ -8,16 +8,16 @@ import random
 from lxml import html
 from werkzeug.datastructures import MultiDict
 
-from workflows.imports.models import ImportKind
-from workflows.imports.store import add_import
-from workflows.participation.invitations.links import link_code
-from workflows.participation.stakeholders.queries import list_stakeholders
-from workflows.participation.surveys.imports.applying import read_file
-from workflows.participation.surveys.invitees import invite, invitees_of
-from workflows.participation.surveys.queries import get_survey
-from workflows.participation.surveys.questions import FIVE_LEVELS
-from workflows.participation.surveys.results import SurveyResults
-from workflows.simulation.replay.participation.surveys import add_survey
+from saanphaen.workflows.imports.models import ImportKind
+from saanphaen.workflows.imports.store import add_import
+from saanphaen.workflows.participation.invitations.links import link_code
+from saanphaen.workflows.participation.stakeholders.queries import list_stakeholders
+from saanphaen.workflows.participation.surveys.imports.applying import read_file
+from saanphaen.workflows.participation.surveys.invitees import invite, invitees_of
+from saanphaen.workflows.participation.surveys.queries import get_survey
+from saanphaen.workflows.participation.surveys.questions import FIVE_LEVELS
+from saanphaen.workflows.participation.surveys.results import SurveyResults
+from saanphaen.workflows.simulation.replay.participation.surveys import add_survey
 
 PROBLEMS = ("ถนน, สะพาน", "น้ำ (ประปา, บาดาล)", "รายได้ต่ำกว่า 3,000 บาท", "ขยะ")
 HEADINGS = (

@@ -8,12 +8,12 @@ from itertools import count
 
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.calendar import end_of
+from saanphaen.workflows.plans.models import Document, PlanStep
+from saanphaen.workflows.plans.states import StepState
+from saanphaen.workflows.plans.tracking.waiting_for import find_pending_steps
 from tests.acceptance.story import LETTER, Story
 from tests.integration.plans.conftest import NOW
-from workflows.core.calendar import end_of
-from workflows.plans.models import Document, PlanStep
-from workflows.plans.states import StepState
-from workflows.plans.tracking.waiting_for import find_pending_steps
 
 MEETINGS = ("regional_review", "policy_resolution", "cabinet_resolution")
 OVER_AT_ONCE = b"""<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" targetNamespace="x">

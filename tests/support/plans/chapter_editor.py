@@ -7,12 +7,12 @@ from dataclasses import dataclass
 
 from playwright.sync_api import Locator, Page, expect
 
+from saanphaen.workflows.core.richtext.blocks import Block
+from saanphaen.workflows.core.richtext.walk import cell_text
+from saanphaen.workflows.plans.content.objects.kinds import Section
 from tests.support.pages.browser import sign_in
 from tests.support.plans.writing import DESK, WRITERS, add_content_object, content_of, save
 from tests.support.product import Product
-from workflows.core.richtext.blocks import Block
-from workflows.core.richtext.walk import cell_text
-from workflows.plans.content.objects.kinds import Section
 
 _TRANSFER = """(editor, [flavours, bytes, isDrop]) => {
   const data = new DataTransfer();

@@ -10,18 +10,18 @@ from types import SimpleNamespace
 import orjson
 from openpyxl import load_workbook
 
+from saanphaen.web.plans.projects.importing.exports import as_sheets
+from saanphaen.workflows.core.spreadsheets import as_workbook
+from saanphaen.workflows.organization.structure.office_names import unique_office_key
+from saanphaen.workflows.plans.content.imports.preview import ListImportProposal, propose_list_import
+from saanphaen.workflows.plans.content.imports.reading import read_list
+from saanphaen.workflows.plans.content.imports.workbook import build_export_sheets
+from saanphaen.workflows.plans.content.objects import rows
+from saanphaen.workflows.plans.content.objects.codec import dumps, to_plain
+from saanphaen.workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
+from saanphaen.workflows.plans.content.objects.tree import Content
 from tests.benchmarks.workloads import content_plans as plans
 from tests.unit.plans.content.plans import FRAME, OFFICE
-from web.plans.projects.importing.exports import as_sheets
-from workflows.core.spreadsheets import as_workbook
-from workflows.organization.structure.office_names import unique_office_key
-from workflows.plans.content.imports.preview import ListImportProposal, propose_list_import
-from workflows.plans.content.imports.reading import read_list
-from workflows.plans.content.imports.workbook import build_export_sheets
-from workflows.plans.content.objects import rows
-from workflows.plans.content.objects.codec import dumps, to_plain
-from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
-from workflows.plans.content.objects.tree import Content
 
 AROUND = OfficeAndAreaMatcher("TH-52", {"TH-52": {unique_office_key(OFFICE, province="ลำปาง"): "TH-52-AGRI"}})
 MANUAL = Path(__file__).parents[3] / "docs/reference/exchange-format.md"

@@ -5,11 +5,11 @@ from dataclasses import replace
 from lxml import html
 from sqlalchemy import select
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.data.measures import description_of, edit_measure
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.plans.data_requests.selection import asked_offices, default_choice
 from tests.support.data.catalogue import current_numbers, record_values
-from workflows.data.measures import description_of, edit_measure
-from workflows.data.models import Measure
-from workflows.plans.data_requests.selection import asked_offices, default_choice
 
 UNIT = "TH-51"
 PLANNER = "province_strategy@TH-51"

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from engine import Task
+from saanphaen.engine import Task
 from tests.support.pages.form_users import FormUsers
 from tests.support.pages.page_text import text_of
 from tests.support.plans.reviewing_bodies import MEETING, ReviewStory, fields_of, story_after

@@ -10,16 +10,16 @@ from typing import Any, TypeVar
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Actor
+from saanphaen.engine import SYSTEM, Actor
+from saanphaen.workflows.data import decisions
+from saanphaen.workflows.plans.content import queries
+from saanphaen.workflows.plans.content.baselines import choices
+from saanphaen.workflows.plans.content.checks.blocking_rules import check_content_file
+from saanphaen.workflows.plans.content.checks.cited_baselines import baseline_updates
+from saanphaen.workflows.plans.editions.lifecycle import get_document, get_edition
+from saanphaen.workflows.plans.models import Document, Edition
 from tests.acceptance.story import Story
 from tests.support.data.catalogue import record_values
-from workflows.data import decisions
-from workflows.plans.content import queries
-from workflows.plans.content.baselines import choices
-from workflows.plans.content.checks.blocking_rules import check_content_file
-from workflows.plans.content.checks.cited_baselines import baseline_updates
-from workflows.plans.editions.lifecycle import get_document, get_edition
-from workflows.plans.models import Document, Edition
 
 LAMPANG = "TH-52"
 PLANNER = Actor("planner", "province_strategy@TH-52")

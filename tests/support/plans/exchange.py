@@ -9,11 +9,11 @@ import orjson
 from lxml import html
 from pypdf import PdfReader, PdfWriter
 
+from saanphaen.workflows.plans.content import queries
+from saanphaen.workflows.plans.paper_records.exchange.print_job import DATA_NAME, ExchangePrinter
+from saanphaen.workflows.plans.seals.statement import EmbeddedData, SealStatement
 from tests.support.plans.seals import give_key, seal_of, trust
 from tests.support.plans.writing import form_in
-from workflows.plans.content import queries
-from workflows.plans.paper_records.exchange.print_job import DATA_NAME, ExchangePrinter
-from workflows.plans.seals.statement import EmbeddedData, SealStatement
 
 
 def data_in(pdf):

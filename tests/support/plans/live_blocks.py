@@ -2,17 +2,17 @@
 
 from dataclasses import replace
 
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind
+from saanphaen.workflows.core.richtext.walk import cell_text
+from saanphaen.workflows.data.models import Measure, SeriesValue
+from saanphaen.workflows.data.releases.commands import release
+from saanphaen.workflows.data.releases.preview import default_terms
+from saanphaen.workflows.plans.content.baselines.catalogue import current_values
+from saanphaen.workflows.plans.content.live.building import build_live_query
+from saanphaen.workflows.plans.content.objects.citations import baseline_from
+from saanphaen.workflows.plans.content.objects.kinds import Indicator
+from saanphaen.workflows.plans.content.objects.values import MeasureLink
 from tests.support.data.catalogue import record_values
-from workflows.core.richtext.blocks import Block, BlockKind
-from workflows.core.richtext.walk import cell_text
-from workflows.data.models import Measure, SeriesValue
-from workflows.data.releases.commands import release
-from workflows.data.releases.preview import default_terms
-from workflows.plans.content.baselines.catalogue import current_values
-from workflows.plans.content.live.building import build_live_query
-from workflows.plans.content.objects.citations import baseline_from
-from workflows.plans.content.objects.kinds import Indicator
-from workflows.plans.content.objects.values import MeasureLink
 
 
 def live(query="trend", view="table", **parameters):

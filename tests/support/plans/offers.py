@@ -9,17 +9,17 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
+from saanphaen.workflows.plans.content import commands, queries
+from saanphaen.workflows.plans.content.models import Offer
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.objects.values import Money, Place
+from saanphaen.workflows.plans.documents import print_data
 from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.plan_pages import send, taken
 from tests.support.plans.writing import form_in
 from tests.support.product import Product
 from tests.support.web import Browser
-from workflows.plans.content import commands, queries
-from workflows.plans.content.models import Offer
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.values import Money, Place
-from workflows.plans.documents import print_data
 
 SEEKING = "//@data-seeking"
 CYCLE = "FY2571-NEW"

@@ -8,35 +8,35 @@ from contextlib import closing
 
 from sqlalchemy import select
 
-from engine import SYSTEM, Actor
+from saanphaen.engine import SYSTEM, Actor
+from saanphaen.web import create_app
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.display.people_directory import OrganizationDirectory
+from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
+from saanphaen.web.organization.accounts.service import create_account
+from saanphaen.workflows import install
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.organization.approvals import requests
+from saanphaen.workflows.organization.approvals.commands import Attachment
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.organization.positions.appointments import appoint, register_person
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.installation_scope import set_served_unit
+from saanphaen.workflows.organization.units import add_unit
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.handover.shown_content import editions_shown_by_task, serialise_shown_editions
+from saanphaen.workflows.plans.paper_records import before_adoption, wet_signatures
+from saanphaen.workflows.plans.paper_records.before_adoption import DoneStage, RecordEarlierWork
+from saanphaen.workflows.plans.paper_records.external_decisions import RecordDecisions, ReportedDecision
+from saanphaen.workflows.plans.paper_records.recording import Letter
+from saanphaen.workflows.plans.rules.steps import usual_calendar
+from saanphaen.workflows.plans.schedule.cycles import NewCycle
+from saanphaen.workflows.plans.states import CycleKind, FileRole
 from tests.acceptance.story import A_PDF
 from tests.support.clock import ManualClock
 from tests.support.speedups.database_cache import fill_once
 from tests.support.web import PASSWORD, new_browser
-from web import create_app
-from web.core.config.settings import Settings
-from web.core.display.people_directory import OrganizationDirectory
-from web.organization.accounts.credentials.password_hashing import hash_password
-from web.organization.accounts.service import create_account
-from workflows import install
-from workflows.core.files.store import DirectoryStore
-from workflows.organization.approvals import requests
-from workflows.organization.approvals.commands import Attachment
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.organization.positions.appointments import appoint, register_person
-from workflows.organization.roles import UnitKind
-from workflows.organization.structure.installation_scope import set_served_unit
-from workflows.organization.units import add_unit
-from workflows.plans import commands
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.handover.shown_content import editions_shown_by_task, serialise_shown_editions
-from workflows.plans.paper_records import before_adoption, wet_signatures
-from workflows.plans.paper_records.before_adoption import DoneStage, RecordEarlierWork
-from workflows.plans.paper_records.external_decisions import RecordDecisions, ReportedDecision
-from workflows.plans.paper_records.recording import Letter
-from workflows.plans.rules.steps import usual_calendar
-from workflows.plans.schedule.cycles import NewCycle
-from workflows.plans.states import CycleKind, FileRole
 
 ADOPTED = dt.date(2026, 11, 24)
 NAMES = {"admin": "นางวนิดา ดูแลดี", "planner": "นายสมชาย ใจดี", "secretary": "นางพิมพ์ใจ แสงทอง", "governor": "นายวิชัย คำปัน"}

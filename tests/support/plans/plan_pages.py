@@ -8,9 +8,9 @@ from collections.abc import Sequence
 from sqlalchemy import select
 from werkzeug.test import TestResponse
 
+from saanphaen.workflows.plans.models import PlanFile
 from tests.support.product import Product
 from tests.support.web import Browser
-from workflows.plans.models import PlanFile
 
 A_PDF = b"%PDF-1.7\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
 CYCLE = "FY2571-NEW"

@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 
+from saanphaen.workflows.notifications.messages import NotificationMessage, list_notifications, mark_read
 from tests.support.pages.inbox_rows import strip_markup
 from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import NESDC, Product
-from workflows.notifications.messages import NotificationMessage, list_notifications, mark_read
 
 PLANNERS = "province_strategy@TH-52"
 GOVERNOR = "governor@TH-52"

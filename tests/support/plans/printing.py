@@ -6,18 +6,18 @@ import datetime as dt
 from dataclasses import replace
 from pathlib import Path
 
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind, Run
+from saanphaen.workflows.core.richtext.grid import build_table
+from saanphaen.workflows.plans.content.checks.findings import list_open_findings
+from saanphaen.workflows.plans.content.objects import kinds
+from saanphaen.workflows.plans.content.objects.codec import dumps, to_plain
+from saanphaen.workflows.plans.content.objects.rows import file_of_items
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Money
+from saanphaen.workflows.plans.documents.rendering import pdf
+from saanphaen.workflows.plans.documents.rendering.filled_forms import Imprint
+from saanphaen.workflows.plans.documents.rendering.pdf import qr_code
 from tests.unit.plans.content.plans import plan
-from workflows.core.richtext.blocks import Block, BlockKind, Run
-from workflows.core.richtext.grid import build_table
-from workflows.plans.content.checks.findings import list_open_findings
-from workflows.plans.content.objects import kinds
-from workflows.plans.content.objects.codec import dumps, to_plain
-from workflows.plans.content.objects.rows import file_of_items
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Money
-from workflows.plans.documents.rendering import pdf
-from workflows.plans.documents.rendering.filled_forms import Imprint
-from workflows.plans.documents.rendering.pdf import qr_code
 
 DRAFT = Imprint(title="แผนพัฒนาจังหวัดลำปาง", unit="จังหวัดลำปาง", edition=2, day=dt.date(2026, 12, 26))
 SEALED = replace(DRAFT, code="ab12", address="https://plans.example/check/ab12")

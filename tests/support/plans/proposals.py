@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import datetime as dt
 
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.rows import load_plan_frame
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Money
-from workflows.plans.content.offers.answering import OfferReply, record_offer_answer
-from workflows.plans.content.offers.sending import propose_to_province
-from workflows.plans.content.storage.working_copy import derive_uid
-from workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.rows import load_plan_frame
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Money
+from saanphaen.workflows.plans.content.offers.answering import OfferReply, record_offer_answer
+from saanphaen.workflows.plans.content.offers.sending import propose_to_province
+from saanphaen.workflows.plans.content.storage.working_copy import derive_uid
+from saanphaen.workflows.plans.editions.lifecycle import get_document
 
 
 def propose_for_office(uow, plan_key, office, names, baht=1_000):

@@ -1,10 +1,10 @@
 """Releases a plan's books and pictures for the public, as its planner does."""
 
+from saanphaen.workflows.plans.content.publication import decisions
+from saanphaen.workflows.plans.content.publication.queries import reviewable_files
+from saanphaen.workflows.plans.content.publication.worker import PublicationChecker
+from saanphaen.workflows.plans.editions.lifecycle import get_document, planner_group_of
 from tests.support.files.images import store_of
-from workflows.plans.content.publication import decisions
-from workflows.plans.content.publication.queries import reviewable_files
-from workflows.plans.content.publication.worker import PublicationChecker
-from workflows.plans.editions.lifecycle import get_document, planner_group_of
 
 
 def release_files(product, plan_key):

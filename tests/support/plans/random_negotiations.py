@@ -11,29 +11,29 @@ from dataclasses import replace
 
 from sqlalchemy import select
 
-from engine import NotAuthorized, sqlite3
+from saanphaen.engine import NotAuthorized, sqlite3
+from saanphaen.workflows.budget.action_plans.proposals.copy_projects import list_candidate_projects
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.offices import add_office
+from saanphaen.workflows.plans.content.models import Offer, ProposalTask
+from saanphaen.workflows.plans.content.objects.funders import Funder, totals_by_funder
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Money
+from saanphaen.workflows.plans.content.offers.answering import OfferReply, record_offer_answer
+from saanphaen.workflows.plans.content.offers.events import Disagreement, Scope, Side
+from saanphaen.workflows.plans.content.offers.follow_up import acknowledge
+from saanphaen.workflows.plans.content.offers.marking import mark_funder
+from saanphaen.workflows.plans.content.offers.queries import offered_content
+from saanphaen.workflows.plans.content.offers.record import load_proposals
+from saanphaen.workflows.plans.content.offers.sending import changed_since_offered, offer_projects, withdraw
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
+from saanphaen.workflows.plans.editions.lifecycle import get_document
 from tests.support.plans.paper_records import ADOPTED, LoneOffice
 from tests.support.plans.proposals import propose_for_office
 from tests.support.random_actions import draw_actions, play_or_shrink
-from workflows.budget.action_plans.proposals.copy_projects import list_candidate_projects
-from workflows.core.errors import DomainError
-from workflows.organization.roles import UnitKind
-from workflows.organization.structure.offices import add_office
-from workflows.plans.content.models import Offer, ProposalTask
-from workflows.plans.content.objects.funders import Funder, totals_by_funder
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Money
-from workflows.plans.content.offers.answering import OfferReply, record_offer_answer
-from workflows.plans.content.offers.events import Disagreement, Scope, Side
-from workflows.plans.content.offers.follow_up import acknowledge
-from workflows.plans.content.offers.marking import mark_funder
-from workflows.plans.content.offers.queries import offered_content
-from workflows.plans.content.offers.record import load_proposals
-from workflows.plans.content.offers.sending import changed_since_offered, offer_projects, withdraw
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.working_copy import edit_working_copy
-from workflows.plans.editions.lifecycle import get_document
 
 HISTORY_LENGTH = 25
 PROVINCE = "TH-52"

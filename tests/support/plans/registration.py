@@ -8,10 +8,10 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.simulation.replay.player import sample_pdf
 from tests.support.imports.list_files import csv_text, workbook
-from workflows.core.errors import DomainError
-from workflows.plans.models import Document
-from workflows.simulation.replay.player import sample_pdf
 
 LETTER = "นร 1112/ว 2244"
 PLANNER = "province_strategy@TH-52"

@@ -13,14 +13,14 @@ from lxml import html
 from typing_extensions import override
 from werkzeug.test import TestResponse
 
-from engine import Actor, Task
+from saanphaen.engine import Actor, Task
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.schedule.cycles import NewCycle
+from saanphaen.workflows.plans.states import CycleKind
 from tests.acceptance.story import UNITS, Story
 from tests.support.product import NESDC, Product
 from tests.support.speedups.database_cache import fill_once
 from tests.support.web import Browser
-from workflows.plans import commands
-from workflows.plans.schedule.cycles import NewCycle
-from workflows.plans.states import CycleKind
 
 MEETING = {
     "v:meeting_no": "3/2569",

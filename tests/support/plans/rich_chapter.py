@@ -5,9 +5,9 @@ from __future__ import annotations
 from decimal import Decimal
 from typing import Any
 
-from workflows.core.charts.specs import Bar, BarChart, to_json
-from workflows.core.richtext.blocks import Align, Block, BlockKind, Image, Live, NumberFormat, Run
-from workflows.core.richtext.grid import build_cell, build_table
+from saanphaen.workflows.core.charts.specs import Bar, BarChart, to_json
+from saanphaen.workflows.core.richtext.blocks import Align, Block, BlockKind, Image, Live, NumberFormat, Run
+from saanphaen.workflows.core.richtext.grid import build_cell, build_table
 
 MAP = Image(sha256="ab" * 32, pixel_width=800, pixel_height=600, width=60, alt="แผนที่แสดงเขต 13 อำเภอ")
 

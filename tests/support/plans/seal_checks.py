@@ -16,11 +16,11 @@ from pyhanko.sign.timestamps import DummyTimeStamper
 from pyhanko.sign.validation import DocumentSecurityStore
 from sqlalchemy import select
 
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.plans.seals import pades
+from saanphaen.workflows.plans.seals.office_key import OfficeKey
 from tests.support.product import Product
 from tests.web.plans.seals.conftest import NOW
-from workflows.notifications.models import Notification
-from workflows.plans.seals import pades
-from workflows.plans.seals.office_key import OfficeKey
 
 
 def countersigned(pdf, box=None):

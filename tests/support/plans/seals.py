@@ -7,14 +7,14 @@ import io
 
 from pypdf import PdfWriter
 
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.web.plans.seals.office_seal import office_seal
+from saanphaen.workflows.plans.seals.certificates import certificate_row
+from saanphaen.workflows.plans.seals.office_key import OfficeKey
+from saanphaen.workflows.plans.seals.register import add_certificate, withdraw_certificate
+from saanphaen.workflows.plans.seals.sealing import OfficeSeal
 from tests.support.plans.drafting import LAMPANG
 from tests.support.product import Product
-from web.core.composition import EXTENSION
-from web.plans.seals.office_seal import office_seal
-from workflows.plans.seals.certificates import certificate_row
-from workflows.plans.seals.office_key import OfficeKey
-from workflows.plans.seals.register import add_certificate, withdraw_certificate
-from workflows.plans.seals.sealing import OfficeSeal
 
 
 def seal_of(product: Product) -> OfficeSeal:

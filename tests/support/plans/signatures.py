@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from sqlalchemy import select
 
+from saanphaen.workflows.plans.models import PlanFile
 from tests.acceptance.story import MEETING
 from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.plans.signing_files import add
-from workflows.plans.models import PlanFile
 
 LAMPANG = "TH-52"
 

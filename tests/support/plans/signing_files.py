@@ -10,13 +10,13 @@ import pytest
 from sqlalchemy import select
 from werkzeug.test import TestResponse
 
-from engine import Task
+from saanphaen.engine import Task
+from saanphaen.workflows.plans.models import PlanFile
 from tests.acceptance.story import MEETING
 from tests.support.organization.demo_people import AUDITOR
 from tests.support.pages.page_text import words_at
 from tests.support.plans.plan_pages import A_PDF
 from tests.support.plans.reviewing_bodies import ReviewStory, fields_of, story_after
-from workflows.plans.models import PlanFile
 
 TEAM = "central_team@TH"
 LAST = "//section[@aria-labelledby='decisions-title']/ol/li[last()]"

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from engine import SYSTEM, UnitOfWork
-from workflows.plans.content.objects.kinds import Body
-from workflows.plans.content.objects.rows import file_of_items, load_plan_frame
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.projects.project_index import index_once
-from workflows.plans.content.storage.sealing import store_sealed, update_draft_content_file
-from workflows.plans.editions.lifecycle import add_edition, get_document, last_edition
-from workflows.plans.states import EditionState
+from saanphaen.engine import SYSTEM, UnitOfWork
+from saanphaen.workflows.plans.content.objects.kinds import Body
+from saanphaen.workflows.plans.content.objects.rows import file_of_items, load_plan_frame
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.projects.project_index import index_once
+from saanphaen.workflows.plans.content.storage.sealing import store_sealed, update_draft_content_file
+from saanphaen.workflows.plans.editions.lifecycle import add_edition, get_document, last_edition
+from saanphaen.workflows.plans.states import EditionState
 
 
 def submit_content(uow: UnitOfWork, plan_key: str, items: Iterable[Item[Body]]) -> None:

@@ -2,21 +2,21 @@
 
 from __future__ import annotations
 
+from saanphaen.web.plans.projects.importing.store import dump_text, load_text
+from saanphaen.workflows.core.richtext.blocks import Block, Run
+from saanphaen.workflows.plans.content.document_reader.reader import read_text
+from saanphaen.workflows.plans.content.imports.chapters import TextImportChoices, TextProposal, propose_text
+from saanphaen.workflows.plans.content.imports.paragraphs import text_of
+from saanphaen.workflows.plans.content.objects.kinds import Section
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.documents.forms import lay_out_book
+from saanphaen.workflows.plans.documents.plan_book.word import as_word_book
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
 from tests.support.files.word_files import document, p, table
 from tests.support.imports.list_files import rewritten
 from tests.support.plans.printing import ODD, SEALED, as_file, blocks
 from tests.support.plans.word_chapter import NUMBERING, map_png, picture
 from tests.unit.plans.content.plans import FRAME, plan
-from web.plans.projects.importing.store import dump_text, load_text
-from workflows.core.richtext.blocks import Block, Run
-from workflows.plans.content.document_reader.reader import read_text
-from workflows.plans.content.imports.chapters import TextImportChoices, TextProposal, propose_text
-from workflows.plans.content.imports.paragraphs import text_of
-from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.documents.forms import lay_out_book
-from workflows.plans.documents.plan_book.word import as_word_book
-from workflows.plans.documents.rendering.style import DocumentStyle
 
 TITLE = p("บท", style=1)
 MAP = {"map.png": map_png()}

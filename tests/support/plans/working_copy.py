@@ -5,6 +5,15 @@ from __future__ import annotations
 from dataclasses import replace
 from decimal import Decimal
 
+from saanphaen.workflows.core.richtext.blocks import Run
+from saanphaen.workflows.core.richtext.walk import map_blocks, run_text
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Indicator, Issue, Project, Target
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Baseline, Kind, Link, Money, Place, YearValue
+from saanphaen.workflows.plans.content.storage.sealing import editions_with_content
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
+from saanphaen.workflows.plans.editions.lifecycle import get_document
 from tests.acceptance.story import LETTER
 from tests.support.files.images import stored
 from tests.support.pages.page_text import fetch_texts
@@ -15,15 +24,6 @@ from tests.support.plans.writing import WRITERS, content_of
 from tests.support.processes.skipped_steps import BASIS, skip_step
 from tests.support.product import Product
 from tests.support.web import Browser
-from workflows.core.richtext.blocks import Run
-from workflows.core.richtext.walk import map_blocks, run_text
-from workflows.plans.content import commands
-from workflows.plans.content.objects.kinds import Activity, Indicator, Issue, Project, Target
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Baseline, Kind, Link, Money, Place, YearValue
-from workflows.plans.content.storage.sealing import editions_with_content
-from workflows.plans.content.storage.working_copy import edit_working_copy
-from workflows.plans.editions.lifecycle import get_document
 
 WRITER = "province_strategy@TH-52"
 FINDINGS = f"{LAMPANG}/findings"

@@ -8,13 +8,13 @@ from lxml import html
 from playwright.sync_api import Page, expect
 from werkzeug.test import TestResponse
 
+from saanphaen.workflows.plans.content import commands, queries
+from saanphaen.workflows.plans.content.objects.kinds import Body, Section
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.objects.values import Block, Run
 from tests.support.plans.drafting import LAMPANG
 from tests.support.product import Product
 from tests.support.web import Browser
-from workflows.plans.content import commands, queries
-from workflows.plans.content.objects.kinds import Body, Section
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.values import Block, Run
 
 WRITERS = "province_strategy@TH-52"
 DESK = f"/plans/{LAMPANG}/content"

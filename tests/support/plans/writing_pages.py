@@ -8,6 +8,11 @@ from decimal import Decimal
 from lxml import html
 from sqlalchemy import select
 
+from saanphaen.workflows.plans.content import queries
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import YearValue
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
+from saanphaen.workflows.plans.models import PlanFile
 from tests.support.data.catalogue import record_values
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.plans.drafting import LAMPANG as PLAN
@@ -15,11 +20,6 @@ from tests.support.plans.plan_pages import LAMPANG
 from tests.support.plans.writing import DESK, WRITERS
 from tests.support.product import Product
 from tests.support.web import Browser
-from workflows.plans.content import queries
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import YearValue
-from workflows.plans.content.storage.working_copy import edit_working_copy
-from workflows.plans.models import PlanFile
 
 PAGE = f"{LAMPANG}/projects/p"
 AGRI = "agency@TH-52-AGRI"

@@ -4,14 +4,14 @@ import json
 
 from lxml import html
 
+from saanphaen.web import create_app
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.display.people_directory import OrganizationDirectory
+from saanphaen.web.organization.accounts import service
+from saanphaen.workflows.processes.decision_tasks import SHIPPED_DECISIONS
+from saanphaen.workflows.processes.deploy_rules.outcomes import fields_of
 from tests.support.processes.diagram_edits import APPROVAL
 from tests.support.web import new_browser
-from web import create_app
-from web.core.config.settings import Settings
-from web.core.display.people_directory import OrganizationDirectory
-from web.organization.accounts import service
-from workflows.processes.decision_tasks import SHIPPED_DECISIONS
-from workflows.processes.deploy_rules.outcomes import fields_of
 
 # One position has a task for each member province, so an earlier answer might be about another province.
 _SAME_POSITION_FOR_EACH_ITEM = ("cluster-plan", "record_member_input")

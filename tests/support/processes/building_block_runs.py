@@ -7,7 +7,7 @@ from collections.abc import Mapping
 
 from sqlalchemy.orm import Session
 
-from engine import DiagramSteps, ElementKind, InstanceState, Ports, Rehearsal
+from saanphaen.engine import DiagramSteps, ElementKind, InstanceState, Ports, Rehearsal
 
 EVERYTHING = {"units": ["province_strategy", "deputy_governor"], "question": "ข้อมูลปี 2570", "comment": "เพราะ"}
 

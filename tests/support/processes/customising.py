@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 
-from engine import Actor, DiagramSteps, with_layout
+from saanphaen.engine import Actor, DiagramSteps, with_layout
 from tests.support.engine.bpmn import process
 from tests.support.processes.statutory_step import FIRST, SECOND
 from tests.support.web import GOVERNOR
@@ -23,7 +23,7 @@ def plan(*, fields=("title",), **days):
 
 def ship(monkeypatch, files):
     """Make these files the only shipped process."""
-    monkeypatch.setattr("workflows.processes.shipped.commands._shipped_releases", lambda: [("plan", files)])
+    monkeypatch.setattr("saanphaen.workflows.processes.shipped.commands._shipped_releases", lambda: [("plan", files)])
 
 
 def in_force(engine, key="plan"):
@@ -60,4 +60,4 @@ def with_renamed_task(files, key, name):
 
 def without_contracts(monkeypatch):
     """Let shipped processes be deployed with any steps, as the releases before the contracts did."""
-    monkeypatch.setattr("workflows.processes.deploy_rules.declared_steps.breaches", lambda _paths: ())
+    monkeypatch.setattr("saanphaen.workflows.processes.deploy_rules.declared_steps.breaches", lambda _paths: ())

@@ -8,13 +8,19 @@ from functools import lru_cache
 from pathlib import Path
 from unittest.mock import patch
 
-from engine import ChangeRefused, DiagramSteps, ElementKind, Severity
-from workflows.organization.roles import UnitKind
-from workflows.processes.contracts import shipped_process
-from workflows.processes.definitions import bundle
-from workflows.processes.deploy_rules.declared_steps import DeclaredSteps
-from workflows.processes.step_edits import NewStep, SelectedStep, group_templates_by_level, insert_step, remove_step
-from workflows.processes.step_edits.assignees import candidate_group_for_role
+from saanphaen.engine import ChangeRefused, DiagramSteps, ElementKind, Severity
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.processes.contracts import shipped_process
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.deploy_rules.declared_steps import DeclaredSteps
+from saanphaen.workflows.processes.step_edits import (
+    NewStep,
+    SelectedStep,
+    group_templates_by_level,
+    insert_step,
+    remove_step,
+)
+from saanphaen.workflows.processes.step_edits.assignees import candidate_group_for_role
 
 REFUSED = Path(__file__).parents[2] / "fixtures" / "refused_edits"
 KINDS = ("remove", "approve_before", "approve_after", "skip", "swap", "role")

@@ -8,13 +8,13 @@ import re
 from lxml import html
 from werkzeug.test import TestResponse
 
-from engine import ProcessEngine
+from saanphaen.engine import ProcessEngine
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.step_edits import NewStep, insert_step
 from tests.acceptance.story import MEETING
 from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.plans.signing_files import LAMPANG, add
 from tests.support.web import PLANNERS, Browser
-from workflows.processes.definitions import bundle
-from workflows.processes.step_edits import NewStep, insert_step
 
 UNLAWFUL = "ไม่ชอบด้วยกฎหมาย"
 ADMIN = "system_admin@TH"

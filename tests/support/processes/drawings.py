@@ -7,10 +7,10 @@ from itertools import combinations, pairwise
 
 from lxml import etree
 
-from engine.bpmn.layout.board import Board
-from engine.bpmn.layout.drawing import DiagramShape
-from engine.bpmn.layout.drawn import PLANE, DiagramPlane
-from engine.bpmn.layout.routes import segment_crosses_shape
+from saanphaen.engine.bpmn.layout.board import Board
+from saanphaen.engine.bpmn.layout.drawing import DiagramShape
+from saanphaen.engine.bpmn.layout.drawn import PLANE, DiagramPlane
+from saanphaen.engine.bpmn.layout.routes import segment_crosses_shape
 
 
 def board_of(content: bytes) -> Board:

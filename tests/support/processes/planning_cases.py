@@ -11,7 +11,33 @@ from dataclasses import dataclass, field
 
 from sqlalchemy import select, update
 
-from engine import SYSTEM, Actor
+from saanphaen.engine import SYSTEM, Actor
+from saanphaen.workflows import install
+from saanphaen.workflows.budget.action_plans.process.opening import add_to_cycle, open_action_plans
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.organization.approvals import requests
+from saanphaen.workflows.organization.approvals.commands import Attachment
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.organization.positions.appointments import appoint, register_person
+from saanphaen.workflows.organization.roles import ADMIN, UnitKind
+from saanphaen.workflows.organization.structure.installation_scope import set_served_unit
+from saanphaen.workflows.organization.units import add_unit
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.documents.models import Printing, PrintState
+from saanphaen.workflows.plans.editions.lifecycle import (
+    committee_of,
+    get_document,
+    latest_edition_status,
+    planner_group_of,
+)
+from saanphaen.workflows.plans.paper_records.external_decisions import RecordDecisions, ReportedDecision
+from saanphaen.workflows.plans.paper_records.recording import Letter
+from saanphaen.workflows.plans.process.join_open_cycle import proposed_dates
+from saanphaen.workflows.plans.rules.steps import usual_calendar
+from saanphaen.workflows.plans.schedule.cycles import NewCycle, get_cycle
+from saanphaen.workflows.plans.states import CycleKind, FileRole
 from tests.acceptance.story import A_PDF
 from tests.support.budget.action_plans import ENVELOPE, add_project
 from tests.support.clock import ManualClock
@@ -19,27 +45,6 @@ from tests.support.participation.answers import answer_all, with_effects
 from tests.support.participation.comment_period import wait_for_closing
 from tests.support.processes.diagram_edits import APPROVAL
 from tests.support.speedups.database_cache import fill_once
-from workflows import install
-from workflows.budget.action_plans.process.opening import add_to_cycle, open_action_plans
-from workflows.core.calendar import day_of
-from workflows.core.files.store import DirectoryStore
-from workflows.organization.approvals import requests
-from workflows.organization.approvals.commands import Attachment
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.organization.models import Person
-from workflows.organization.positions.appointments import appoint, register_person
-from workflows.organization.roles import ADMIN, UnitKind
-from workflows.organization.structure.installation_scope import set_served_unit
-from workflows.organization.units import add_unit
-from workflows.plans import commands
-from workflows.plans.documents.models import Printing, PrintState
-from workflows.plans.editions.lifecycle import committee_of, get_document, latest_edition_status, planner_group_of
-from workflows.plans.paper_records.external_decisions import RecordDecisions, ReportedDecision
-from workflows.plans.paper_records.recording import Letter
-from workflows.plans.process.join_open_cycle import proposed_dates
-from workflows.plans.rules.steps import usual_calendar
-from workflows.plans.schedule.cycles import NewCycle, get_cycle
-from workflows.plans.states import CycleKind, FileRole
 
 PROVINCE = "TH-55"
 NEIGHBOUR = "TH-54"

@@ -8,13 +8,13 @@ from dataclasses import dataclass, field
 
 from sqlalchemy import func, select
 
-from engine import EngineError, Instance, Process, RepairPlan, RepairStep, TimeChoice, Token, UnitOfWork
+from saanphaen.engine import EngineError, Instance, Process, RepairPlan, RepairStep, TimeChoice, Token, UnitOfWork
+from saanphaen.workflows.plans.models import Consultation, Decision, Document
+from saanphaen.workflows.plans.signing.decision_steps import ReservedDecisionSteps
+from saanphaen.workflows.plans.states import DocumentState
+from saanphaen.workflows.processes.deploy_rules.required_steps import legally_protected_steps
 from tests.acceptance.story import Story
 from tests.support.processes.skipped_steps import ANN, BOB, NO_QUORUM
-from workflows.plans.models import Consultation, Decision, Document
-from workflows.plans.signing.decision_steps import ReservedDecisionSteps
-from workflows.plans.states import DocumentState
-from workflows.processes.deploy_rules.required_steps import legally_protected_steps
 
 BODIES = ReservedDecisionSteps(legally_protected_steps)
 SHIPPED = ("planning-cycle", "provincial-plan", "cluster-plan", "consultation", "national-review")

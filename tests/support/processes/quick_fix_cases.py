@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from html import escape
 from typing import Any
 
-from engine import with_layout
+from saanphaen.engine import with_layout
 from tests.support.engine.bpmn_xml import FOR_CAMUNDA_8, bpmn_file, flow, line
 from tests.support.processes.invalid_diagrams import (
     CASES,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from lxml import html
 
-from engine import Actor, RepairAct, RepairPlan, RepairStep
+from saanphaen.engine import Actor, RepairAct, RepairPlan, RepairStep
 from tests.acceptance.story import Story
 from tests.support.pages.page_text import words
 from tests.support.participation.comment_period import assume_meeting_day_over

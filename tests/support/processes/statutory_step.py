@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from engine import with_layout
+from saanphaen.engine import with_layout
 from tests.support.engine.bpmn import process
 from tests.support.web import DECIDE_FORM, GOVERNOR
 

@@ -2,7 +2,7 @@
 
 from unittest.mock import patch
 
-from engine.interpreter.assignment import Assignment
+from saanphaen.engine.interpreter.assignment import Assignment
 
 
 def as_earlier_releases():

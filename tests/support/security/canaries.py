@@ -7,17 +7,17 @@ from typing import Final
 
 from sqlalchemy import select
 
-from engine import SYSTEM, Actor
+from saanphaen.engine import SYSTEM, Actor
+from saanphaen.workflows.organization.bodies import DecisionBody
+from saanphaen.workflows.organization.positions.appointments import appoint, register_person
+from saanphaen.workflows.organization.positions.capacities import holders_of
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.editions import files
+from saanphaen.workflows.plans.handover import file_copies
+from saanphaen.workflows.plans.models import Cycle, Document, Observation, PlanStep
+from saanphaen.workflows.plans.states import FileRole, ObservationState, StepState
+from saanphaen.workflows.processes.tasks.drafts import save_draft
 from tests.support.security.permissions import CYCLE, PDF, PermissionSite
-from workflows.organization.bodies import DecisionBody
-from workflows.organization.positions.appointments import appoint, register_person
-from workflows.organization.positions.capacities import holders_of
-from workflows.plans import commands
-from workflows.plans.editions import files
-from workflows.plans.handover import file_copies
-from workflows.plans.models import Cycle, Document, Observation, PlanStep
-from workflows.plans.states import FileRole, ObservationState, StepState
-from workflows.processes.tasks.drafts import save_draft
 
 CANARIES: Final = {"TH-52": "ขมิ้นน้อย", "TH-51": "กระจาบทอง", "TH-57": "เงือกกรามช้าง", "TH-81": "แร้งพญา"}
 """The markers of Lampang and of a province in the same cluster, the same region and another region."""

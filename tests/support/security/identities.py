@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.organization.roles import ROLES, UnitKind, group
+from saanphaen.workflows.organization.roles import ROLES, UnitKind, group
 
 HOME: Final = {
     UnitKind.NATION: "TH",

@@ -9,7 +9,70 @@ from pathlib import Path
 from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Actor, RepairAct, RepairPlan, RepairStep, Task
+from saanphaen.engine import SYSTEM, Actor, RepairAct, RepairPlan, RepairStep, Task
+from saanphaen.web.notifications.calendar_feeds import FEED, lookup_hash
+from saanphaen.web.organization.accounts import service
+from saanphaen.web.organization.accounts.models import WebSession
+from saanphaen.web.organization.staffing.staff_import.store import dump_staff
+from saanphaen.workflows.administration.service_accounts.commands import AddServiceAccount, add_as_operator
+from saanphaen.workflows.budget.action_plans.ministries.objections import AddAgencyPlan
+from saanphaen.workflows.budget.action_plans.process.opening import open_action_plans
+from saanphaen.workflows.budget.contracts.commands import record_contract
+from saanphaen.workflows.budget.ledger.contracts.values import ShareKey, Terms
+from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress
+from saanphaen.workflows.core.personal_data.documents import DocumentCheck
+from saanphaen.workflows.data.releases.commands import release
+from saanphaen.workflows.data.releases.description import ReleaseTerms
+from saanphaen.workflows.data.subscriptions.commands import subscribe
+from saanphaen.workflows.deadlines.conversation.commands import add_comment
+from saanphaen.workflows.deadlines.conversation.models import CaseFile
+from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.workflows.imports.models import ImportKind
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.store import ParsedFile, add_import
+from saanphaen.workflows.install import units_for_cycle
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.notifications.models import Delivery, Notification
+from saanphaen.workflows.notifications.preference_commands import add_address
+from saanphaen.workflows.organization.approvals import changes
+from saanphaen.workflows.organization.approvals.commands import Attachment
+from saanphaen.workflows.organization.approvals.requests import submit
+from saanphaen.workflows.organization.bodies import DecisionBody
+from saanphaen.workflows.organization.models import Absence, PositionAppointment
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
+from saanphaen.workflows.organization.positions.appointments import appoint, end_appointment, register_person
+from saanphaen.workflows.organization.roles import IN_PROVINCES, ROLES, group
+from saanphaen.workflows.organization.safeguards.two_person_rule import save_rule
+from saanphaen.workflows.organization.staff_import.reader import StaffLine, StaffList
+from saanphaen.workflows.organization.units import add_unit
+from saanphaen.workflows.participation.opinions.intake import receipts
+from saanphaen.workflows.plans.content.objects.annual_values import Evidence, Request
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.rows import file_from_rows, load_plan_frame
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.publication.searches import record_search
+from saanphaen.workflows.plans.content.storage import sealing
+from saanphaen.workflows.plans.content.storage.image_uses import inherit_uses
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
+from saanphaen.workflows.plans.data_requests import selection
+from saanphaen.workflows.plans.editions import files, lifecycle
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.editions.required_files import STEPS_WITH_FILE_RULES, Demand
+from saanphaen.workflows.plans.handover import file_copies
+from saanphaen.workflows.plans.models import (
+    Consultation,
+    DataReturn,
+    Document,
+    Observation,
+    Opinion,
+    OpinionGroup,
+    ReturnFile,
+)
+from saanphaen.workflows.plans.paper_records.before_adoption import DoneStage, RecordEarlierWork
+from saanphaen.workflows.plans.process.step_rule_commands import ChangeRequiredFiles, RuleChange
+from saanphaen.workflows.plans.states import DocumentState, EditionState, FileRole, ObservationState
+from saanphaen.workflows.processes.repairs import ask_for_repair
 from tests.support.budget.budget_files import previewed_bill
 from tests.support.budget.ledger import funded_year
 from tests.support.budget.progress_files import previewed_sheet
@@ -39,61 +102,6 @@ from tests.support.security.permissions import (
     PDF,
     PermissionSite,
 )
-from web.notifications.calendar_feeds import FEED, lookup_hash
-from web.organization.accounts import service
-from web.organization.accounts.models import WebSession
-from web.organization.staffing.staff_import.store import dump_staff
-from workflows.administration.service_accounts.commands import AddServiceAccount, add_as_operator
-from workflows.budget.action_plans.ministries.objections import AddAgencyPlan
-from workflows.budget.action_plans.process.opening import open_action_plans
-from workflows.budget.contracts.commands import record_contract
-from workflows.budget.ledger.contracts.values import ShareKey, Terms
-from workflows.budget.monitoring.releases.commands import publish_year_progress
-from workflows.core.personal_data.documents import DocumentCheck
-from workflows.data.releases.commands import release
-from workflows.data.releases.description import ReleaseTerms
-from workflows.data.subscriptions.commands import subscribe
-from workflows.deadlines.conversation.commands import add_comment
-from workflows.deadlines.conversation.models import CaseFile
-from workflows.deadlines.due_dates.models import TaskDeadline
-from workflows.imports.models import ImportKind
-from workflows.imports.readers.findings import RowLocation
-from workflows.imports.store import ParsedFile, add_import
-from workflows.install import units_for_cycle
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.notifications.models import Delivery, Notification
-from workflows.notifications.preference_commands import add_address
-from workflows.organization.approvals import changes
-from workflows.organization.approvals.commands import Attachment
-from workflows.organization.approvals.requests import submit
-from workflows.organization.bodies import DecisionBody
-from workflows.organization.models import Absence, PositionAppointment
-from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
-from workflows.organization.positions.appointments import appoint, end_appointment, register_person
-from workflows.organization.roles import IN_PROVINCES, ROLES, group
-from workflows.organization.safeguards.two_person_rule import save_rule
-from workflows.organization.staff_import.reader import StaffLine, StaffList
-from workflows.organization.units import add_unit
-from workflows.participation.opinions.intake import receipts
-from workflows.plans.content.objects.annual_values import Evidence, Request
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.rows import file_from_rows, load_plan_frame
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.publication.searches import record_search
-from workflows.plans.content.storage import sealing
-from workflows.plans.content.storage.image_uses import inherit_uses
-from workflows.plans.content.storage.working_copy import edit_working_copy
-from workflows.plans.data_requests import selection
-from workflows.plans.editions import files, lifecycle
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.editions.required_files import STEPS_WITH_FILE_RULES, Demand
-from workflows.plans.handover import file_copies
-from workflows.plans.models import Consultation, DataReturn, Document, Observation, Opinion, OpinionGroup, ReturnFile
-from workflows.plans.paper_records.before_adoption import DoneStage, RecordEarlierWork
-from workflows.plans.process.step_rule_commands import ChangeRequiredFiles, RuleChange
-from workflows.plans.states import DocumentState, EditionState, FileRole, ObservationState
-from workflows.processes.repairs import ask_for_repair
 
 
 def build_permission_site(path: Path, folder: Path) -> PermissionSite:

@@ -7,7 +7,9 @@ import io
 from collections.abc import Iterator, Mapping
 from typing import Any, Final
 
-from engine import new_decision
+from saanphaen.engine import new_decision
+from saanphaen.web.core.record_forms.versions import digest
+from saanphaen.workflows.plans.content.commands import version_digest
 from tests.support.files.images import picture
 from tests.support.security.identities import Identity, person_of
 from tests.support.security.permissions import (
@@ -23,8 +25,6 @@ from tests.support.security.permissions import (
     PDF,
     PermissionSite,
 )
-from web.core.record_forms.versions import digest
-from workflows.plans.content.commands import version_digest
 
 UNKNOWN_ID: Final = "99999999"
 PLANS: Final = {

@@ -11,11 +11,11 @@ from typing import Any, Final
 from werkzeug.datastructures import MultiDict
 from werkzeug.test import TestResponse
 
-from engine import sqlite3
+from saanphaen.engine import sqlite3
+from saanphaen.web.core.http.cookies import COOKIE_NAME, SECURE_COOKIE_NAME
 from tests.support.engine.bpmn import process
 from tests.support.product import Product
 from tests.support.web import token_of
-from web.core.http.cookies import COOKIE_NAME, SECURE_COOKIE_NAME
 
 CYCLE: Final = "FY2571-NEW"
 LAMPANG = f"{CYCLE}/TH-52"

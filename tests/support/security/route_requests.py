@@ -6,11 +6,11 @@ from typing import Any, Final
 
 from flask import Flask
 
+from saanphaen.web.core.permissions.access_terms import AccessTarget, ExpectedResponse, Route
 from tests.support.security.identities import ANONYMOUS, Identity, identities
 from tests.support.security.permission_requests import address_of, form_of
 from tests.support.security.permissions import PermissionSite
 from tests.support.web_areas import ROUTES
-from web.core.permissions.access_terms import AccessTarget, ExpectedResponse, Route
 
 MOST_ABLE: Final = (
     "province_strategy",

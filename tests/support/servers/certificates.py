@@ -11,7 +11,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
-from engine import SystemClock
+from saanphaen.engine import SystemClock
 
 
 def self_signed(folder: Path, *hosts: str) -> str:

@@ -17,8 +17,8 @@ from joserfc import jwt
 from joserfc.jwk import ECKey
 from typing_extensions import override
 
-from engine import SystemClock
-from web.core.config.providers import Provider
+from saanphaen.engine import SystemClock
+from saanphaen.web.core.config.providers import Provider
 
 CLIENT = "saanphaen"
 SECRET = "a secret+of/the%20client:1"

@@ -11,8 +11,8 @@ from contextlib import ExitStack, suppress
 import pytest
 from flask import Flask
 
-from web.cli.serve import server as serving
-from web.core.runtime.cpu_slots import heavy_computation
+from saanphaen.web.cli.serve import server as serving
+from saanphaen.web.core.runtime.cpu_slots import heavy_computation
 
 AGES = 30.0
 

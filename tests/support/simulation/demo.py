@@ -11,18 +11,18 @@ import tempfile
 from contextlib import closing, contextmanager
 from unittest.mock import patch
 
+from saanphaen.web.cli.serve.application import make_application
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.demo_clock import DemoClock
+from saanphaen.web.organization.accounts.demo import create_demo_accounts
+from saanphaen.web.simulation.demo.sample_import import add_sample_import
+from saanphaen.web.simulation.demo.sample_proposal import add_sample_proposal
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.install import open_engine, search_indexer
+from saanphaen.workflows.plans.documents import print_data
+from saanphaen.workflows.simulation.demo import build
+from saanphaen.workflows.simulation.demo.english import translate_text
 from tests.support.speedups.database_cache import copy_cached_folder, folder_of_run
-from web.cli.serve.application import make_application
-from web.core.config.settings import Settings
-from web.core.demo_clock import DemoClock
-from web.organization.accounts.demo import create_demo_accounts
-from web.simulation.demo.sample_import import add_sample_import
-from web.simulation.demo.sample_proposal import add_sample_proposal
-from workflows.core.files.store import DirectoryStore
-from workflows.install import open_engine, search_indexer
-from workflows.plans.documents import print_data
-from workflows.simulation.demo import build
-from workflows.simulation.demo.english import translate_text
 
 START = dt.datetime.fromisoformat("2026-10-03T22:00+07:00")  # last year's cycle has not ended, so it is not loaded
 
@@ -61,7 +61,7 @@ def running_demo():
     environment = {
         name: value for name, value in os.environ.items() if not name.startswith(("SAANPHAEN_", "DATABASE_URL"))
     }
-    command = [sys.executable, "-m", "web.cli", "demo", "--port", "0"]
+    command = [sys.executable, "-m", "saanphaen.web.cli", "demo", "--port", "0"]
     with (
         tempfile.TemporaryDirectory() as folder,
         subprocess.Popen(

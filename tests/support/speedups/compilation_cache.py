@@ -16,14 +16,14 @@ from werkzeug.routing import Rule
 from werkzeug.routing import map as routing_map
 from werkzeug.routing.matcher import State, StateMachineMatcher
 
-from engine.bpmn import recent_files
-from engine.bpmn.model import Process
-from engine.bpmn.steps import document
-from engine.execution import model_cache
-from engine.interpreter.process import ProcessModel
-from engine.validation import gate
-from web.core.runtime.application import Application
-from web.core.runtime.compiled_templates import CompiledTemplates
+from saanphaen.engine.bpmn import recent_files
+from saanphaen.engine.bpmn.model import Process
+from saanphaen.engine.bpmn.steps import document
+from saanphaen.engine.execution import model_cache
+from saanphaen.engine.interpreter.process import ProcessModel
+from saanphaen.engine.validation import gate
+from saanphaen.web.core.runtime.application import Application
+from saanphaen.web.core.runtime.compiled_templates import CompiledTemplates
 
 _rules: dict[tuple[object, ...], tuple[Any, ...]] = {}
 _compile = Rule.compile

@@ -14,8 +14,8 @@ from typing import Any
 
 from sqlalchemy import Engine
 
-from engine import sqlite3
-from engine.store import schema
+from saanphaen.engine import sqlite3
+from saanphaen.engine.store import schema
 from tests.support.speedups.quick_storage import SingleConnectionPostgres
 
 servers: list[SingleConnectionPostgres] = []

@@ -18,7 +18,7 @@ from weakref import WeakKeyDictionary
 
 import pytest
 
-from engine import ProcessEngine, sqlite3
+from saanphaen.engine import ProcessEngine, sqlite3
 from tests.support.speedups.sampling import IN_FULL
 
 _Way = TypeVar("_Way", bound=Callable[..., str | None])

@@ -25,12 +25,12 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, Final
 
-from web.cli import COMMAND_MODULES
+from saanphaen.web.cli import COMMAND_MODULES
 
 _ROOT: Final = Path(__file__).resolve().parents[3]
 _SCRIPT: Final = str(Path(sys.executable).with_name("saanphaen"))
 _MODULES: Final = (
-    "web.cli",
+    "saanphaen.web.cli",
     "tests.benchmarks.baselines.server",
     "tests.benchmarks.engine.completing",
     "tests.soak.harness.mutants",
@@ -94,16 +94,16 @@ def _python_arguments(command: Any) -> list[str] | None:
     """Return a command of ours as Python's own arguments, None for any other."""
     words = [os.fsdecode(word) for word in command] if isinstance(command, list | tuple) else []
     if words[:1] == [_SCRIPT]:
-        return ["-m", "web.cli", *words[1:]]
+        return ["-m", "saanphaen.web.cli", *words[1:]]
     if words[:2] == [sys.executable, "-c"] or (words[:2] == [sys.executable, "-m"] and words[2] in _MODULES):
         return words[1:]
     return None
 
 
 def _warm_up(folder: Path) -> None:
+    from saanphaen.web.cli.serve.application import make_application
+    from saanphaen.web.core.config.settings import Settings
     from tests.support.speedups.compilation_cache import install_compilation_caches, keep_templates_in
-    from web.cli.serve.application import make_application
-    from web.core.config.settings import Settings
 
     install_compilation_caches()
     keep_templates_in(folder)

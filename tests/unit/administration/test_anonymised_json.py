@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from web.administration.privacy.anonymisation import _replace_in_json
+from saanphaen.web.administration.privacy.anonymisation import _replace_in_json
 
 
 @pytest.mark.parametrize("name", ["false", "state", "12345", 'สมชาย "ชาย"'])

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from web.core.config.settings_file import (
+from saanphaen.web.core.config.settings_file import (
     SETTINGS_FILE_VARIABLE,
     SettingsFileError,
     format_setting_line,
@@ -85,7 +85,7 @@ def test_the_file_that_is_named_counts_then_that_of_the_machine(
 ) -> None:
     for name in ("flag", "variable", "machine"):
         (tmp_path / name).write_text(f"SAANPHAEN_MAIL_FROM={name}")
-    monkeypatch.setattr("web.core.config.settings_file.MACHINE", tmp_path / "machine")
+    monkeypatch.setattr("saanphaen.web.core.config.settings_file.MACHINE", tmp_path / "machine")
     named = {SETTINGS_FILE_VARIABLE: str(tmp_path / "variable")}
 
     def found(environment: dict[str, str], flag: Path | None = None) -> str | None:
@@ -99,7 +99,7 @@ def test_the_file_that_is_named_counts_then_that_of_the_machine(
     assert found({"SAANPHAEN_DEMO": "1"}) is None
     assert found({"SAANPHAEN_DEMO": "0"}) == "machine"
     assert found(named | {"SAANPHAEN_DEMO": "1"}) == "variable"
-    monkeypatch.setattr("web.core.config.settings_file.MACHINE", tmp_path / "none")
+    monkeypatch.setattr("saanphaen.web.core.config.settings_file.MACHINE", tmp_path / "none")
     assert found({}) is None
     with pytest.raises(SettingsFileError, match="there is none"):
         found({SETTINGS_FILE_VARIABLE: str(tmp_path / "none")})

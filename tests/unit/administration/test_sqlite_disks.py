@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from web.cli.doctor import sqlite
-from web.core.config import disks
-from web.core.config.settings import Settings
+from saanphaen.web.cli.doctor import sqlite
+from saanphaen.web.core.config import disks
+from saanphaen.web.core.config.settings import Settings
 
 MOUNTED = r"""22 1 8:1 / / rw,relatime shared:1 - ext4 /dev/sda1 rw
 30 22 0:40 / /srv/a\040b rw,relatime shared:9 - nfs4 10.0.0.5:/plans rw,vers=4.2

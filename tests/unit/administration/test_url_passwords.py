@@ -7,8 +7,8 @@ from unittest.mock import Mock
 import pytest
 from sqlalchemy import make_url
 
-from web.administration.backups.postgresql import _client_url, _environment
-from web.cli.init.questions import _with_password
+from saanphaen.web.administration.backups.postgresql import _client_url, _environment
+from saanphaen.web.cli.init.questions import _with_password
 
 
 @pytest.mark.parametrize(

@@ -6,14 +6,14 @@ from typing import Any
 
 import pytest
 
+from saanphaen.workflows.budget.readers.budget.reader import BudgetLine, read_budget
+from saanphaen.workflows.core.province_table import province_rows
+from saanphaen.workflows.imports.readers.budget_names import units_named
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.pipeline.driver import Reading
+from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.budget.budget_files import EXTRACT, FARMING, PIPE_3, PIPE_7, PRINTED, SERVICES, WATER
 from tests.support.imports.list_files import delimited_text, workbook
-from workflows.budget.readers.budget.reader import BudgetLine, read_budget
-from workflows.core.province_table import province_rows
-from workflows.imports.readers.budget_names import units_named
-from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.pipeline.driver import Reading
-from workflows.plans.content.project_reader import read_projects
 
 HEAD = ("รายการ", "งบประมาณ")
 LAYOUTS: dict[str, Any] = {

@@ -5,15 +5,15 @@ from __future__ import annotations
 from dataclasses import replace
 from itertools import permutations
 
+from saanphaen.workflows.budget.ledger.lines import AssignedLine
+from saanphaen.workflows.budget.ledger.matching.division import divide_lines
+from saanphaen.workflows.budget.ledger.matching.groups import group_lines, proposed_shares
+from saanphaen.workflows.budget.ledger.matching.pairing import assign_pairing_keys, compare_statements
+from saanphaen.workflows.budget.ledger.matching.similarity import ComparableName
+from saanphaen.workflows.budget.ledger.matching.suggestions import ActivityMatcher, MatchTarget
+from saanphaen.workflows.budget.ledger.models import StatementLine, YearActivity, YearProject
+from saanphaen.workflows.budget.ledger.statements import NewLine
 from tests.support.budget.budget_files import FARMING, PIPE_3, PIPE_7, SERVICES, WATER
-from workflows.budget.ledger.lines import AssignedLine
-from workflows.budget.ledger.matching.division import divide_lines
-from workflows.budget.ledger.matching.groups import group_lines, proposed_shares
-from workflows.budget.ledger.matching.pairing import assign_pairing_keys, compare_statements
-from workflows.budget.ledger.matching.similarity import ComparableName
-from workflows.budget.ledger.matching.suggestions import ActivityMatcher, MatchTarget
-from workflows.budget.ledger.models import StatementLine, YearActivity, YearProject
-from workflows.budget.ledger.statements import NewLine
 
 BUNDLE = "ค่าก่อสร้างทางและสะพานที่มีราคาต่อหน่วยต่ำกว่า 10 ล้านบาท รวม 2 รายการ (รวม 2 หน่วย)"
 BILL = [

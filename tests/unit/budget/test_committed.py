@@ -4,9 +4,9 @@ import datetime as dt
 
 import pytest
 
-from workflows.budget.ledger.contracts.committed import ActivitySpending, Cause, in_order
-from workflows.budget.ledger.contracts.values import Contract, PlacedShare, ShareKey, Terms, Version
-from workflows.budget.ledger.reconciliation import SpendingFigure
+from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending, Cause, in_order
+from saanphaen.workflows.budget.ledger.contracts.values import Contract, PlacedShare, ShareKey, Terms, Version
+from saanphaen.workflows.budget.ledger.reconciliation import SpendingFigure
 
 KEY = ShareKey(2570, "road")
 

@@ -2,10 +2,10 @@
 
 import pytest
 
+from saanphaen.workflows.budget.readers.progress.reader import read_progress
+from saanphaen.workflows.budget.readers.progress.records import latest_lines
 from tests.support.budget.progress_files import FIRST, HEAD, fair, sheet, weir
 from tests.support.imports.list_files import workbook
-from workflows.budget.readers.progress.reader import read_progress
-from workflows.budget.readers.progress.records import latest_lines
 
 PLAIN = ["โครงการ", "งบประมาณ", "ก่อหนี้ผูกพัน", "เบิกจ่าย"]
 ROW = ["ฝาย", 900_000, 800_000, 500_000]

@@ -4,9 +4,9 @@ import datetime as dt
 
 import pytest
 
-from workflows.budget.ledger.breakdown import BudgetBreakdown
-from workflows.budget.monitoring.project_status import decide_status
-from workflows.budget.monitoring.reports.status import ReportedStatus
+from saanphaen.workflows.budget.ledger.breakdown import BudgetBreakdown
+from saanphaen.workflows.budget.monitoring.project_status import decide_status
+from saanphaen.workflows.budget.monitoring.reports.status import ReportedStatus
 
 UNKNOWN = BudgetBreakdown(100)
 UNCOMMITTED = BudgetBreakdown(100, 0, 0, 100)

@@ -2,9 +2,9 @@
 
 import pytest
 
+from saanphaen.workflows.budget.action_plans.screening.reader import read_screening, results_by_activity
+from saanphaen.workflows.budget.action_plans.screening.submission import RequestedActivity, RequestedProject
 from tests.support.budget.screening import MILLION, PROJECTS
-from workflows.budget.action_plans.screening.reader import read_screening, results_by_activity
-from workflows.budget.action_plans.screening.submission import RequestedActivity, RequestedProject
 
 REQUESTS = [
     RequestedProject(

@@ -5,15 +5,15 @@ from decimal import Decimal
 
 import pytest
 
+from saanphaen.workflows.budget.ledger.balances import BudgetPosition
+from saanphaen.workflows.budget.monitoring.national.figures import NationalReport, SpendingFigures
+from saanphaen.workflows.budget.monitoring.national.targets import SpendingTarget, SpendingTargets, TargetSlot
+from saanphaen.workflows.budget.monitoring.reports.status import ReportedStatus
+from saanphaen.workflows.budget.monitoring.signals import rules
+from saanphaen.workflows.budget.monitoring.signals.facts import ProjectFacts, YearFacts
+from saanphaen.workflows.budget.monitoring.signals.rules import UnflaggedReason, WarningFinding
+from saanphaen.workflows.organization.geography import provinces
 from tests.support.budget.ledger import MILLION
-from workflows.budget.ledger.balances import BudgetPosition
-from workflows.budget.monitoring.national.figures import NationalReport, SpendingFigures
-from workflows.budget.monitoring.national.targets import SpendingTarget, SpendingTargets, TargetSlot
-from workflows.budget.monitoring.reports.status import ReportedStatus
-from workflows.budget.monitoring.signals import rules
-from workflows.budget.monitoring.signals.facts import ProjectFacts, YearFacts
-from workflows.budget.monitoring.signals.rules import UnflaggedReason, WarningFinding
-from workflows.organization.geography import provinces
 
 JULY = dt.date(2026, 7, 3)
 

@@ -7,14 +7,14 @@ from decimal import Decimal
 import pytest
 from click.testing import CliRunner
 
+from saanphaen.web.cli.importing.read import command
+from saanphaen.workflows.budget.readers.budget.reader import read_budget
+from saanphaen.workflows.budget.readers.spending.reader import read_spending
+from saanphaen.workflows.data.imports.reader import read_indicators
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.budget.spending import report_file, report_rows
 from tests.support.imports.list_files import delimited_text, workbook
-from web.cli.importing.read import command
-from workflows.budget.readers.budget.reader import read_budget
-from workflows.budget.readers.spending.reader import read_spending
-from workflows.data.imports.reader import read_indicators
-from workflows.imports.readers.errors import FileUnreadable
-from workflows.plans.content.project_reader import read_projects
 
 ROWS = report_rows()
 CENTRAL = report_rows(paid="1", title="ในส่วนของงบประมาณที่ส่วนกลางจัดสรรให้จังหวัด")

@@ -4,7 +4,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from engine import Cache
+from saanphaen.engine import Cache
 
 
 def test_a_full_cache_evicts_only_the_least_recently_used_value():

@@ -8,7 +8,7 @@ import pytest
 from babel.messages.catalog import Catalog
 from babel.messages.pofile import write_po
 
-from web.release import translations
+from saanphaen.web.release import translations
 
 
 def test_each_kind_of_gap_is_named(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -2,7 +2,7 @@
 
 from itertools import pairwise
 
-from workflows.core.charts.geometry import district_seats, province_polygons
+from saanphaen.workflows.core.charts.geometry import district_seats, province_polygons
 
 
 def contains(ring, x, y):

@@ -17,9 +17,8 @@ from flask import Flask, render_template_string
 from flask_babel import Babel
 from lxml import etree, html
 
-from tests.support.core.charts import LONG_NAME, district_map, line_of, line_runs, map_classes, number, samples, yearly
-from web.core.display.charts import install_charts
-from workflows.core.charts import (
+from saanphaen.web.core.display.charts import install_charts
+from saanphaen.workflows.core.charts import (
     Area,
     AreaMap,
     Bar,
@@ -35,20 +34,21 @@ from workflows.core.charts import (
     standalone_svg,
     to_json,
 )
-from workflows.core.charts.geometry import district_seats, province_outlines
-from workflows.core.charts.labels import text_width, wrap_text
-from workflows.core.charts.numbers import class_ranges, label_text
-from workflows.core.charts.svg import PRINT_COLOURS
-from workflows.core.charts.texts import THAI
-from workflows.core.numbers import format_trimmed as number_text
-from workflows.organization.geography import provinces
+from saanphaen.workflows.core.charts.geometry import district_seats, province_outlines
+from saanphaen.workflows.core.charts.labels import text_width, wrap_text
+from saanphaen.workflows.core.charts.numbers import class_ranges, label_text
+from saanphaen.workflows.core.charts.svg import PRINT_COLOURS
+from saanphaen.workflows.core.charts.texts import THAI
+from saanphaen.workflows.core.numbers import format_trimmed as number_text
+from saanphaen.workflows.organization.geography import provinces
+from tests.support.core.charts import LONG_NAME, district_map, line_of, line_runs, map_classes, number, samples, yearly
 
 SAMPLES = samples()
 
 
 @pytest.fixture(scope="module")
 def page():
-    app = Flask("web")
+    app = Flask("saanphaen.web")
     Babel(app, default_locale="th")
     install_charts(app)
 
@@ -256,14 +256,14 @@ def test_a_standalone_chart_spells_sara_am_in_two_parts():
 
 
 def test_print_colours_are_those_of_the_light_theme():
-    light = files("web.frontend").joinpath("src/css/tokens.css").read_text("utf-8").partition("@media")[0]
+    light = files("saanphaen.web.frontend").joinpath("src/css/tokens.css").read_text("utf-8").partition("@media")[0]
 
     assert PRINT_COLOURS.items() <= set(re.findall(r"--sp-(\w+): (#\w+)", light))
 
 
 @pytest.mark.parametrize("name", ["targets", "bars", "progress", "phuket"])
 def test_typst_embeds_a_chart_in_the_thai_font(name):
-    svg, fonts = standalone_svg(SAMPLES[name]), str(files("workflows.plans.documents.rendering") / "fonts")
+    svg, fonts = standalone_svg(SAMPLES[name]), str(files("saanphaen.workflows.plans.documents.rendering") / "fonts")
 
     pdf = typst.compile(
         b"#image(bytes(sys.inputs.svg))", sys_inputs={"svg": svg}, font_paths=[fonts], ignore_system_fonts=True

@@ -10,9 +10,7 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from tests.support.core.golden_counts import TABLE
-from tests.support.core.reference_calendar import slow_count, slow_is_working
-from workflows.core.calendar import (
+from saanphaen.workflows.core.calendar import (
     DaysOff,
     NonWorkingDay,
     Unit,
@@ -23,9 +21,11 @@ from workflows.core.calendar import (
     resume_period,
     shipped_calendar,
 )
-from workflows.core.calendar.counting import MAX_PERIOD_DAYS
-from workflows.core.calendar.errors import PeriodTooLong
-from workflows.organization.geography import areas_of_code
+from saanphaen.workflows.core.calendar.counting import MAX_PERIOD_DAYS
+from saanphaen.workflows.core.calendar.errors import PeriodTooLong
+from saanphaen.workflows.organization.geography import areas_of_code
+from tests.support.core.golden_counts import TABLE
+from tests.support.core.reference_calendar import slow_count, slow_is_working
 
 DAY = dt.timedelta(days=1)
 FIRST = dt.date(2023, 12, 1)

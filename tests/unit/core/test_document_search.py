@@ -9,14 +9,14 @@ import typst
 from pypdf import PdfWriter
 from pypdf.annotations import Text
 
+from saanphaen.workflows.core.files.kinds import DOCX, PDF, PNG
+from saanphaen.workflows.core.personal_data.citizen_numbers import find_citizen_numbers
+from saanphaen.workflows.core.personal_data.documents import DocumentCheck, PersonalDataFinding, check_document
+from saanphaen.workflows.simulation.replay.player import sample_pdf
 from tests.support.files import word_files
 from tests.support.files.hostile_files import PDF as DAMAGED_PDF
 from tests.support.files.images import picture
 from tests.support.files.word_files import p, r, table
-from workflows.core.files.kinds import DOCX, PDF, PNG
-from workflows.core.personal_data.citizen_numbers import find_citizen_numbers
-from workflows.core.personal_data.documents import DocumentCheck, PersonalDataFinding, check_document
-from workflows.simulation.replay.player import sample_pdf
 
 NAME, PHONE, NUMBER = "นายสมมติ ทดลองดี", "080-000-0123", "1-2345-67890-12-1"
 DIGITS = NUMBER.replace("-", "")
@@ -140,7 +140,7 @@ def test_the_books_of_the_demo_are_clean_but_the_title_of_a_pdf_is_searched(chec
 
 
 def test_a_text_beyond_the_limit_is_not_searched_completely(checked, monkeypatch):
-    monkeypatch.setattr("workflows.core.personal_data.documents._MAX_CHARACTERS", 2_000)
+    monkeypatch.setattr("saanphaen.workflows.core.personal_data.documents._MAX_CHARACTERS", 2_000)
     assert checked(word_files.document(p(f"{CLEAN * 100} {NUMBER}"))) == DocumentCheck()
 
 

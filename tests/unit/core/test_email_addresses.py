@@ -5,17 +5,17 @@ from itertools import product
 
 import pytest
 
+from saanphaen.web.cli.doctor.mail import mail
+from saanphaen.web.cli.init.questions import read_address
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.outbound.smtp import MailRefused, compose_email
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.typed_values.email_addresses import is_email_address, with_ascii_domain
+from saanphaen.workflows.data.releases.description import ReleaseTerms
+from saanphaen.workflows.imports.readers.values.emails import find_addresses, mentions_address, read_typed_addresses
+from saanphaen.workflows.organization.staffing.people import validate_email
+from saanphaen.workflows.participation.stakeholders.register import validate
 from tests.support.servers.scripted_smtp import scripted_smtp_server
-from web.cli.doctor.mail import mail
-from web.cli.init.questions import read_address
-from web.core.config.settings import Settings
-from web.core.outbound.smtp import MailRefused, compose_email
-from workflows.core.errors import DomainError
-from workflows.core.typed_values.email_addresses import is_email_address, with_ascii_domain
-from workflows.data.releases.description import ReleaseTerms
-from workflows.imports.readers.values.emails import find_addresses, mentions_address, read_typed_addresses
-from workflows.organization.staffing.people import validate_email
-from workflows.participation.stakeholders.register import validate
 
 # RFC 5322, 3.2.3 and 3.4.1; RFC 5321, 4.1.2 and 4.5.3.1
 INVALID = [

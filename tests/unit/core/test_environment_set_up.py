@@ -5,7 +5,7 @@ import sys
 
 import pytest
 
-from web.release import environment
+from saanphaen.web.release import environment
 
 # A DVD in the sources makes `update` fail, although the needed list arrives.
 APT_GET = 'case "$*" in *update) exit 100;; *download*) touch python3-pip-whl_23.deb;; esac'

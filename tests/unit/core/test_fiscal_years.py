@@ -4,7 +4,7 @@ import datetime as dt
 
 import pytest
 
-from workflows.core import fiscal_years
+from saanphaen.workflows.core import fiscal_years
 
 
 def test_the_eras_are_543_years_apart():

@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from engine.drafts.form_merge import merge_forms
+from saanphaen.engine.drafts.form_merge import merge_forms
 
 
 def form(letters):

@@ -3,7 +3,19 @@
 import pytest
 from flask import Flask
 
-from web.core.inputs import Action, Button, ByKey, Code, Flag, Many, OneOf, Parameter, Query, QueryOrAction, SearchText
+from saanphaen.web.core.inputs import (
+    Action,
+    Button,
+    ByKey,
+    Code,
+    Flag,
+    Many,
+    OneOf,
+    Parameter,
+    Query,
+    QueryOrAction,
+    SearchText,
+)
 
 APP = Flask(__name__)
 

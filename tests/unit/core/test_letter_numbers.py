@@ -4,7 +4,7 @@ import datetime as dt
 
 import pytest
 
-from workflows.core.letter_numbers import (
+from saanphaen.workflows.core.letter_numbers import (
     is_blank_letter_number,
     is_same_letter,
     is_same_letter_number,

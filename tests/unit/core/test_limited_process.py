@@ -2,7 +2,7 @@
 
 import json
 
-from workflows.core.files.limited_process import LimitedScript
+from saanphaen.workflows.core.files.limited_process import LimitedScript
 
 REPORT = """
 import json, os, resource, sys, xlrd

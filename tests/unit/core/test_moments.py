@@ -6,8 +6,8 @@ import datetime as dt
 
 import pytest
 
-from workflows.core.calendar import day_of, end_of, end_of_business, moment_of
-from workflows.core.fiscal_years import buddhist_year, fiscal_year
+from saanphaen.workflows.core.calendar import day_of, end_of, end_of_business, moment_of
+from saanphaen.workflows.core.fiscal_years import buddhist_year, fiscal_year
 
 
 def test_a_day_in_thailand_begins_seven_hours_before_that_of_utc() -> None:

@@ -4,7 +4,7 @@ from decimal import Decimal
 
 import pytest
 
-from workflows.core import money
+from saanphaen.workflows.core import money
 
 
 @pytest.mark.parametrize(

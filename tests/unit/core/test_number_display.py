@@ -6,10 +6,10 @@ import pytest
 from flask import render_template_string
 from flask_babel import Babel
 
-from web.api.v2.responses import json_text
-from web.budget.monitoring.indicators.labels import pace
-from web.core.runtime.application import Application
-from web.core.text.formatting import install_formatting
+from saanphaen.web.api.v2.responses import json_text
+from saanphaen.web.budget.monitoring.indicators.labels import pace
+from saanphaen.web.core.runtime.application import Application
+from saanphaen.web.core.text.formatting import install_formatting
 
 
 @pytest.mark.parametrize(

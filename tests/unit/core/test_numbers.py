@@ -4,10 +4,10 @@ from decimal import Decimal
 
 import pytest
 
-from workflows.core.charts.numbers import label_text, tick_texts
-from workflows.core.charts.texts import THAI
-from workflows.core.numbers import format_number, format_plain, format_trimmed
-from workflows.core.spreadsheets import csv_lines
+from saanphaen.workflows.core.charts.numbers import label_text, tick_texts
+from saanphaen.workflows.core.charts.texts import THAI
+from saanphaen.workflows.core.numbers import format_number, format_plain, format_trimmed
+from saanphaen.workflows.core.spreadsheets import csv_lines
 
 
 @pytest.mark.parametrize(

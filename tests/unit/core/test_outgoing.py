@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from web.core.outbound.http_client import AddressForbidden, check_url, post
+from saanphaen.web.core.outbound.http_client import AddressForbidden, check_url, post
 
 PUBLIC = frozenset({"*"})
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from workflows.imports.readers.pasted import match_lines_to_rows, read_lines, without_name
-from workflows.processes.calendar_steps import CALENDAR
+from saanphaen.workflows.imports.readers.pasted import match_lines_to_rows, read_lines, without_name
+from saanphaen.workflows.processes.calendar_steps import CALENDAR
 
 NAMES = ["รวบรวมข้อมูล", "ยกร่างแผนจังหวัด", "ยกร่างแผนกลุ่มจังหวัด", "มติ ก.บ.จ. / ก.บ.ก."]
 

@@ -2,9 +2,9 @@
 
 import pytest
 
-from workflows.core.personal_data.masking import NUMBER_PLACEHOLDER, PLAN_TEXT, PUBLIC, STAFF
-from workflows.imports.readers.personal_numbers import find_personal_number
-from workflows.plans.access.partner_masking import PartnerMask
+from saanphaen.workflows.core.personal_data.masking import NUMBER_PLACEHOLDER, PLAN_TEXT, PUBLIC, STAFF
+from saanphaen.workflows.imports.readers.personal_numbers import find_personal_number
+from saanphaen.workflows.plans.access.partner_masking import PartnerMask
 
 MASKS = (PUBLIC.mask, STAFF.mask, PLAN_TEXT.mask, PartnerMask(["นายสมชาย ใจดี"]).mask_text)
 PHONES = (

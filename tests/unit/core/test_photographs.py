@@ -7,10 +7,10 @@ import pytest
 from PIL import Image
 from PIL.TiffImagePlugin import IFDRational
 
+from saanphaen.workflows.core.files.errors import ImageRefused
+from saanphaen.workflows.core.files.photographs import read_photograph
 from tests.support.budget.visits import phone_photo
 from tests.support.files.images import picture
-from workflows.core.files.errors import ImageRefused
-from workflows.core.files.photographs import read_photograph
 
 SAVED = {
     "plain": phone_photo,

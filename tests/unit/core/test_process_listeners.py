@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import datetime as dt
 
-from engine import events
-from workflows.core.process_listeners import dispatch_by_process, for_processes
+from saanphaen.engine import events
+from saanphaen.workflows.core.process_listeners import dispatch_by_process, for_processes
 
 NOW = dt.datetime(2026, 2, 3, tzinfo=dt.UTC)
 

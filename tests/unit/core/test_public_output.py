@@ -3,7 +3,7 @@
 import pytest
 from geothai import districts, provinces, subdistricts
 
-from workflows.core.personal_data.masking import NAME_PLACEHOLDER, PUBLIC, PUBLIC_OUTPUT
+from saanphaen.workflows.core.personal_data.masking import NAME_PLACEHOLDER, PUBLIC, PUBLIC_OUTPUT
 
 OFFICIAL_TEXTS = (
     "โครงการเฉลิมพระเกียรติสมเด็จพระนางเจ้าสุทิดา พัชรสุธาพิมลลักษณ พระบรมราชินี",

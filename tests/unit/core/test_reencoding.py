@@ -11,9 +11,9 @@ from contextlib import suppress
 import pytest
 from PIL import ExifTags, Image, ImageCms
 
+from saanphaen.workflows.core.files.errors import ImageRefused
+from saanphaen.workflows.core.files.reencoding import MAX_BYTES, reencode
 from tests.support.files.images import picture
-from workflows.core.files.errors import ImageRefused
-from workflows.core.files.reencoding import MAX_BYTES, reencode
 
 
 def opened(data):

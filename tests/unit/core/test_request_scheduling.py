@@ -10,10 +10,10 @@ from types import SimpleNamespace
 
 import pytest
 
+from saanphaen.web.cli.serve import server as serving
+from saanphaen.web.cli.serve import thread_limits
+from saanphaen.web.cli.serve.thread_limits import ThreadLimiter
 from tests.support.servers.request_scheduling import AGES, House, house
-from web.cli.serve import server as serving
-from web.cli.serve import thread_limits
-from web.cli.serve.thread_limits import ThreadLimiter
 
 __all__ = ["house"]
 

@@ -9,8 +9,8 @@ from decimal import Decimal
 import pytest
 from openpyxl import load_workbook
 
-from workflows.core.spreadsheets import ExportSheet, as_csv, as_workbook, unescape
-from workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.core.spreadsheets import ExportSheet, as_csv, as_workbook, unescape
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
 
 FORMULAS = ["=1+1", "+66 53 123456", "- ข้อ ๑", "@SUM(A1)", "\t=1", "＝1"]
 
@@ -92,7 +92,7 @@ def test_sheets_get_names_that_excel_accepts():
 
 
 def test_rows_beyond_excels_limit_continue_on_another_sheet(monkeypatch):
-    monkeypatch.setattr("workflows.core.spreadsheets._MAX_ROWS", 2)
+    monkeypatch.setattr("saanphaen.workflows.core.spreadsheets._MAX_ROWS", 2)
 
     book = load_workbook(io.BytesIO(as_workbook([ExportSheet("a", ["n"], [[1], [2], [3], [4]])])))
 

@@ -4,8 +4,8 @@ import pytest
 from jinja2 import DictLoader, Environment
 from markupsafe import Markup
 
-from web.core.runtime.html_attributes import html_attributes
-from web.core.runtime.template_whitespace import TrimIndentation
+from saanphaen.web.core.runtime.html_attributes import html_attributes
+from saanphaen.web.core.runtime.template_whitespace import TrimIndentation
 
 TYPED = " แผน\n   พัฒนา "
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from web.release.translations import in_f_strings
+from saanphaen.web.release.translations import in_f_strings
 
 
 def test_texts_in_f_strings_are_collected(tmp_path: Path) -> None:

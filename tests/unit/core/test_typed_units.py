@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from web.core.task_forms.numbers import mismatched_unit, normalize_numbers, unit_from_label
+from saanphaen.web.core.task_forms.numbers import mismatched_unit, normalize_numbers, unit_from_label
 
 
 @pytest.mark.parametrize(

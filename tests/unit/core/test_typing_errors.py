@@ -2,8 +2,8 @@
 
 import pytest
 
-from workflows.core.search.terms import normalised
-from workflows.core.search.typing_errors import TypedWord
+from saanphaen.workflows.core.search.terms import normalised
+from saanphaen.workflows.core.search.typing_errors import TypedWord
 
 
 def misspellings(word, stray):

@@ -2,10 +2,10 @@
 
 import pytest
 
+from saanphaen.workflows.data.imports.reading import DataReader
+from saanphaen.workflows.data.imports.table import DataOptions, DataTable
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
 from tests.support.data.statistics import HOTELS
-from workflows.data.imports.reading import DataReader
-from workflows.data.imports.table import DataOptions, DataTable
-from workflows.imports.readers.formats.format_detection import open_file
 
 LONG = "ปี,รายการ,จำนวน,ที่มา\n2565,โรงแรม,120,กรม ก\n2566,โรงแรม,130,กรม ข\n"
 

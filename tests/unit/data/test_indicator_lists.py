@@ -7,9 +7,9 @@ from decimal import Decimal
 
 import pytest
 
+from saanphaen.workflows.data.imports.reader import IndicatorList, read_indicators
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
 from tests.support.imports.list_files import INDICATORS, csv_text, workbook
-from workflows.data.imports.reader import IndicatorList, read_indicators
-from workflows.imports.readers.errors import FileUnreadable
 
 HEADS, *ROWS = INDICATORS
 INCOME, PHONES = "รายได้เฉลี่ย", "ครัวเรือนที่มีโทรศัพท์"

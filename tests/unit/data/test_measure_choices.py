@@ -2,8 +2,8 @@
 
 import pytest
 
+from saanphaen.workflows.data.imports.measure_choices import with_measure_choices
 from tests.support.data.statistics import codes, read_statistics
-from workflows.data.imports.measure_choices import with_measure_choices
 
 
 def read(table, choices=None):

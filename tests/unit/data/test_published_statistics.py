@@ -6,8 +6,8 @@ import datetime as dt
 
 import pytest
 
+from saanphaen.workflows.data.imports.reader import read_indicators
 from tests.support.imports.list_files import csv_text, workbook
-from workflows.data.imports.reader import read_indicators
 
 TITLE = "ประชากร (คน)"
 

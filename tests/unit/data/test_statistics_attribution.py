@@ -6,9 +6,9 @@ from dataclasses import replace
 
 import pytest
 
+from saanphaen.workflows.data.imports.reader import read_indicators
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
 from tests.support.imports.list_files import csv_text
-from workflows.data.imports.reader import read_indicators
-from workflows.imports.readers.formats.format_detection import open_file
 
 
 def read(table, **options):

@@ -4,10 +4,10 @@ from dataclasses import replace
 
 import pytest
 
+from saanphaen.workflows.data.subscriptions.saved_choices import carries_over
+from saanphaen.workflows.imports.models import RememberedChoice
+from saanphaen.workflows.imports.remembered_choices import _sure_corrections, _title_key
 from tests.support.data.statistics import codes, read_statistics
-from workflows.data.subscriptions.saved_choices import carries_over
-from workflows.imports.models import RememberedChoice
-from workflows.imports.remembered_choices import _sure_corrections, _title_key
 
 ROWS = "จังหวัด|ผลผลิต (ตัน);ลำปาง|11;น่าน|12"
 YEARS = "ผลผลิตข้าว (ตัน);จังหวัด|2566|2567{};ลำปาง|11|12;น่าน|13|14"

@@ -2,9 +2,9 @@
 
 import pytest
 
+from saanphaen.workflows.data.imports.reader.examples import pick_table_examples
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
 from tests.support.data.statistics import OUTPUT, codes, read_statistics
-from workflows.data.imports.reader.examples import pick_table_examples
-from workflows.imports.readers.errors import FileUnreadable
 
 COUNTS = "จังหวัด|จำนวน;ลำปาง|100;น่าน|200"
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from saanphaen.workflows.data.imports.reader import read_indicators
 from tests.support.data.statistics import merged_workbook
-from workflows.data.imports.reader import read_indicators
 
 CASES = {
     "half a year in a heading": (

@@ -5,8 +5,8 @@ import io
 import pytest
 from openpyxl import Workbook
 
-from web.core.text.areas import find_area
-from workflows.deadlines.holidays.imports import decode, read_lines
+from saanphaen.web.core.text.areas import find_area
+from saanphaen.workflows.deadlines.holidays.imports import decode, read_lines
 
 
 def read(text):

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from web.core.text.areas import find_area
-from workflows.deadlines.holidays.imports import HolidayLine, HolidayProblem, decode, read_lines
+from saanphaen.web.core.text.areas import find_area
+from saanphaen.workflows.deadlines.holidays.imports import HolidayLine, HolidayProblem, decode, read_lines
 
 
 def read(*entries: str) -> list[HolidayLine]:

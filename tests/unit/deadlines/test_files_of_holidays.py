@@ -10,14 +10,20 @@ from zipfile import ZipFile
 import pytest
 from openpyxl import Workbook
 
-from web.core.text.areas import find_area
-from workflows.core.calendar import HolidayKind, NonWorkingDay
-from workflows.core.calendar.queries import StoredHoliday
-from workflows.core.typed_values.dates import read_date
-from workflows.deadlines.holidays.exports import as_csv, as_icalendar
-from workflows.deadlines.holidays.imports import HolidayLine, HolidayProblem, decode, read_lines, text_of_workbook
-from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.values.holiday_dates import read_days, writes_month_first
+from saanphaen.web.core.text.areas import find_area
+from saanphaen.workflows.core.calendar import HolidayKind, NonWorkingDay
+from saanphaen.workflows.core.calendar.queries import StoredHoliday
+from saanphaen.workflows.core.typed_values.dates import read_date
+from saanphaen.workflows.deadlines.holidays.exports import as_csv, as_icalendar
+from saanphaen.workflows.deadlines.holidays.imports import (
+    HolidayLine,
+    HolidayProblem,
+    decode,
+    read_lines,
+    text_of_workbook,
+)
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.values.holiday_dates import read_days, writes_month_first
 
 SONGKRAN = dt.date(2027, 4, 13)
 GOOGLE = """BEGIN:VCALENDAR\r

@@ -2,9 +2,9 @@
 
 import pytest
 
+from saanphaen.web.core.text.areas import find_area
+from saanphaen.workflows.deadlines.holidays.imports import decode, read_holidays, read_lines
 from tests.support.imports.list_files import struck_out, workbook
-from web.core.text.areas import find_area
-from workflows.deadlines.holidays.imports import decode, read_holidays, read_lines
 
 HEADS = ("ที่", "วันที่", "ชื่อวันหยุด")
 SONGKRAN, FAIR = (1, "13-15 เม.ย. 2570", "วันสงกรานต์"), (2, "14 พ.ค. 2570", "งานประจำปี")

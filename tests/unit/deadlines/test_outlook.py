@@ -10,9 +10,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from workflows.core.calendar import DaysOff
-from workflows.deadlines.overview.duration_estimates import Durations
-from workflows.deadlines.overview.forecast_dates import MIN_FORECAST_CASES, outlook_of_path, outlook_of_step
+from saanphaen.workflows.core.calendar import DaysOff
+from saanphaen.workflows.deadlines.overview.duration_estimates import Durations
+from saanphaen.workflows.deadlines.overview.forecast_dates import MIN_FORECAST_CASES, outlook_of_path, outlook_of_step
 
 MONDAY = dt.date(2026, 3, 2)
 WEEKDAYS = DaysOff()

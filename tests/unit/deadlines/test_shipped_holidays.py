@@ -7,17 +7,17 @@ from collections import Counter
 
 import pytest
 
-from workflows.core.calendar import HolidayKind, SeedHoliday
-from workflows.core.calendar.shipped_holidays import (
+from saanphaen.workflows.core.calendar import HolidayKind, SeedHoliday
+from saanphaen.workflows.core.calendar.shipped_holidays import (
     FIRST_YEAR,
     LAST_YEAR,
     UNCONFIRMED,
     shipped_awaited,
     shipped_holidays,
 )
-from workflows.deadlines.holidays.exports import as_csv, as_icalendar
-from workflows.deadlines.holidays.imports import read_holidays
-from workflows.organization.geography import areas_or_nation, provinces, regions
+from saanphaen.workflows.deadlines.holidays.exports import as_csv, as_icalendar
+from saanphaen.workflows.deadlines.holidays.imports import read_holidays
+from saanphaen.workflows.organization.geography import areas_or_nation, provinces, regions
 
 FROM_LIBRARY = f"{UNCONFIRMED}: ข้อมูลจากไลบรารี holidays รุ่น 0.111"
 HOLIDAYS = shipped_holidays()

@@ -7,7 +7,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from workflows.deadlines.overview import forecasts
+from saanphaen.workflows.deadlines.overview import forecasts
 
 
 @pytest.mark.parametrize(("state", "still_open"), [("rejected", []), ("unchanged", []), ("submitted", [300])])

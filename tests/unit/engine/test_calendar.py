@@ -7,7 +7,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from engine.execution.calendar import IsoCalendar
+from saanphaen.engine.execution.calendar import IsoCalendar
 
 BANGKOK = ZoneInfo("Asia/Bangkok")
 NOW = dt.datetime(2026, 1, 31, 2, 0, tzinfo=dt.UTC)

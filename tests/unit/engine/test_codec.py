@@ -12,9 +12,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from engine import codec
-from engine.errors import InvalidVariables
-from engine.events import TaskCompleted
+from saanphaen.engine import codec
+from saanphaen.engine.errors import InvalidVariables
+from saanphaen.engine.events import TaskCompleted
 
 NAMES = st.text(st.characters(exclude_categories=["Cs"]), max_size=8) | st.sampled_from(
     ["len", "typename", "ลำดับ", "$decimal", "$map", "$", "__builtins__", ""]

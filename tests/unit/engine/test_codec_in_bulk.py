@@ -6,7 +6,7 @@ from enum import StrEnum
 
 import pytest
 
-from engine import InvalidVariables, codec
+from saanphaen.engine import InvalidVariables, codec
 
 Colour = StrEnum("Colour", ["RED"])
 ITEMS = [

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from engine.logs import EventLog
+from saanphaen.engine.logs import EventLog
 
 
 def _failing_handler(variables: dict[str, str]) -> None:

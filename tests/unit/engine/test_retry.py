@@ -6,8 +6,8 @@ import datetime as dt
 
 import pytest
 
-from engine import EngineConfig
-from engine.execution.retry import NON_RETRYABLE_CODES, decide
+from saanphaen.engine import EngineConfig
+from saanphaen.engine.execution.retry import NON_RETRYABLE_CODES, decide
 
 NOW = dt.datetime(2026, 1, 5, tzinfo=dt.UTC)
 

@@ -6,8 +6,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from engine import sqlite3
-from engine.search_text import ESCAPE, fold, fts_phrase, like_pattern, mended
+from saanphaen.engine import sqlite3
+from saanphaen.engine.search_text import ESCAPE, fold, fts_phrase, like_pattern, mended
 
 
 @pytest.mark.parametrize(

@@ -2,7 +2,7 @@
 
 import pytest
 
-from workflows.imports.readers.values.emails import find_addresses
+from saanphaen.workflows.imports.readers.values.emails import find_addresses
 
 
 @pytest.mark.parametrize(

@@ -2,15 +2,15 @@
 
 import pytest
 
+from saanphaen.web.cli.importing.read import findings_as_json
+from saanphaen.web.cli.importing.read_documents import text_as_json
+from saanphaen.web.cli.language import use_language
+from saanphaen.web.core.text.imports.causes import notices
+from saanphaen.web.core.text.imports.word_documents import document_notices
+from saanphaen.workflows.imports.readers.causes import group_by_cause
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.plans.content.document_reader.reader import read_text
 from tests.support.files.word_files import document, p, r
-from web.cli.importing.read import findings_as_json
-from web.cli.importing.read_documents import text_as_json
-from web.cli.language import use_language
-from web.core.text.imports.causes import notices
-from web.core.text.imports.word_documents import document_notices
-from workflows.imports.readers.causes import group_by_cause
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.plans.content.document_reader.reader import read_text
 
 
 @pytest.fixture(autouse=True)

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
+from saanphaen.workflows.budget.readers.budget.reader import read_budget
+from saanphaen.workflows.budget.readers.progress.reader import read_progress
+from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.imports.list_files import workbook
-from workflows.budget.readers.budget.reader import read_budget
-from workflows.budget.readers.progress.reader import read_progress
-from workflows.plans.content.project_reader import read_projects
 
 ROWS = (("โครงการซ่อมฝาย", 120_000), ("โครงการขุดสระ", 85_000))
 HEAD = ("ชื่อโครงการ", "งบประมาณ 2571 (บาท)")

@@ -4,11 +4,11 @@ from datetime import date
 
 import pytest
 
+from saanphaen.web.core.text.areas import find_area
+from saanphaen.workflows.deadlines.holidays.imports import read_holidays
+from saanphaen.workflows.organization.staff_import.reader import read_staff
+from saanphaen.workflows.participation.readers.opinions import read_opinions
 from tests.support.imports.list_files import workbook
-from web.core.text.areas import find_area
-from workflows.deadlines.holidays.imports import read_holidays
-from workflows.organization.staff_import.reader import read_staff
-from workflows.participation.readers.opinions import read_opinions
 
 each_kind = pytest.mark.parametrize("kind", ["staff", "opinions", "holidays"])
 

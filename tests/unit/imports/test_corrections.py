@@ -5,15 +5,15 @@ from functools import partial
 
 import pytest
 
+from saanphaen.workflows.budget.readers.budget.reader import read_budget
+from saanphaen.workflows.budget.readers.progress.reader import read_progress
+from saanphaen.workflows.data.imports.reader import read_indicators
+from saanphaen.workflows.imports.readers.pipeline.validation import InvalidChoice
+from saanphaen.workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow
+from saanphaen.workflows.organization.staff_import.reader import read_staff
+from saanphaen.workflows.participation.readers.opinions import read_opinions
+from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.imports.list_files import workbook
-from workflows.budget.readers.budget.reader import read_budget
-from workflows.budget.readers.progress.reader import read_progress
-from workflows.data.imports.reader import read_indicators
-from workflows.imports.readers.pipeline.validation import InvalidChoice
-from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow
-from workflows.organization.staff_import.reader import read_staff
-from workflows.participation.readers.opinions import read_opinions
-from workflows.plans.content.project_reader import read_projects
 
 WORKS = [("ก่อสร้างฝายน้ำล้น", 510_000), ("ขุดสระเก็บน้ำ", 720_000), ("ปรับปรุงถนนลาดยาง", 940_000)]
 PEOPLE = [(name, "นักวิชาการ", "สำนักงานเกษตรจังหวัด") for name in ("นายสมชาย ใจดี", "นางมาลี มีสุข", "นายวิชัย คงมั่น")]

@@ -2,9 +2,9 @@
 
 import pytest
 
-from workflows.data.imports.reader import read_indicators
-from workflows.imports.readers.errors import FileUnreadable
-from workflows.plans.content.project_reader import read_projects
+from saanphaen.workflows.data.imports.reader import read_indicators
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.plans.content.project_reader import read_projects
 
 
 def reasons(reading):

@@ -2,11 +2,11 @@
 
 import pytest
 
-from workflows.budget.readers.budget.reader import read_budget
-from workflows.budget.readers.progress.reader import read_progress
-from workflows.data.imports.reader import read_indicators
-from workflows.organization.staff_import.reader import read_staff
-from workflows.plans.content.project_reader import read_projects
+from saanphaen.workflows.budget.readers.budget.reader import read_budget
+from saanphaen.workflows.budget.readers.progress.reader import read_progress
+from saanphaen.workflows.data.imports.reader import read_indicators
+from saanphaen.workflows.organization.staff_import.reader import read_staff
+from saanphaen.workflows.plans.content.project_reader import read_projects
 
 
 @pytest.mark.parametrize(

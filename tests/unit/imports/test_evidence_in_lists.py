@@ -5,14 +5,14 @@ import io
 import pytest
 from PIL import Image
 
+from saanphaen.workflows.budget.readers.budget.reader import read_budget
+from saanphaen.workflows.budget.readers.progress.reader import read_progress
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
+from saanphaen.workflows.organization.staff_import.reader import read_staff
+from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.imports.list_files import workbook
-from workflows.budget.readers.budget.reader import read_budget
-from workflows.budget.readers.progress.reader import read_progress
-from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.readers.interpretation.choices import CellRef
-from workflows.organization.staff_import.reader import read_staff
-from workflows.plans.content.project_reader import read_projects
 
 PROGRESS = (["โครงการ", "งบประมาณ", "เบิกจ่าย"], ["ฝาย", 500_000, 20_000], ["ถนน", 700_000, 30_000])
 

@@ -2,16 +2,16 @@
 
 import pytest
 
+from saanphaen.workflows.budget.readers.budget.reader import read_budget
+from saanphaen.workflows.budget.readers.progress.reader import read_progress
+from saanphaen.workflows.data.imports.reader import read_indicators
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.formats import collector
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.organization.staff_import.reader import read_staff
+from saanphaen.workflows.participation.readers.opinions.reader import read_opinions
+from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.imports.list_files import csv_text, open_document, web_page, workbook
-from workflows.budget.readers.budget.reader import read_budget
-from workflows.budget.readers.progress.reader import read_progress
-from workflows.data.imports.reader import read_indicators
-from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.formats import collector
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.organization.staff_import.reader import read_staff
-from workflows.participation.readers.opinions.reader import read_opinions
-from workflows.plans.content.project_reader import read_projects
 
 HEADER = "ปีงบประมาณ,ชื่อโครงการ,หน่วยงาน,งบประมาณ (บาท)"
 ROWS = ("2571,ขุดสระ,กองช่าง,121000", "2571,วางท่อ,กองช่าง,235000", "2571,ซ่อมฝาย,กองช่าง,417000")

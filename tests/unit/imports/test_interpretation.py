@@ -4,17 +4,22 @@ from decimal import Decimal
 
 import pytest
 
-from workflows.data.imports.reader import read_indicators
-from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.findings import Code, RowLocation
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
-from workflows.imports.readers.interpretation.model import Check, CheckKind, InterpretationOutcome, RowRole
-from workflows.imports.readers.pipeline.driver import Reading, interpret
-from workflows.imports.readers.pipeline.validation import InvalidChoice, normalize
-from workflows.imports.readers.sheets import MarkedCell, MarkKind, OpenedFile, Sheet, SheetRow
-from workflows.organization.staff_import.reader import read_staff
-from workflows.participation.readers.opinions import read_opinions
-from workflows.plans.content.project_reader import read_projects
+from saanphaen.workflows.data.imports.reader import read_indicators
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.findings import Code, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    CellRef,
+    ChoiceOrigin,
+    InterpretationChoice,
+)
+from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind, InterpretationOutcome, RowRole
+from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret
+from saanphaen.workflows.imports.readers.pipeline.validation import InvalidChoice, normalize
+from saanphaen.workflows.imports.readers.sheets import MarkedCell, MarkKind, OpenedFile, Sheet, SheetRow
+from saanphaen.workflows.organization.staff_import.reader import read_staff
+from saanphaen.workflows.participation.readers.opinions import read_opinions
+from saanphaen.workflows.plans.content.project_reader import read_projects
 
 HEADER = "ที่|ชื่อโครงการ|งบประมาณ 2571 (บาท)"
 ROWS = ("1|โครงการถนน|500000", "2|โครงการฝาย|300000", "3|โครงการตลาด|250000")

@@ -7,6 +7,13 @@ from openpyxl.formatting.rule import CellIsRule
 from openpyxl.styles import PatternFill
 from openpyxl.worksheet.table import Table
 
+from saanphaen.workflows.imports.readers.cells.ditto import Dittos, is_ditto
+from saanphaen.workflows.imports.readers.cells.preparation import prepare_cells
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import InterpretationOutcome
+from saanphaen.workflows.imports.readers.sheets import format_cell_value
+from saanphaen.workflows.imports.readers.values.scales import in_unit
 from tests.support.imports.formatted_files import (
     FORMATTED,
     HEADINGS,
@@ -20,13 +27,6 @@ from tests.support.imports.formatted_files import (
     with_superscript,
 )
 from tests.support.imports.list_files import rewritten, workbook
-from workflows.imports.readers.cells.ditto import Dittos, is_ditto
-from workflows.imports.readers.cells.preparation import prepare_cells
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import InterpretationOutcome
-from workflows.imports.readers.sheets import format_cell_value
-from workflows.imports.readers.values.scales import in_unit
 
 
 class Seen:

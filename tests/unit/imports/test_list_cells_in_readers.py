@@ -4,6 +4,14 @@ from decimal import Decimal
 
 import pytest
 
+from saanphaen.web.core.text.areas import find_area
+from saanphaen.workflows.data.imports.reader import read_indicators
+from saanphaen.workflows.deadlines.holidays.imports import read_holidays
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.organization.staff_import.reader import read_staff
+from saanphaen.workflows.participation.readers.opinions import read_opinions
+from saanphaen.workflows.plans.content.imports.workbook import read_workbook
+from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.imports.formatted_files import (
     FORMATTED,
     HEADINGS,
@@ -18,14 +26,6 @@ from tests.support.imports.formatted_files import (
     with_superscript,
 )
 from tests.support.imports.list_files import HEADS, PEOPLE, workbook
-from web.core.text.areas import find_area
-from workflows.data.imports.reader import read_indicators
-from workflows.deadlines.holidays.imports import read_holidays
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.organization.staff_import.reader import read_staff
-from workflows.participation.readers.opinions import read_opinions
-from workflows.plans.content.imports.workbook import read_workbook
-from workflows.plans.content.project_reader import read_projects
 
 
 def baht(content, year=2028):

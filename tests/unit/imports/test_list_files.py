@@ -8,6 +8,11 @@ from zipfile import ZipFile
 
 import pytest
 
+from saanphaen.web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
+from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason
+from saanphaen.workflows.imports.readers.formats.format_detection import decode, open_file
+from saanphaen.workflows.imports.readers.sheets import MAX_ROWS, CellRange, Value
+from saanphaen.workflows.organization.staff_import.reader import read_staff
 from tests.support.imports.list_files import (
     HEADS,
     OLE,
@@ -19,11 +24,6 @@ from tests.support.imports.list_files import (
     web_page,
     workbook,
 )
-from web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
-from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
-from workflows.imports.readers.formats.format_detection import decode, open_file
-from workflows.imports.readers.sheets import MAX_ROWS, CellRange, Value
-from workflows.organization.staff_import.reader import read_staff
 
 TEXT = delimited_text(HEADS, *PEOPLE)
 GARBLED = "".join(bytes([byte]).decode("cp874", "ignore") or chr(byte) for byte in TEXT.encode())

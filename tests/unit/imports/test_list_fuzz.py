@@ -13,6 +13,16 @@ from zipfile import ZIP_DEFLATED, ZipFile
 
 import pytest
 
+from saanphaen.web.core.text.areas import find_area
+from saanphaen.workflows.budget.readers.budget.reader import read_budget
+from saanphaen.workflows.budget.readers.progress.reader import read_progress
+from saanphaen.workflows.budget.readers.spending.reader import read_spending
+from saanphaen.workflows.data.imports.reader import read_indicators
+from saanphaen.workflows.deadlines.holidays.imports import decode, read_lines
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.organization.staff_import.reader import read_staff
+from saanphaen.workflows.participation.readers.opinions import read_opinions
+from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.budget.budget_files import EXTRACT, PRINTED
 from tests.support.budget.progress_files import FIRST
 from tests.support.budget.spending import report_file, report_rows
@@ -30,16 +40,6 @@ from tests.support.imports.list_files import (
     web_page,
     workbook,
 )
-from web.core.text.areas import find_area
-from workflows.budget.readers.budget.reader import read_budget
-from workflows.budget.readers.progress.reader import read_progress
-from workflows.budget.readers.spending.reader import read_spending
-from workflows.data.imports.reader import read_indicators
-from workflows.deadlines.holidays.imports import decode, read_lines
-from workflows.imports.readers.errors import FileUnreadable
-from workflows.organization.staff_import.reader import read_staff
-from workflows.participation.readers.opinions import read_opinions
-from workflows.plans.content.project_reader import read_projects
 
 BLOCKS = 3
 ROWS = [

@@ -6,9 +6,9 @@ import random
 
 import pytest
 
-from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
-from workflows.imports.readers.formats.delimited_text import read_text
-from workflows.imports.readers.pasted import read_lines
+from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason
+from saanphaen.workflows.imports.readers.formats.delimited_text import read_text
+from saanphaen.workflows.imports.readers.pasted import read_lines
 
 HEADER = ["no", "name", "text", "office"]
 

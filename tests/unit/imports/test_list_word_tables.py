@@ -5,11 +5,11 @@ from zipfile import ZipFile
 
 import pytest
 
+from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.readers.sheets import MarkKind
+from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.files.word_files import document, p, r, table
-from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.readers.sheets import MarkKind
-from workflows.plans.content.project_reader import read_projects
 
 HEADER = ("ที่", "ชื่อโครงการ", "ปี 2571 (บาท)")
 WEIR, ROAD = ("1", "ก่อสร้างฝาย", "1,500,000"), ("2", "ปรับปรุงถนน", "2,000,000")

@@ -4,16 +4,16 @@ from __future__ import annotations
 
 import pytest
 
+from saanphaen.workflows.budget.readers.budget.reader import read_budget
+from saanphaen.workflows.budget.readers.progress.reader import read_progress
+from saanphaen.workflows.data.imports.reader import read_indicators
+from saanphaen.workflows.imports import codec
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.readers.masking import mask_cells
+from saanphaen.workflows.imports.readers.sheets import OpenedFile
+from saanphaen.workflows.imports.readers.values.amounts import read_amount
+from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.imports.list_files import csv_text, workbook
-from workflows.budget.readers.budget.reader import read_budget
-from workflows.budget.readers.progress.reader import read_progress
-from workflows.data.imports.reader import read_indicators
-from workflows.imports import codec
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.readers.masking import mask_cells
-from workflows.imports.readers.sheets import OpenedFile
-from workflows.imports.readers.values.amounts import read_amount
-from workflows.plans.content.project_reader import read_projects
 
 NAMES = ("ซ่อมฝายห้วยใส", "ขุดลอกสระ", "ปรับปรุงลานตากข้าว", "ติดตั้งไฟทาง")
 HEADINGS = {

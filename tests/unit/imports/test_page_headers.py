@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.imports.list_files import workbook
-from workflows.plans.content.project_reader import read_projects
 
 
 def test_the_last_line_of_a_page_does_not_join_an_incomplete_header() -> None:

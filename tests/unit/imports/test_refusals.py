@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
+from saanphaen.workflows.data.imports.reader import read_indicators
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.imports.list_files import delimited_text
-from workflows.data.imports.reader import read_indicators
-from workflows.imports.readers.errors import FileUnreadable
-from workflows.plans.content.project_reader import read_projects
 
 
 def refusal(read, content):

@@ -10,14 +10,19 @@ from alembic.operations import Operations
 from sqlalchemy import create_engine, select, text
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.data.imports.reader import read_indicators
+from saanphaen.workflows.imports.models import RememberedChoice
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.remembered_choices import (
+    RecalledChoices,
+    forget_choices,
+    recall_choices,
+    remember_choices,
+)
+from saanphaen.workflows.participation.readers.opinions import read_opinions
+from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.imports.list_files import workbook
-from workflows.data.imports.reader import read_indicators
-from workflows.imports.models import RememberedChoice
-from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.remembered_choices import RecalledChoices, forget_choices, recall_choices, remember_choices
-from workflows.participation.readers.opinions import read_opinions
-from workflows.plans.content.project_reader import read_projects
 
 NOW = dt.datetime(2026, 12, 1, tzinfo=dt.UTC)
 HEADS = ("โครงการ", "เจ้าเรื่อง", "ปี 2571")
@@ -119,9 +124,9 @@ def test_a_column_that_breaks_a_matching_total_is_only_offered(session):
 
 @pytest.mark.parametrize("field", ["unit", "year:2029"])
 def test_columns_from_before_the_upgrade_apply_to_any_layout(session, field):
-    migration = import_module("migrations.versions.20261231_0951_remembered_choices")
+    migration = import_module("saanphaen.migrations.versions.20261231_0951_remembered_choices")
     with Operations.context(MigrationContext.configure(session.connection())):
-        import_module("migrations.versions.20270105_0990_former_column_mappings").downgrade()
+        import_module("saanphaen.migrations.versions.20270105_0990_former_column_mappings").downgrade()
         migration.downgrade()
         values = f"'TH-52', 'projects', 'เจ้าเรื่อง', '{field}', '2026-12-01 00:00:00'"
         session.execute(text(f"INSERT INTO web_list_column VALUES ({values})"))

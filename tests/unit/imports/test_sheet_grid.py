@@ -1,7 +1,7 @@
 """A page of the sheet preview keeps the merged areas and the formatting of the file."""
 
-from web.imports.sheet_grid import lay_out_grid, visible_columns
-from workflows.imports.readers.sheets import CellRange, MarkedCell, MarkKind, Sheet, SheetRow
+from saanphaen.web.imports.sheet_grid import lay_out_grid, visible_columns
+from saanphaen.workflows.imports.readers.sheets import CellRange, MarkedCell, MarkKind, Sheet, SheetRow
 
 
 def test_a_merged_area_is_clipped_to_the_page_and_keeps_its_value():

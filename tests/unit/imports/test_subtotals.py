@@ -8,15 +8,15 @@ import xlwt
 from openpyxl import load_workbook
 from openpyxl.styles import Font
 
+from saanphaen.workflows.budget.readers.budget.reader import read_budget
+from saanphaen.workflows.budget.readers.progress.reader import read_progress
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.subtotals import evidence
+from saanphaen.workflows.imports.readers.subtotals.finder import find_subtotals
+from saanphaen.workflows.imports.readers.subtotals.model import AmountRow
+from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.imports.list_files import workbook
 from tests.support.imports.list_layouts import xls
-from workflows.budget.readers.budget.reader import read_budget
-from workflows.budget.readers.progress.reader import read_progress
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.subtotals import evidence
-from workflows.imports.readers.subtotals.finder import find_subtotals
-from workflows.imports.readers.subtotals.model import AmountRow
-from workflows.plans.content.project_reader import read_projects
 
 READERS = {"projects": read_projects, "budget": read_budget, "progress": read_progress}
 OFFICE = "กองช่าง"

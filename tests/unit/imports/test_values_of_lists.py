@@ -6,11 +6,11 @@ from decimal import Decimal
 
 import pytest
 
-from workflows.core.thai import canonical
-from workflows.imports.readers.personal_numbers import find_personal_number
-from workflows.imports.readers.sheets import Value
-from workflows.imports.readers.values.amounts import read_money, read_number
-from workflows.imports.readers.values.years import read_year
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.personal_numbers import find_personal_number
+from saanphaen.workflows.imports.readers.sheets import Value
+from saanphaen.workflows.imports.readers.values.amounts import read_money, read_number
+from saanphaen.workflows.imports.readers.values.years import read_year
 
 
 @pytest.mark.parametrize(

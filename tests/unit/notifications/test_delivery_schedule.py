@@ -8,17 +8,17 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from workflows.core.calendar import BANGKOK
-from workflows.notifications.channels import Channel
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.preferences import (
+from saanphaen.workflows.core.calendar import BANGKOK
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.preferences import (
     IN_APP_ONLY,
     NewTaskTiming,
     NotificationPreferences,
     QuietHours,
     RecipientSettings,
 )
-from workflows.notifications.scheduling import after_quiet_hours, next_morning, schedule_deliveries
+from saanphaen.workflows.notifications.scheduling import after_quiet_hours, next_morning, schedule_deliveries
 
 NIGHT = QuietHours(dt.time(20, 0), dt.time(7, 0))
 NOON_BREAK = QuietHours(dt.time(12, 0), dt.time(13, 0))

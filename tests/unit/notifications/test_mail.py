@@ -7,7 +7,7 @@ from email.policy import default
 
 import pytest
 
-from web.core.outbound.smtp import compose_email
+from saanphaen.web.core.outbound.smtp import compose_email
 
 
 @pytest.mark.parametrize(

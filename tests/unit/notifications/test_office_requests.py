@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from workflows.notifications.new_tasks.office_requests import answers_call, waiting_planner
+from saanphaen.workflows.notifications.new_tasks.office_requests import answers_call, waiting_planner
 
 
 @pytest.mark.parametrize(

@@ -4,6 +4,14 @@ from __future__ import annotations
 
 import pytest
 
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.staff_import.national_bodies import find_national_body, may_be_national
+from saanphaen.workflows.organization.staff_import.preview import StaffImportChoices, propose
+from saanphaen.workflows.organization.staff_import.questions import QuestionKind
+from saanphaen.workflows.organization.staff_import.reader import read_staff
+from saanphaen.workflows.organization.staff_import.reasons import StaffImportReason
+from saanphaen.workflows.organization.staff_import.register_snapshot import KnownOffice, KnownPerson, RegisterSnapshot
 from tests.support.organization.staff_lists import (
     ANALYST,
     NOW,
@@ -14,14 +22,6 @@ from tests.support.organization.staff_lists import (
     register,
     staff_line,
 )
-from workflows.organization.geography import NATION
-from workflows.organization.roles import UnitKind
-from workflows.organization.staff_import.national_bodies import find_national_body, may_be_national
-from workflows.organization.staff_import.preview import StaffImportChoices, propose
-from workflows.organization.staff_import.questions import QuestionKind
-from workflows.organization.staff_import.reader import read_staff
-from workflows.organization.staff_import.reasons import StaffImportReason
-from workflows.organization.staff_import.register_snapshot import KnownOffice, KnownPerson, RegisterSnapshot
 
 FISHERIES = KnownOffice("TH-55-A1", UnitKind.AGENCY, "สำนักงานประมงจังหวัดน่าน")
 BODIES = [

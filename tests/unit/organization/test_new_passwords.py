@@ -6,7 +6,7 @@ import pytest
 from flask import Flask
 from flask_babel import Babel
 
-from web.organization.accounts.authentication.password_form import validate_new_password
+from saanphaen.web.organization.accounts.authentication.password_form import validate_new_password
 
 OWN = frozenset({"กานดา", "kanda"})
 

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import pytest
 
-from workflows.organization.roles import UnitKind
-from workflows.organization.staff_import.role_matching import (
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.staff_import.role_matching import (
     is_acting,
     office_in_job_title,
     office_of,
     role_for_job_title,
 )
-from workflows.organization.structure.office_names import read_office
+from saanphaen.workflows.organization.structure.office_names import read_office
 
 LAMPANG = "TH-52"
 

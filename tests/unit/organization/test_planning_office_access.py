@@ -2,9 +2,9 @@
 
 import pytest
 
-from engine import NotAuthorized
-from workflows.organization.permissions import PlanningOfficeAccess
-from workflows.organization.roles import group
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.organization.permissions import PlanningOfficeAccess
+from saanphaen.workflows.organization.roles import group
 
 
 @pytest.mark.parametrize(

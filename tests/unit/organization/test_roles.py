@@ -7,9 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.security.identities import HOME
-from workflows.organization.errors import UnknownRole, UnknownUnit
-from workflows.organization.geography import (
+from saanphaen.workflows.organization.errors import UnknownRole, UnknownUnit
+from saanphaen.workflows.organization.geography import (
     areas_of_code,
     areas_or_nation,
     cluster_of,
@@ -19,7 +18,8 @@ from workflows.organization.geography import (
     provinces,
     regions,
 )
-from workflows.organization.roles import ROLES, UnitKind, group, split_group, superior_of
+from saanphaen.workflows.organization.roles import ROLES, UnitKind, group, split_group, superior_of
+from tests.support.security.identities import HOME
 
 DIAGRAMS = Path(__file__).resolve().parents[3] / "workflows" / "processes" / "definitions"
 

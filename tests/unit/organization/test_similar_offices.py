@@ -2,7 +2,7 @@
 
 import pytest
 
-from workflows.organization.structure.similar_offices import similar_offices
+from saanphaen.workflows.organization.structure.similar_offices import similar_offices
 
 
 @pytest.mark.parametrize(

@@ -2,9 +2,9 @@
 
 import pytest
 
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.organization.staff_import.reader import mask_staff, read_staff
 from tests.support.imports.list_files import struck_out, workbook
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.organization.staff_import.reader import mask_staff, read_staff
 
 HEADS = ("ที่", "ชื่อ-สกุล", "ตำแหน่ง")
 ONE, TWO = (1, "นายสมมติ ใจดี", "นิติกร"), (2, "นางทดลอง รักงาน", "นักวิชาการ")

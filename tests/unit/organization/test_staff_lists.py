@@ -7,10 +7,10 @@ from collections.abc import Sequence
 
 import pytest
 
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.organization.staff_import.reader import StaffLine, StaffList, read_staff
+from saanphaen.workflows.organization.staff_import.rejected_rows import as_workbook
 from tests.support.imports.list_files import HEADS, PEOPLE, Rows, delimited_text, workbook
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.organization.staff_import.reader import StaffLine, StaffList, read_staff
-from workflows.organization.staff_import.rejected_rows import as_workbook
 
 ONE = "นาย|สมมติ ใจดี|นักวิชาการเกษตรชำนาญการ|สำนักงานเกษตรจังหวัด|a@x.example|2023-10-01|"
 TWO = "นางสาว|ทดลอง รักงาน|นักวิเคราะห์นโยบายและแผน|สำนักงานจังหวัด|b@x.example|2022-10-01|2026-09-30"

@@ -2,6 +2,12 @@
 
 from __future__ import annotations
 
+from saanphaen.workflows.organization.staff_import.people_matching import differing_fields
+from saanphaen.workflows.organization.staff_import.preview import LineState
+from saanphaen.workflows.organization.staff_import.proposed_term import AppointmentChangeKind
+from saanphaen.workflows.organization.staff_import.questions import QuestionKind, grant_role_answer
+from saanphaen.workflows.organization.staff_import.reasons import StaffImportReason
+from saanphaen.workflows.organization.staff_import.register_snapshot import KnownPerson
 from tests.support.organization.staff_lists import (
     AGRICULTURE,
     known_term,
@@ -11,12 +17,6 @@ from tests.support.organization.staff_lists import (
     staff_line,
     states,
 )
-from workflows.organization.staff_import.people_matching import differing_fields
-from workflows.organization.staff_import.preview import LineState
-from workflows.organization.staff_import.proposed_term import AppointmentChangeKind
-from workflows.organization.staff_import.questions import QuestionKind, grant_role_answer
-from workflows.organization.staff_import.reasons import StaffImportReason
-from workflows.organization.staff_import.register_snapshot import KnownPerson
 
 
 def test_the_same_person_is_found_by_address_or_by_name_and_office():

@@ -4,6 +4,10 @@ from __future__ import annotations
 
 import pytest
 
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.staff_import.questions import QuestionKind, grant_role_answer
+from saanphaen.workflows.organization.staff_import.reasons import StaffImportReason
+from saanphaen.workflows.organization.staff_import.register_snapshot import KnownOffice, KnownPerson
 from tests.support.organization.staff_lists import (
     AGRICULTURE,
     GOVERNOR,
@@ -13,10 +17,6 @@ from tests.support.organization.staff_lists import (
     register,
     staff_line,
 )
-from workflows.organization.roles import UnitKind
-from workflows.organization.staff_import.questions import QuestionKind, grant_role_answer
-from workflows.organization.staff_import.reasons import StaffImportReason
-from workflows.organization.staff_import.register_snapshot import KnownOffice, KnownPerson
 
 
 def test_an_office_with_a_slip_of_the_hand_is_asked_about():

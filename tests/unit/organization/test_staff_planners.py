@@ -6,6 +6,10 @@ import datetime as dt
 
 import pytest
 
+from saanphaen.workflows.organization.staff_import.answers import answers_by_content, choice_from_saved_answers
+from saanphaen.workflows.organization.staff_import.preview import LineState, StaffImportChoices
+from saanphaen.workflows.organization.staff_import.questions import LEAVE_VACANT, QuestionKind, grant_role_answer
+from saanphaen.workflows.organization.staff_import.register_snapshot import KnownPerson
 from tests.support.organization.staff_lists import (
     AGRICULTURE,
     ANALYST,
@@ -16,10 +20,6 @@ from tests.support.organization.staff_lists import (
     staff_line,
     states,
 )
-from workflows.organization.staff_import.answers import answers_by_content, choice_from_saved_answers
-from workflows.organization.staff_import.preview import LineState, StaffImportChoices
-from workflows.organization.staff_import.questions import LEAVE_VACANT, QuestionKind, grant_role_answer
-from workflows.organization.staff_import.register_snapshot import KnownPerson
 
 PLANNER, OFFICER = staff_line("นายแผน สมมติ", ANALYST), staff_line("นายพืช สมมติ")
 DRIVER, NURSE = staff_line("นายรถ สมมติ", "พนักงานขับรถยนต์"), staff_line("นายยา สมมติ", "พยาบาลวิชาชีพ")

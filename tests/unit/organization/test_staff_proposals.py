@@ -8,6 +8,11 @@ from itertools import permutations
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from saanphaen.workflows.organization.roles import UnitKind, role_of, split_group
+from saanphaen.workflows.organization.staff_import.preview import LineState
+from saanphaen.workflows.organization.staff_import.proposed_term import AppointmentChangeKind
+from saanphaen.workflows.organization.staff_import.reasons import StaffImportReason
+from saanphaen.workflows.organization.staff_import.register_snapshot import KnownPerson
 from tests.support.organization.staff_lists import (
     GOVERNOR,
     NOW,
@@ -19,11 +24,6 @@ from tests.support.organization.staff_lists import (
     states,
 )
 from tests.support.speedups.sampling import rounds
-from workflows.organization.roles import UnitKind, role_of, split_group
-from workflows.organization.staff_import.preview import LineState
-from workflows.organization.staff_import.proposed_term import AppointmentChangeKind
-from workflows.organization.staff_import.reasons import StaffImportReason
-from workflows.organization.staff_import.register_snapshot import KnownPerson
 
 DAYS = st.sampled_from([None, dt.date(2024, 10, 1), dt.date(2026, 9, 30), dt.date(2027, 9, 30), dt.date(2027, 10, 1)])
 LINES = st.builds(

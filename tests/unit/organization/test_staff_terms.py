@@ -7,6 +7,11 @@ from dataclasses import replace
 
 import pytest
 
+from saanphaen.workflows.organization.staff_import.preview import LineState
+from saanphaen.workflows.organization.staff_import.proposed_term import AppointmentChangeKind
+from saanphaen.workflows.organization.staff_import.questions import QuestionKind
+from saanphaen.workflows.organization.staff_import.reasons import StaffImportReason
+from saanphaen.workflows.organization.staff_import.register_snapshot import KnownPerson
 from tests.support.organization.staff_lists import (
     AGRICULTURE,
     ANALYST,
@@ -22,11 +27,6 @@ from tests.support.organization.staff_lists import (
     staff_line,
     states,
 )
-from workflows.organization.staff_import.preview import LineState
-from workflows.organization.staff_import.proposed_term import AppointmentChangeKind
-from workflows.organization.staff_import.questions import QuestionKind
-from workflows.organization.staff_import.reasons import StaffImportReason
-from workflows.organization.staff_import.register_snapshot import KnownPerson
 
 
 def test_a_last_day_that_somebody_has_said_stays_unless_the_list_is_chosen():

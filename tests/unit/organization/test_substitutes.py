@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from workflows.organization.positions.substitute_rules import DEFAULT_SUBSTITUTES, Substitutes
-from workflows.organization.roles import ROLES
+from saanphaen.workflows.organization.positions.substitute_rules import DEFAULT_SUBSTITUTES, Substitutes
+from saanphaen.workflows.organization.roles import ROLES
 
 MANUAL = Path(__file__).parents[3] / "docs/organization/README.md"
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from web.organization.accounts.credentials.one_time_links import code_entry_url
+from saanphaen.web.organization.accounts.credentials.one_time_links import code_entry_url
 
 
 @pytest.mark.parametrize(

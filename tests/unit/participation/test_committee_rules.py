@@ -2,9 +2,16 @@
 
 import pytest
 
-from workflows.participation.committees.errors import NobodyInFavour, NotCarried, VotesDiffer
-from workflows.participation.committees.quorum_and_votes import Quorum, Rules, Share, Votes, check_votes, count_quorum
-from workflows.participation.committees.seats import read_seats
+from saanphaen.workflows.participation.committees.errors import NobodyInFavour, NotCarried, VotesDiffer
+from saanphaen.workflows.participation.committees.quorum_and_votes import (
+    Quorum,
+    Rules,
+    Share,
+    Votes,
+    check_votes,
+    count_quorum,
+)
+from saanphaen.workflows.participation.committees.seats import read_seats
 
 SEATS = dict(enumerate(["present"] * 3 + ["represented", "left", "absent", "absent"], 1))
 

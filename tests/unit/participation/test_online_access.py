@@ -2,7 +2,7 @@
 
 import pytest
 
-from workflows.participation.opinions.online_access import has_online_access_details
+from saanphaen.workflows.participation.opinions.online_access import has_online_access_details
 
 
 @pytest.mark.parametrize(

@@ -2,11 +2,11 @@
 
 import pytest
 
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.participation.opinions.intake.importing import import_rows_of
+from saanphaen.workflows.participation.readers.opinions import mask_opinions, read_opinions
+from saanphaen.workflows.plans.states import OpinionChannel
 from tests.support.imports.list_files import csv_text, workbook
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.participation.opinions.intake.importing import import_rows_of
-from workflows.participation.readers.opinions import mask_opinions, read_opinions
-from workflows.plans.states import OpinionChannel
 
 ROAD, WEIR = "ขอให้ซ่อมถนนเข้าหมู่บ้านก่อนฤดูฝน", "ควรสร้างฝายเก็บน้ำไว้ใช้หน้าแล้ง"
 DAY = "2/11/2569"

@@ -4,13 +4,13 @@ import datetime as dt
 
 import pytest
 
+from saanphaen.workflows.core.personal_data.masking import NAME_PLACEHOLDER
+from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason
+from saanphaen.workflows.participation.readers.opinions import read_opinions
+from saanphaen.workflows.participation.readers.opinions.sender_names import SenderNames, contains_full_name
+from saanphaen.workflows.participation.readers.opinions.vocabulary import CHANNEL_VOCABULARY, SECTORS
 from tests.support.imports import list_files
 from tests.support.imports.list_files import csv_text, open_document, web_page, workbook
-from workflows.core.personal_data.masking import NAME_PLACEHOLDER
-from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
-from workflows.participation.readers.opinions import read_opinions
-from workflows.participation.readers.opinions.sender_names import SenderNames, contains_full_name
-from workflows.participation.readers.opinions.vocabulary import CHANNEL_VOCABULARY, SECTORS
 
 HEADS = ("ลำดับ", "วันที่", "ภาคส่วน", "เรื่อง", "ความคิดเห็น", "ช่องทาง")
 WATER, WEIR, JOIN = "ประเด็นที่ 1 น้ำ", "ข้อเสนอของหมู่ ๖ คือขอให้ซ่อมฝาย", "รวมกลุ่มกันขายลำไยจะได้ราคาดีกว่า"

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from workflows.core.personal_data.masking import NAME_PLACEHOLDER, NUMBER_PLACEHOLDER
-from workflows.plans.access.partner_masking import PartnerMask
+from saanphaen.workflows.core.personal_data.masking import NAME_PLACEHOLDER, NUMBER_PLACEHOLDER
+from saanphaen.workflows.plans.access.partner_masking import PartnerMask
 
 ON_RECORD: tuple[str, ...] = (
     "นายอินทร์ ดอยงาม (ผู้ใหญ่บ้าน)",

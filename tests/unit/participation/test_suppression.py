@@ -6,7 +6,7 @@ from itertools import product
 
 import pytest
 
-from workflows.data.releases.suppression import SuppressionCell, cells_to_hide
+from saanphaen.workflows.data.releases.suppression import SuppressionCell, cells_to_hide
 
 
 def cell(number, *, period="2022", kind="year", is_total=False, **dimensions):

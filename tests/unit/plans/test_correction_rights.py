@@ -2,8 +2,8 @@
 
 import pytest
 
-from workflows.plans.process.correction_notes.originals import may_correct
-from workflows.plans.rules.correction_notes import OriginalKind
+from saanphaen.workflows.plans.process.correction_notes.originals import may_correct
+from saanphaen.workflows.plans.rules.correction_notes import OriginalKind
 
 PLANNER = "province_strategy@TH-52"
 ADMINISTRATOR = "system_admin@TH"

@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime as dt
 from unittest.mock import Mock
 
-from web.plans.cycles.decisions import _by_meeting
+from saanphaen.web.plans.cycles.decisions import _by_meeting
 
 
 def test_the_day_changes_at_midnight_in_bangkok() -> None:

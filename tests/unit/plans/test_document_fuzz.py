@@ -12,20 +12,20 @@ import re
 import time
 from zipfile import ZIP_DEFLATED, ZipFile
 
+from saanphaen.web.cli.language import use_language
+from saanphaen.web.core.text.imports.word_documents import describe_unreadable_document
+from saanphaen.web.plans.projects.importing.store import dump_text
+from saanphaen.web.plans.projects.importing.word_preview import summarise_text_import
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.plans.content.document_reader.reader import read_text
+from saanphaen.workflows.plans.content.imports.chapters import TextImportChoices, propose_text
+from saanphaen.workflows.plans.content.objects.tree import Content
 from tests.support.files.fuzzing import LONGEST, SEED, damaged
 from tests.support.files.word_files import BOLD, PICTURE, document, p, r, table
 from tests.support.files.word_text import GALLERY, TEXT, begun, bold, field
 from tests.support.plans.word_chapter import thai_chapter
 from tests.support.plans.word_import import BOOK, CHAPTERS
 from tests.unit.plans.content.plans import FRAME
-from web.cli.language import use_language
-from web.core.text.imports.word_documents import describe_unreadable_document
-from web.plans.projects.importing.store import dump_text
-from web.plans.projects.importing.word_preview import summarise_text_import
-from workflows.imports.readers.errors import FileUnreadable
-from workflows.plans.content.document_reader.reader import read_text
-from workflows.plans.content.imports.chapters import TextImportChoices, propose_text
-from workflows.plans.content.objects.tree import Content
 
 RUNS = int(os.environ.get("FUZZ_RUNS", "50"))
 ITEM = '<w:numPr><w:ilvl w:val="1"/><w:numId w:val="1"/></w:numPr>'

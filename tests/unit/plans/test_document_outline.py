@@ -5,13 +5,13 @@ import json
 import pytest
 from click.testing import CliRunner
 
+from saanphaen.web.cli.importing.read import command
+from saanphaen.web.plans.projects.importing.store import dump_text, load_text
+from saanphaen.workflows.imports.readers.pipeline.validation import InvalidChoice
+from saanphaen.workflows.plans.content.document_reader.outline import lookalikes, with_levels
+from saanphaen.workflows.plans.content.document_reader.reader import read_text
 from tests.support.files.word_files import BOLD, document, p, r, table
 from tests.support.files.word_text import TEXT, bold
-from web.cli.importing.read import command
-from web.plans.projects.importing.store import dump_text, load_text
-from workflows.imports.readers.pipeline.validation import InvalidChoice
-from workflows.plans.content.document_reader.outline import lookalikes, with_levels
-from workflows.plans.content.document_reader.reader import read_text
 
 INDENTED = '<w:ind w:left="720"/>'
 CENTRED = '<w:jc w:val="center"/>'

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import pytest
 
+from saanphaen.web.cli.language import use_language
+from saanphaen.web.core.text.imports.word_documents import describe_note, describe_unreadable_document
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.formats.docx import elements
+from saanphaen.workflows.imports.readers.formats.docx.passages import NoteCode, PassageNote, TextFragment
+from saanphaen.workflows.plans.content.document_reader.reader import is_document, read_text
 from tests.support.files.word_files import BOLD, PICTURE, document, p, r, table
 from tests.support.files.word_text import GALLERY, TEXT, begun, bold, field, headings, lines, notes
 from tests.support.imports.list_files import HEADS, open_document, rewritten, strict, workbook
-from web.cli.language import use_language
-from web.core.text.imports.word_documents import describe_note, describe_unreadable_document
-from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.formats.docx import elements
-from workflows.imports.readers.formats.docx.passages import NoteCode, PassageNote, TextFragment
-from workflows.plans.content.document_reader.reader import is_document, read_text
 
 OLD = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
 CENTRED = '<w:jc w:val="center"/>'

@@ -8,14 +8,14 @@ from contextlib import suppress
 import orjson
 import pytest
 
+from saanphaen.workflows.core.files.errors import FileRefused
+from saanphaen.workflows.core.files.kinds import SEALED_PDF
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.plans.paper_records.exchange.errors import PackageMalformed, PackageTooLarge, PackageTooNew
+from saanphaen.workflows.plans.paper_records.exchange.package import write_package
+from saanphaen.workflows.plans.paper_records.exchange.parsing import read_package
 from tests.support.files.hostile_files import pdf
 from tests.support.plans.content_files import example
-from workflows.core.files.errors import FileRefused
-from workflows.core.files.kinds import SEALED_PDF
-from workflows.core.files.store import DirectoryStore
-from workflows.plans.paper_records.exchange.errors import PackageMalformed, PackageTooLarge, PackageTooNew
-from workflows.plans.paper_records.exchange.package import write_package
-from workflows.plans.paper_records.exchange.parsing import read_package
 
 CONTENT = ("offers", 0, "content")
 

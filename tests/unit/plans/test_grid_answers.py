@@ -5,10 +5,10 @@ from decimal import Decimal
 
 import pytest
 
-from workflows.core.spreadsheets import ExportSheet, as_csv, as_workbook
-from workflows.plans.data_requests.answers import AnswerProblem, CellAnswer, read_answer
-from workflows.plans.data_requests.errors import NotTheGrid
-from workflows.plans.data_requests.workbook import read_workbook
+from saanphaen.workflows.core.spreadsheets import ExportSheet, as_csv, as_workbook
+from saanphaen.workflows.plans.data_requests.answers import AnswerProblem, CellAnswer, read_answer
+from saanphaen.workflows.plans.data_requests.errors import NotTheGrid
+from saanphaen.workflows.plans.data_requests.workbook import read_workbook
 
 TODAY = dt.date(2026, 3, 1)
 HEAD = ["รหัส", "รายการ", "2567 [2024]", "2568 [2025]"]

@@ -2,8 +2,8 @@
 
 import pytest
 
+from saanphaen.workflows.plans.content.project_reader.reader import read_projects
 from tests.support.imports.list_files import workbook
-from workflows.plans.content.project_reader.reader import read_projects
 
 
 @pytest.mark.parametrize(

@@ -2,8 +2,8 @@
 
 import pytest
 
+from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.imports.list_files import csv_text, workbook
-from workflows.plans.content.project_reader import read_projects
 
 HEAD = "ที่|โครงการ|หน่วยงาน|งบประมาณ"
 TOP = ("บัญชีโครงการ ปี 2571 (หน่วย : บาท)", HEAD)

@@ -4,11 +4,11 @@ from decimal import Decimal
 
 import pytest
 
+from saanphaen.workflows.core.typed_values.number_words import spelled_baht
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.values.amounts import read_money
+from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.imports.list_files import csv_text, workbook
-from workflows.core.typed_values.number_words import spelled_baht
-from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.values.amounts import read_money
-from workflows.plans.content.project_reader import read_projects
 
 TITLE, HEAD = "บัญชีโครงการ ประจำปีงบประมาณ พ.ศ. 2571 (หน่วย : บาท)", "ที่|โครงการ|หน่วยงาน|งบประมาณ"
 WEIR, POND = "1|สร้างฝาย|กองช่าง|40000", "2|ขุดสระ|สำนักปลัด|20000"

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
+from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.plans.content.project_reader import ProjectLine, ProjectList, read_projects
 from tests.support.imports.list_files import PROJECT_HEADS as HEADS
 from tests.support.imports.list_files import PROJECTS, csv_text, open_document, web_page, workbook
-from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.plans.content.project_reader import ProjectLine, ProjectList, read_projects
 
 SET, WEIR, ROAD, OFFICE = "ชุดโครงการน้ำ", "ก่อสร้างฝายน้ำล้นคอนกรีต", "รวมพลังขุดลอกลำห้วย", "โครงการชลประทาน"
 HERE, THERE = "หมู่ที่ 4 ตำบลผาปัง อำเภอแม่พริก", "อำเภองาว"

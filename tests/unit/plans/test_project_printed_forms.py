@@ -2,8 +2,8 @@
 
 import pytest
 
+from saanphaen.workflows.plans.content.project_reader import read_projects
 from tests.support.imports.list_files import csv_text, workbook
-from workflows.plans.content.project_reader import read_projects
 
 HEADER = ("ที่|โครงการ|เป้าหมาย|งบประมาณ||หน่วยงาน", "||(ผลผลิตของ|2571|2572|รับผิดชอบ", "||โครงการ)|(บาท)|(บาท)|หลัก")
 PLAIN = "ที่|โครงการ|หน่วยงาน|ปี 2571 (บาท)"

@@ -7,17 +7,17 @@ from dataclasses import replace
 
 import pytest
 
-from workflows.plans.content.models import Offer, ProposalTask
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.tree import Content, Item, ObjectOrigin, PlanFrame
-from workflows.plans.content.offers.events import Act, Side, new_event
-from workflows.plans.content.offers.follow_up import _due_date
-from workflows.plans.content.offers.funding import PlanRequests
-from workflows.plans.content.offers.queries import OfferState, OfferWithState
-from workflows.plans.content.offers.record import Proposal
-from workflows.plans.models import Document
-from workflows.plans.paper_records.exchange.package import AnswerEntry, AnswerOutcome
-from workflows.plans.paper_records.exchange.version_1 import infer_answer, omitted_events
+from saanphaen.workflows.plans.content.models import Offer, ProposalTask
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, ObjectOrigin, PlanFrame
+from saanphaen.workflows.plans.content.offers.events import Act, Side, new_event
+from saanphaen.workflows.plans.content.offers.follow_up import _due_date
+from saanphaen.workflows.plans.content.offers.funding import PlanRequests
+from saanphaen.workflows.plans.content.offers.queries import OfferState, OfferWithState
+from saanphaen.workflows.plans.content.offers.record import Proposal
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.paper_records.exchange.package import AnswerEntry, AnswerOutcome
+from saanphaen.workflows.plans.paper_records.exchange.version_1 import infer_answer, omitted_events
 
 NOW = dt.datetime(2027, 1, 4, tzinfo=dt.UTC)
 FRAME = PlanFrame(plan="FY/TH-52", unit="TH-52", level="province", first_year=2028, last_year=2032, fiscal_year=2028)

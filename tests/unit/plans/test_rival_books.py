@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from workflows.core.files.kinds import DOCX, PDF, XLSX
-from workflows.plans.editions.duplicate_files import multiple_book_names
-from workflows.plans.models import PlanFile
+from saanphaen.workflows.core.files.kinds import DOCX, PDF, XLSX
+from saanphaen.workflows.plans.editions.duplicate_files import multiple_book_names
+from saanphaen.workflows.plans.models import PlanFile
 
 TYPES = {"pdf": PDF, "docx": DOCX, "xlsx": XLSX}
 

@@ -4,8 +4,8 @@ import datetime as dt
 
 import pytest
 
+from saanphaen.workflows.imports.readers.trees.reader import read_tree
 from tests.support.imports.list_files import workbook
-from workflows.imports.readers.trees.reader import read_tree
 
 HEAD, WITH_PARENT = ("รหัส", "ชื่อ"), ("รหัส", "ชื่อ", "รหัสแม่")
 TREE = [("1", None, "เกษตร"), ("1.1", "1", "ข้าว"), ("1.2", "1", "ยาง"), ("2", None, "น้ำ"), ("2.1", "2", "ฝาย")]

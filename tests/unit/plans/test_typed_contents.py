@@ -2,9 +2,9 @@
 
 import pytest
 
+from saanphaen.workflows.imports.readers.formats.docx.passages import PassageKind
+from saanphaen.workflows.plans.content.document_reader.reader import read_text
 from tests.support.files.word_files import document, p, r, table
-from workflows.imports.readers.formats.docx.passages import PassageKind
-from workflows.plans.content.document_reader.reader import read_text
 
 BREAK = '<w:p><w:r><w:br w:type="page"/></w:r></w:p>'
 TAB = "<w:r><w:tab/></w:r>"

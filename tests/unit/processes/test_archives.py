@@ -7,8 +7,8 @@ import zipfile
 
 import pytest
 
-from web.processes.drafts.archives import pack_archive, unpack_archive
-from workflows.core.files.errors import FileRefused
+from saanphaen.web.processes.drafts.archives import pack_archive, unpack_archive
+from saanphaen.workflows.core.files.errors import FileRefused
 
 FILES = {"plan.bpmn": b"<a/>", "แบบ.form": b"{}", "overdue.th.txt": "ช้า".encode()}
 

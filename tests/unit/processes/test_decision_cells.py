@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from engine import GridColumn
-from web.core.task_forms.numbers import unit_from_label
-from web.processes.text.tables.cells import (
+from saanphaen.engine import GridColumn
+from saanphaen.web.core.task_forms.numbers import unit_from_label
+from saanphaen.web.processes.text.tables.cells import (
     cell_to_feel,
     describe_cells,
     format_cell,

@@ -2,10 +2,10 @@
 
 import pytest
 
-from engine.validation import validate
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.processes.definitions import bundle
-from workflows.processes.deploy_rules.validation import decision_roles
+from saanphaen.engine.validation import validate
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.deploy_rules.validation import decision_roles
 
 
 def findings(process_id, *edits):

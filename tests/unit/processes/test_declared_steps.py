@@ -4,15 +4,15 @@ import json
 
 import pytest
 
-from engine import DiagramSteps, EventKind, validate
+from saanphaen.engine import DiagramSteps, EventKind, validate
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.install import CONTRACTS
+from saanphaen.workflows.processes.contracts import ACTION, shipped_process
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.deploy_rules.case_paths import evaluate_condition
+from saanphaen.workflows.processes.deploy_rules.declared_steps import DeclaredSteps
+from saanphaen.workflows.processes.step_edits import NewStep, insert_step
 from tests.support.processes.diagram_edits import DiagramEdit
-from workflows.core.process_ids import SHIPPED
-from workflows.install import CONTRACTS
-from workflows.processes.contracts import ACTION, shipped_process
-from workflows.processes.definitions import bundle
-from workflows.processes.deploy_rules.case_paths import evaluate_condition
-from workflows.processes.deploy_rules.declared_steps import DeclaredSteps
-from workflows.processes.step_edits import NewStep, insert_step
 
 FILE = "project-change.bpmn"
 CHANGE = bundle("project-change")

@@ -4,14 +4,14 @@ from contextlib import closing
 
 import pytest
 
-from engine import DiagramSteps
+from saanphaen.engine import DiagramSteps
+from saanphaen.workflows import install
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.step_edits import NewStep, insert_step
 from tests.support.engine.stuck_paths import joined_before
 from tests.support.processes.deletions import without
 from tests.support.processes.drafts import UNLAWFUL, problems, refused, with_outcome
-from workflows import install
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.processes.definitions import bundle
-from workflows.processes.step_edits import NewStep, insert_step
 
 PLAN, FILE = bundle("provincial-plan"), "provincial-plan.bpmn"
 

@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from web.core.task_forms.numbers import normalize_numbers
-from web.frontend.build import find_node
-from workflows.core.calendar.durations import CALENDAR, UNITS, WORKING, Duration, read_duration
+from saanphaen.web.core.task_forms.numbers import normalize_numbers
+from saanphaen.web.frontend.build import find_node
+from saanphaen.workflows.core.calendar.durations import CALENDAR, UNITS, WORKING, Duration, read_duration
 
 CASES = {
     Duration(5): ["5", " ๕ ", "5 days", "5วัน", "5.0", "+5 d"],

@@ -9,10 +9,10 @@ from typing import Any
 
 import pytest
 
-from engine import compile_expression
-from web.frontend.build import HERE, find_node
-from web.processes.text.expressions.conditions import Clause, Condition, read_condition, write_condition
-from web.processes.text.expressions.diagram_values import (
+from saanphaen.engine import compile_expression
+from saanphaen.web.frontend.build import HERE, find_node
+from saanphaen.web.processes.text.expressions.conditions import Clause, Condition, read_condition, write_condition
+from saanphaen.web.processes.text.expressions.diagram_values import (
     Due,
     read_assignee,
     read_due,

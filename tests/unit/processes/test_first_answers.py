@@ -4,16 +4,16 @@ from __future__ import annotations
 
 import pytest
 
-from engine import DiagramSteps, Element, Process, validate
+from saanphaen.engine import DiagramSteps, Element, Process, validate
+from saanphaen.web.processes.text import step_order
+from saanphaen.web.processes.text.expressions.condition_form import guess_path_answer
+from saanphaen.web.processes.text.expressions.known_values import KnownValue, KnownValues
+from saanphaen.web.processes.text.step_order import StepOrder, steps_before
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.processes.definitions import bundle
 from tests.support.engine.bpmn import process as drawn
 from tests.support.engine.bpmn_xml import bpmn_file, flow, line
 from tests.support.web import DECIDE_FILE
-from web.processes.text import step_order
-from web.processes.text.expressions.condition_form import guess_path_answer
-from web.processes.text.expressions.known_values import KnownValue, KnownValues
-from web.processes.text.step_order import StepOrder, steps_before
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.processes.definitions import bundle
 
 OUTCOME = KnownValue("outcome", "ผล", "choice", (("approve", "เห็นชอบ"), ("reject", "ไม่เห็นชอบ"), ("x", "ส่งกลับ")))
 STEPS = (

@@ -7,12 +7,12 @@ from typing import Any
 
 import pytest
 
-from web.core.task_forms import FormSchemaError
-from web.processes.editor.forms.document import FormDocument, PlacedComponent, component_hash
-from web.processes.editor.forms.field_keys import is_valid_key, key_from_label, rename_key_references
-from web.processes.editor.forms.field_settings import apply_settings
-from web.processes.editor.forms.field_types import answer_key_of
-from web.processes.editor.forms.options import write_options
+from saanphaen.web.core.task_forms import FormSchemaError
+from saanphaen.web.processes.editor.forms.document import FormDocument, PlacedComponent, component_hash
+from saanphaen.web.processes.editor.forms.field_keys import is_valid_key, key_from_label, rename_key_references
+from saanphaen.web.processes.editor.forms.field_settings import apply_settings
+from saanphaen.web.processes.editor.forms.field_types import answer_key_of
+from saanphaen.web.processes.editor.forms.options import write_options
 
 FORM = {
     "type": "default",

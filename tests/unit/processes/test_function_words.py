@@ -5,8 +5,8 @@ from __future__ import annotations
 from flask import Flask
 from flask_babel import Babel
 
-from engine import FEEL_FUNCTIONS
-from web.processes.editor import function_help
+from saanphaen.engine import FEEL_FUNCTIONS
+from saanphaen.web.processes.editor import function_help
 
 
 def test_each_function_of_the_engine_is_explained_by_the_names_of_its_parameters() -> None:

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import pytest
 
-from engine import ADD_WORKING_DAYS, DiagramSteps
+from saanphaen.engine import ADD_WORKING_DAYS, DiagramSteps
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.deploy_rules.playable.findings import playable_findings
+from saanphaen.workflows.processes.deploy_rules.playable.supplied_names import RESULTS_BY_JOB_TYPE
+from saanphaen.workflows.processes.step_edits import UNIT, Condition, NewStep, insert_step
+from saanphaen.workflows.simulation.test_runs.stubs import _STUBS
 from tests.support.engine.bpmn import process
 from tests.support.processes.playable_findings import AMOUNT, conditional_review, return_across_split
-from workflows.core.process_ids import SHIPPED
-from workflows.processes.definitions import bundle
-from workflows.processes.deploy_rules.playable.findings import playable_findings
-from workflows.processes.deploy_rules.playable.supplied_names import RESULTS_BY_JOB_TYPE
-from workflows.processes.step_edits import UNIT, Condition, NewStep, insert_step
-from workflows.simulation.test_runs.stubs import _STUBS
 
 
 def findings(files, *, is_in_force=False):

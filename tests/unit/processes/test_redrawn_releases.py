@@ -5,12 +5,12 @@ from pathlib import Path
 
 import pytest
 
-from engine import DiagramSteps, merge_diagrams, touched_parts, validate
-from engine.bpmn.merging.parts import DEFAULT_LIMITS, DiagramParts
-from engine.bpmn.merging.rearranged import is_rearranged
+from saanphaen.engine import DiagramSteps, merge_diagrams, touched_parts, validate
+from saanphaen.engine.bpmn.merging.parts import DEFAULT_LIMITS, DiagramParts
+from saanphaen.engine.bpmn.merging.rearranged import is_rearranged
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.step_edits import NewStep, insert_step, remove_step
 from tests.support.processes.drawings import board_of, crossings, faults
-from workflows.processes.definitions import bundle
-from workflows.processes.step_edits import NewStep, insert_step, remove_step
 
 FILE = "provincial-plan.bpmn"
 FILES = bundle("provincial-plan")

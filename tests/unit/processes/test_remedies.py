@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from engine import Problem
-from engine.decisions import DECISION_RULES
-from web.processes.editor.quick_fixes import REMEDIES, with_remedies
-from web.processes.text.findings import describe_problems, rules
+from saanphaen.engine import Problem
+from saanphaen.engine.decisions import DECISION_RULES
+from saanphaen.web.processes.editor.quick_fixes import REMEDIES, with_remedies
+from saanphaen.web.processes.text.findings import describe_problems, rules
 
 ELSEWHERE = {"file_missing"}  # only the command line names files that are not there
 

@@ -11,15 +11,15 @@ from pathlib import Path
 
 import pytest
 
-from engine import DiagramSteps, Limits, Process
-from engine.bpmn.reader import read
+from saanphaen.engine import DiagramSteps, Limits, Process
+from saanphaen.engine.bpmn.reader import read
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.processes.definitions import bundle, legally_required_steps
+from saanphaen.workflows.processes.deploy_rules.added_steps import find_bypassed_steps
+from saanphaen.workflows.processes.deploy_rules.exempting_answers import exempting_answers
+from saanphaen.workflows.processes.deploy_rules.required_steps import NEED_GROUNDS, laws_by_step, required_steps
 from tests.support.engine.bpmn_xml import flow, line
 from tests.support.speedups.sampling import sample_cases
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.processes.definitions import bundle, legally_required_steps
-from workflows.processes.deploy_rules.added_steps import find_bypassed_steps
-from workflows.processes.deploy_rules.exempting_answers import exempting_answers
-from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS, laws_by_step, required_steps
 
 Edit = Callable[[str], str]
 IN_THE_RELEASE = [

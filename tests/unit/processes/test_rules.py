@@ -6,12 +6,16 @@ import json
 
 import pytest
 
-from engine import Severity
-from engine.bpmn.limits import Limits
-from engine.bpmn.reader import read
+from saanphaen.engine import Severity
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.bpmn.reader import read
+from saanphaen.web.core.task_forms import FormSchemaError, parse_form
+from saanphaen.workflows.processes.deploy_rules.validation import (
+    check_buddhist_years,
+    check_untyped_tasks,
+    definition_rules,
+)
 from tests.support.engine.bpmn_xml import bpmn_file
-from web.core.task_forms import FormSchemaError, parse_form
-from workflows.processes.deploy_rules.validation import check_buddhist_years, check_untyped_tasks, definition_rules
 
 DIAGRAM = """<?xml version="1.0" encoding="UTF-8"?>
 <bpmn:definitions xmlns:bpmn="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:zeebe="http://camunda.org/schema/zeebe/1.0"

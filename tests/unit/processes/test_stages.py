@@ -7,12 +7,12 @@ from pathlib import Path
 
 import pytest
 
-from engine.bpmn.reader import read
+from saanphaen.engine.bpmn.reader import read
+from saanphaen.web.core.display.stages import STAGE_LABELS
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.stages import divide_into_stages
 from tests.support.engine.bpmn import process
-from web.core.display.stages import STAGE_LABELS
-from workflows.core.process_ids import SHIPPED
-from workflows.processes.definitions import bundle
-from workflows.processes.stages import divide_into_stages
 
 RELEASES = Path(__file__).parents[2] / "fixtures" / "releases"
 PLAN = bundle("provincial-plan")["provincial-plan.bpmn"]

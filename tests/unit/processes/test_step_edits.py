@@ -7,15 +7,14 @@ from itertools import combinations, pairwise
 import pytest
 from lxml import etree
 
-from engine import ChangeRefused, DiagramSteps
-from engine.bpmn.layout.drawn import PLANE, DiagramPlane
-from engine.bpmn.layout.routes import segment_crosses_shape
-from tests.support.speedups.sampling import sample_cases
-from workflows import install
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.processes.definitions import bundle
-from workflows.processes.deploy_rules.added_steps import find_bypasses
-from workflows.processes.step_edits import (
+from saanphaen.engine import ChangeRefused, DiagramSteps
+from saanphaen.engine.bpmn.layout.drawn import PLANE, DiagramPlane
+from saanphaen.engine.bpmn.layout.routes import segment_crosses_shape
+from saanphaen.workflows import install
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.deploy_rules.added_steps import find_bypasses
+from saanphaen.workflows.processes.step_edits import (
     CORRECTION,
     Condition,
     NewStep,
@@ -27,6 +26,7 @@ from workflows.processes.step_edits import (
     remove_step,
     unused_forms,
 )
+from tests.support.speedups.sampling import sample_cases
 
 PLAN, FILE = bundle("provincial-plan"), "provincial-plan.bpmn"
 REVIEW = NewStep("ตรวจ", "nesdc", approval=True)

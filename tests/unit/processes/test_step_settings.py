@@ -10,18 +10,17 @@ from random import Random
 
 import pytest
 
-from engine import SYSTEM, Actor, DiagramSteps, Ports, ProcessEngine, compile_expression, validate
-from tests.support.speedups.sampling import SEED, rounds
-from workflows import install
-from workflows.core.job_types import NOTIFY
-from workflows.deadlines.conversation.return_requests import ask_approvers_for_return, give_back
-from workflows.organization.positions.appointments import appoint, register_person
-from workflows.organization.roles import position_for_unit
-from workflows.plans.process.take_back import take_back_task, why_not_take_back
-from workflows.processes.conditional_steps import guards_of
-from workflows.processes.definitions import bundle
-from workflows.processes.deploy_rules.added_roles import roles_of
-from workflows.processes.step_edits import (
+from saanphaen.engine import SYSTEM, Actor, DiagramSteps, Ports, ProcessEngine, compile_expression, validate
+from saanphaen.workflows import install
+from saanphaen.workflows.core.job_types import NOTIFY
+from saanphaen.workflows.deadlines.conversation.return_requests import ask_approvers_for_return, give_back
+from saanphaen.workflows.organization.positions.appointments import appoint, register_person
+from saanphaen.workflows.organization.roles import position_for_unit
+from saanphaen.workflows.plans.process.take_back import take_back_task, why_not_take_back
+from saanphaen.workflows.processes.conditional_steps import guards_of
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.deploy_rules.added_roles import roles_of
+from saanphaen.workflows.processes.step_edits import (
     CORRECTION,
     KEEP_DUE,
     TOTAL,
@@ -40,9 +39,10 @@ from workflows.processes.step_edits import (
     returns_for_existing_approval,
     returns_for_new_approval,
 )
-from workflows.processes.step_edits.conditions import write_conditions
-from workflows.processes.step_edits.edit import ApproverMayNotRead, ConditionNeverHolds, StepReturnRefused
-from workflows.processes.step_edits.reading import objection_flows, return_flow_of
+from saanphaen.workflows.processes.step_edits.conditions import write_conditions
+from saanphaen.workflows.processes.step_edits.edit import ApproverMayNotRead, ConditionNeverHolds, StepReturnRefused
+from saanphaen.workflows.processes.step_edits.reading import objection_flows, return_flow_of
+from tests.support.speedups.sampling import SEED, rounds
 
 RELEASED_PURCHASE = Path(__file__).parents[2] / "fixtures" / "releases" / "2fb75b350" / "files" / "purchase-1"
 FILE = "trip.bpmn"

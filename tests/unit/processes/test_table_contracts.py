@@ -6,14 +6,18 @@ from pathlib import Path
 
 import pytest
 
-from engine import GATE_RULES, DecisionGrids, validate
-from workflows.budget.action_plans.rules.envelope import EnvelopeRange, range_from_table
-from workflows.budget.project_changes.values import Case
-from workflows.organization.translations.catalogue import SHIPPED_CATALOGUE
-from workflows.processes import definitions
-from workflows.processes.decision_tables.contracts import CONTRACTS
-from workflows.processes.decision_tables.evaluation import CompiledDecisionTable
-from workflows.processes.deploy_rules.table_contracts import DECISION_MISTAKES, contract_problems, table_contracts
+from saanphaen.engine import GATE_RULES, DecisionGrids, validate
+from saanphaen.workflows.budget.action_plans.rules.envelope import EnvelopeRange, range_from_table
+from saanphaen.workflows.budget.project_changes.values import Case
+from saanphaen.workflows.organization.translations.catalogue import SHIPPED_CATALOGUE
+from saanphaen.workflows.processes import definitions
+from saanphaen.workflows.processes.decision_tables.contracts import CONTRACTS
+from saanphaen.workflows.processes.decision_tables.evaluation import CompiledDecisionTable
+from saanphaen.workflows.processes.deploy_rules.table_contracts import (
+    DECISION_MISTAKES,
+    contract_problems,
+    table_contracts,
+)
 
 FILES = definitions.bundle("action-plan") | definitions.bundle("project-change")
 

@@ -9,10 +9,10 @@ import pytest
 from flask import Flask
 from flask_babel import Babel
 
-from engine import Grid, GridColumn, GridRule
-from web.processes.text.expressions.known_values import KnownValue
-from web.processes.text.tables.analysis import analyse_table, describe_default_result
-from web.processes.text.tables.cells import NUMBER, cell_to_feel
+from saanphaen.engine import Grid, GridColumn, GridRule
+from saanphaen.web.processes.text.expressions.known_values import KnownValue
+from saanphaen.web.processes.text.tables.analysis import analyse_table, describe_default_result
+from saanphaen.web.processes.text.tables.cells import NUMBER, cell_to_feel
 
 KNOWN = {
     "days": KnownValue("days", "Days", "number", limits=(Decimal(0), Decimal(90))),

@@ -9,15 +9,14 @@ from itertools import combinations, pairwise
 
 import pytest
 
-from engine import ChangeRefused, DiagramSteps
-from tests.support.engine.bpmn import process
-from workflows.core.process_ids import SHIPPED
-from workflows.install import CONTRACTS
-from workflows.processes.contracts import shipped_process
-from workflows.processes.definitions import bundle
-from workflows.processes.deploy_rules.paths import ProcessGraph
-from workflows.processes.stages.calls import called_processes
-from workflows.processes.step_edits import (
+from saanphaen.engine import ChangeRefused, DiagramSteps
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.install import CONTRACTS
+from saanphaen.workflows.processes.contracts import shipped_process
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.deploy_rules.paths import ProcessGraph
+from saanphaen.workflows.processes.stages.calls import called_processes
+from saanphaen.workflows.processes.step_edits import (
     UNIT,
     Condition,
     NewStep,
@@ -26,8 +25,9 @@ from workflows.processes.step_edits import (
     insert_step,
     remove_step,
 )
-from workflows.processes.whole_process import derive_whole_process
-from workflows.processes.whole_process.changes import changed_steps
+from saanphaen.workflows.processes.whole_process import derive_whole_process
+from saanphaen.workflows.processes.whole_process.changes import changed_steps
+from tests.support.engine.bpmn import process
 
 ONLY_IN_LAMPANG = (Condition(UNIT, "in", ("TH-52",)),)
 # In the national review, events and not flows take a plan from screening to its batch, and on to the region.

@@ -7,7 +7,7 @@ import datetime as dt
 
 import pytest
 
-from workflows.simulation.test_runs.outcomes import (
+from saanphaen.workflows.simulation.test_runs.outcomes import (
     DifferenceKind,
     OutcomeDifference,
     TaskDueDate,

@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime as dt
 from decimal import Decimal
 
-from workflows.simulation.test_runs.script import (
+from saanphaen.workflows.simulation.test_runs.script import (
     AdvanceClock,
     AdvanceToLastDay,
     MessageMove,

@@ -9,12 +9,12 @@ from contextlib import closing
 
 import pytest
 
-from engine import SystemClock
+from saanphaen.engine import SystemClock
+from saanphaen.web.administration.privacy.retention import purge_expired
+from saanphaen.web.cli.doctor.machine import second_factor
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.workflows.core.files.store import DirectoryStore
 from tests.support.product import NESDC, Product
-from web.administration.privacy.retention import purge_expired
-from web.cli.doctor.machine import second_factor
-from web.core.config.settings import Settings
-from workflows.core.files.store import DirectoryStore
 
 CITIZEN = {"X-Forwarded-For": "203.0.113.7", "Referer": "https://example.org/SECRET"}
 NOT_KEPT = "เราไม่บันทึกหมายเลข IP ของท่าน"

@@ -7,7 +7,16 @@ import re
 from lxml import html
 from sqlalchemy import select
 
-from engine import SYSTEM, Actor
+from saanphaen.engine import SYSTEM, Actor
+from saanphaen.web.organization.accounts.credentials.one_time_links import Purpose, new_link
+from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
+from saanphaen.web.organization.accounts.models import Account
+from saanphaen.web.organization.accounts.service import disable_account
+from saanphaen.workflows.organization.models import Person, PositionAppointment
+from saanphaen.workflows.organization.positions.term_history import record_import_operator
+from saanphaen.workflows.plans.models import PlanFile
+from saanphaen.workflows.plans.signing.account_access import AccountAccessEvent
+from saanphaen.workflows.plans.signing.authority_evidence import authority_evidence_of
 from tests.acceptance.story import LETTER
 from tests.support.administration.audit import exported, search
 from tests.support.organization.appointments import SLIP, account, kept, name
@@ -31,15 +40,6 @@ from tests.support.processes.skipped_steps import BOTH, skip
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.organization.approvals.conftest import FIRST, SECOND
-from web.organization.accounts.credentials.one_time_links import Purpose, new_link
-from web.organization.accounts.credentials.password_hashing import hash_password
-from web.organization.accounts.models import Account
-from web.organization.accounts.service import disable_account
-from workflows.organization.models import Person, PositionAppointment
-from workflows.organization.positions.term_history import record_import_operator
-from workflows.plans.models import PlanFile
-from workflows.plans.signing.account_access import AccountAccessEvent
-from workflows.plans.signing.authority_evidence import authority_evidence_of
 
 __all__ = ["story"]
 

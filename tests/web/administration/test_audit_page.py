@@ -15,7 +15,14 @@ from openpyxl import load_workbook
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
-from engine import SYSTEM, HistoryFilter, InvalidArgument, ProcessEngine, SigningKey
+from saanphaen.engine import SYSTEM, HistoryFilter, InvalidArgument, ProcessEngine, SigningKey
+from saanphaen.web.administration.audit import verify_views, views
+from saanphaen.web.administration.audit.anchors.delivery import write_anchor
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.web.organization.accounts.models import Account
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.organization.positions.corrections import apply_corrections
+from saanphaen.workflows.plans.models import PlanFile
 from tests.acceptance.story import LETTER, MEETING
 from tests.support.administration.audit import found, search
 from tests.support.engine.bpmn import process
@@ -27,13 +34,6 @@ from tests.support.plans.signing_files import LAMPANG
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.organization.approvals.conftest import FIRST, SECOND
-from web.administration.audit import verify_views, views
-from web.administration.audit.anchors.delivery import write_anchor
-from web.core.composition import EXTENSION
-from web.organization.accounts.models import Account
-from workflows.organization.models import Person
-from workflows.organization.positions.corrections import apply_corrections
-from workflows.plans.models import PlanFile
 
 PLANNER = "demo-th52-planner"
 
@@ -177,7 +177,7 @@ def test_a_long_verification_tells_how_far_it_is_runs_once_and_may_break_off(dra
 
     monkeypatch.setattr(ProcessEngine, "verify_audit", slowly)
     monkeypatch.setattr(verify_views, "WAIT_SECONDS", 0.01)
-    monkeypatch.setattr("workflows.core.jobs.queue.HEARTBEAT_SECONDS", 0.02)
+    monkeypatch.setattr("saanphaen.workflows.core.jobs.queue.HEARTBEAT_SECONDS", 0.02)
 
     def comes(told: str) -> bool:
         return any(told in auditor.get("/audit/check").text or threading.Event().wait(0.02) for _ in range(500))

@@ -10,7 +10,10 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
-from engine import ObstacleCode, RepairAct, RepairPlan, RepairStep, SigningKey
+from saanphaen.engine import ObstacleCode, RepairAct, RepairPlan, RepairStep, SigningKey
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.web.core.forms.repair_fields import has_words
+from saanphaen.workflows.plans.models import Decision, PlanFile
 from tests.acceptance.story import LETTER
 from tests.support.administration.audit import SAME, behind_the_back, report
 from tests.support.organization.demo_people import AUDITOR
@@ -19,9 +22,6 @@ from tests.support.plans.drafting import LAMPANG
 from tests.support.processes.repairs import WHY, hidden_preview_fields
 from tests.support.processes.skipped_steps import BASIS, BOTH, FIRST, skip_step, to_invitation, token_at
 from tests.support.product import Product
-from web.core.composition import EXTENSION
-from web.core.forms.repair_fields import has_words
-from workflows.plans.models import Decision, PlanFile
 
 GREEN = "ไม่พบการแก้ไขประวัติ"
 NO_SKIP = "ไม่มีขั้นตอนที่ถูกข้าม"
@@ -99,10 +99,12 @@ def test_what_a_repair_of_an_earlier_release_has_decided_is_pointed_out(
     run = to_invitation(drafting)
     invitation = drafting.task(LAMPANG, "sign_invitation").instance_id
     for guard in ("find_decision_obstacles", "find_forged_decisions"):
-        monkeypatch.setattr(f"engine.repair.service.{guard}", lambda *_all: ())
+        monkeypatch.setattr(f"saanphaen.engine.repair.service.{guard}", lambda *_all: ())
     for module in ("sources", "handlers"):
-        monkeypatch.setattr(f"workflows.plans.{module}.ensure_decided", lambda context, *_all: context.actor)
-    monkeypatch.setattr("workflows.plans.signing.decision_steps.ReservedDecisionSteps.note_skipped", lambda *_all: None)
+        monkeypatch.setattr(f"saanphaen.workflows.plans.{module}.ensure_decided", lambda context, *_all: context.actor)
+    monkeypatch.setattr(
+        "saanphaen.workflows.plans.signing.decision_steps.ReservedDecisionSteps.note_skipped", lambda *_all: None
+    )
 
     def answer(run: str, step: str, **said: object) -> None:
         drafting.clock.advance(hours=1)

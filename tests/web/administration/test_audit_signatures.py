@@ -11,7 +11,14 @@ from dataclasses import replace
 
 from sqlalchemy import select
 
-from engine import SYSTEM, Actor
+from saanphaen.engine import SYSTEM, Actor
+from saanphaen.workflows.organization.models import ActingOrder, PositionAppointment
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind, issue_acting_order, withdraw_order
+from saanphaen.workflows.organization.positions.appointments import appoint
+from saanphaen.workflows.organization.positions.term_history import TermChangeKind, logging_term_change
+from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.plans.models import PlanFile
+from saanphaen.workflows.plans.signing.authority_evidence import AuthorityEvidence, GrantOrigin, authority_evidence_of
 from tests.acceptance.story import LETTER
 from tests.support.administration.audit import behind_the_back, exported, search
 from tests.support.core.task_forms import date_fields
@@ -22,13 +29,6 @@ from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.plans.signing_files import AFTER, LAMPANG, LAST, PLANNER, TEAM, add, audit_texts, story, to_signature
 from tests.support.product import Product
 from tests.web.organization.approvals.conftest import FIRST, SECOND
-from workflows.organization.models import ActingOrder, PositionAppointment
-from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order, withdraw_order
-from workflows.organization.positions.appointments import appoint
-from workflows.organization.positions.term_history import TermChangeKind, logging_term_change
-from workflows.organization.roles import ADMIN
-from workflows.plans.models import PlanFile
-from workflows.plans.signing.authority_evidence import AuthorityEvidence, GrantOrigin, authority_evidence_of
 
 __all__ = ["story"]
 

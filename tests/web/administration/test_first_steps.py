@@ -8,21 +8,21 @@ from pathlib import Path
 import pytest
 from lxml import html
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web import create_app
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.display.people_directory import OrganizationDirectory
+from saanphaen.web.organization.accounts import service
+from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
+from saanphaen.workflows import install
+from saanphaen.workflows.organization.positions.appointments import appoint, register_person
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.offices import add_office, close_office
+from saanphaen.workflows.plans.schedule.cycles import NewCycle, create_cycle
+from saanphaen.workflows.plans.states import CycleKind
 from tests.support.clock import ManualClock
 from tests.support.product import MORNING, Product
 from tests.support.web import Browser
-from web import create_app
-from web.core.config.settings import Settings
-from web.core.display.people_directory import OrganizationDirectory
-from web.organization.accounts import service
-from web.organization.accounts.credentials.password_hashing import hash_password
-from workflows import install
-from workflows.organization.positions.appointments import appoint, register_person
-from workflows.organization.roles import UnitKind
-from workflows.organization.structure.offices import add_office, close_office
-from workflows.plans.schedule.cycles import NewCycle, create_cycle
-from workflows.plans.states import CycleKind
 
 PASSWORD = "ดอกฝ้าย ลำปาง 2569"
 

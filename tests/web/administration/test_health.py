@@ -6,9 +6,9 @@ from collections.abc import Iterator
 
 import pytest
 
-from engine import open_database
+from saanphaen.engine import open_database
+from saanphaen.web.administration.operations.worker import HeartbeatWriter
 from tests.support.web import Office
-from web.administration.operations.worker import HeartbeatWriter
 
 
 @pytest.fixture

@@ -11,13 +11,13 @@ import pytest
 from lxml import html
 from openpyxl import load_workbook
 
-from engine import SYSTEM, RepairAct, RepairPlan, RepairStep, read_variables
+from saanphaen.engine import SYSTEM, RepairAct, RepairPlan, RepairStep, read_variables
+from saanphaen.web import create_app
+from saanphaen.web.core.display.people_directory import OrganizationDirectory
+from saanphaen.web.core.task_forms.process_variables import Excerpt
 from tests.support.api.api_models import start
 from tests.support.api.client import Api
 from tests.support.plans.paper_records import LoneOffice
-from web import create_app
-from web.core.display.people_directory import OrganizationDirectory
-from web.core.task_forms.process_variables import Excerpt
 
 LARGE = {
     "list": {"readings": list(range(40_000))},

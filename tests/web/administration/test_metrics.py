@@ -16,13 +16,13 @@ import pytest
 from prometheus_client.parser import text_string_to_metric_families
 from sqlalchemy import delete
 
+from saanphaen.web.administration.operations import metrics
+from saanphaen.web.administration.operations.request_counts import RequestCounter
+from saanphaen.web.administration.operations.worker import HeartbeatWriter
+from saanphaen.workflows.core.search.indexing import queue_record
+from saanphaen.workflows.core.search.models import SearchChange
+from saanphaen.workflows.plans.documents.editable_forms import EditableFormRenderer
 from tests.support.web import Office
-from web.administration.operations import metrics
-from web.administration.operations.request_counts import RequestCounter
-from web.administration.operations.worker import HeartbeatWriter
-from workflows.core.search.indexing import queue_record
-from workflows.core.search.models import SearchChange
-from workflows.plans.documents.editable_forms import EditableFormRenderer
 
 RULES = Path(__file__).parents[3] / "docs/administration/alerts.yml"
 PROBLEMS = {
@@ -61,7 +61,7 @@ def test_requests_are_counted_under_a_fixed_set_of_labels(office, monkeypatch):
     client = office.app.test_client()
     before = scrape(office)
     monkeypatch.setitem(office.app.config, "PROPAGATE_EXCEPTIONS", value=False)
-    monkeypatch.setattr("web.plans.documents.verification.render_template", None)
+    monkeypatch.setattr("saanphaen.web.plans.documents.verification.render_template", None)
 
     for method, path in (("GET", "/check/"), ("GET", "/nowhere"), ("ODD", "/"), ("GET", "/v2/x"), ("GET", "/healthz")):
         client.open(path, method=method)

@@ -7,15 +7,15 @@ import json
 import pytest
 from sqlalchemy import func, select, update
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.administration.privacy.models import PrivacyAction
+from saanphaen.workflows.organization.models import Person, PositionAppointment
+from saanphaen.workflows.plans.models import FileRead
 from tests.support.organization.demo_people import PLANNER, as_
 from tests.support.pages.page_text import words
 from tests.support.plans.plan_pages import LAMPANG, LAMPHUN, fetch, files_of, send
 from tests.support.plans.reviewing_bodies import fields_of
 from tests.support.product import Product
-from web.administration.privacy.models import PrivacyAction
-from workflows.organization.models import Person, PositionAppointment
-from workflows.plans.models import FileRead
 
 ADMIN = "demo-th-system-admin"
 AGENCY, GOVERNOR = "demo-th52-agency", "demo-th52-governor"

@@ -6,11 +6,11 @@ from types import SimpleNamespace
 import pytest
 from lxml import html
 
+from saanphaen.web.core.navigation import SETUP
+from saanphaen.web.core.permissions.route_guards import may_open
+from saanphaen.workflows.organization.roles import ROLES
 from tests.support.web import Office
 from tests.support.web_areas import PLACES
-from web.core.navigation import SETUP
-from web.core.permissions.route_guards import may_open
-from workflows.organization.roles import ROLES
 
 SETTINGS = [page for page in PLACES if page.section is SETUP and page.endpoint != "setup.index"]
 

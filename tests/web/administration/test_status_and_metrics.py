@@ -10,14 +10,14 @@ from pathlib import Path
 import pytest
 from sqlalchemy import insert, update
 
+from saanphaen.web.administration.operations import health_page
+from saanphaen.web.administration.operations.worker import HEARTBEAT_INTERVAL, LATE_AFTER, HeartbeatWriter
+from saanphaen.web.administration.operations.worker_monitor import WorkerMonitor
+from saanphaen.web.core.config.nightly_timer import JobSchedule, ScheduleState
+from saanphaen.web.core.config.settings_file import MACHINE
+from saanphaen.workflows.notifications.models import Delivery
 from tests.support.pages.page_text import text_of
 from tests.support.web import Office
-from web.administration.operations import health_page
-from web.administration.operations.worker import HEARTBEAT_INTERVAL, LATE_AFTER, HeartbeatWriter
-from web.administration.operations.worker_monitor import WorkerMonitor
-from web.core.config.nightly_timer import JobSchedule, ScheduleState
-from web.core.config.settings_file import MACHINE
-from workflows.notifications.models import Delivery
 
 POLLED = 15
 """Seconds between two questions of a page (operations/_watch.html)."""

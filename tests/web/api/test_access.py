@@ -4,11 +4,11 @@ import re
 
 import pytest
 
+from saanphaen.web.api.mounting import EXTENSION
 from tests.support.api.api_models import DESK, OTHER, OWN, files, post, search, start, upload
 from tests.support.api.client import ALL, api
 from tests.support.imports.import_cases import ADMIN
 from tests.web.api.v1.conftest import office
-from web.api.mounting import EXTENSION
 
 __all__ = ["api", "office"]
 

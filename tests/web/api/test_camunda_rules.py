@@ -5,12 +5,12 @@ from dataclasses import replace
 
 import pytest
 
-from engine import DiagramSteps
+from saanphaen.engine import DiagramSteps
+from saanphaen.workflows import install
 from tests.support.api.api_models import OTHER, OWN, files, post, search, start, upload
 from tests.support.api.client import api
 from tests.support.api.jobs import activate, deploy, own
 from tests.support.engine.bpmn import bundle
-from workflows import install
 
 __all__ = ["api"]
 

@@ -6,10 +6,10 @@ from decimal import Decimal
 
 import pytest
 
-from engine import codec
+from saanphaen.engine import codec
+from saanphaen.web.api.common import authentication
 from tests.support.api.client import api as api  # noqa: PLC0414
 from tests.support.engine.bpmn import bundle, process
-from web.api.common import authentication
 
 COUNT = 2_000
 READINGS = ",".join(["1e308"] * COUNT)

@@ -7,14 +7,14 @@ from http.client import HTTPResponse
 import pytest
 from sqlalchemy import update
 
+from saanphaen.web.api.v2 import waiting
+from saanphaen.web.api.v2.waiting import EXTENSION, WaiterQuota, Watcher
+from saanphaen.web.core.runtime.cpu_slots import ABANDONED
+from saanphaen.workflows.administration.service_accounts.models import ServiceAccount
 from tests.support.api.api_models import files
 from tests.support.api.client import api as api  # noqa: PLC0414
 from tests.support.api.jobs import ACTIVATION, ASK, activate, start
 from tests.support.servers.request_scheduling import house
-from web.api.v2 import waiting
-from web.api.v2.waiting import EXTENSION, WaiterQuota, Watcher
-from web.core.runtime.cpu_slots import ABANDONED
-from workflows.administration.service_accounts.models import ServiceAccount
 
 __all__ = ["house"]
 

@@ -11,7 +11,14 @@ from pathlib import Path
 import pytest
 from sqlalchemy import select
 
-from engine import Actor, NotAuthorized
+from saanphaen.engine import Actor, NotAuthorized
+from saanphaen.web import create_app
+from saanphaen.web.api.common import authentication
+from saanphaen.web.api.common.limits import MAX_BODY
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.display.people_directory import OrganizationDirectory
+from saanphaen.workflows.administration.service_accounts.commands import AddServiceAccount, add_as_operator, revoke
+from saanphaen.workflows.administration.service_accounts.models import ServiceAccount
 from tests.support.api.api_models import OWN
 from tests.support.api.client import Api, api, credentials
 from tests.support.command import Command
@@ -19,13 +26,6 @@ from tests.support.engine import camunda_modeler
 from tests.support.imports.import_cases import ADMIN, SECOND
 from tests.support.product import Product
 from tests.support.servers.request_scheduling import house
-from web import create_app
-from web.api.common import authentication
-from web.api.common.limits import MAX_BODY
-from web.core.config.settings import Settings
-from web.core.display.people_directory import OrganizationDirectory
-from workflows.administration.service_accounts.commands import AddServiceAccount, add_as_operator, revoke
-from workflows.administration.service_accounts.models import ServiceAccount
 
 __all__ = ["api", "house"]
 

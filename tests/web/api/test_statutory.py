@@ -2,17 +2,21 @@
 
 import pytest
 
-from engine import Actor, NotAuthorized, NotFound
+from saanphaen.engine import Actor, NotAuthorized, NotFound
+from saanphaen.web.api.v2.keys import KeyKind, encode_key
+from saanphaen.workflows.administration.service_accounts.statutory_processes import (
+    STATUTORY,
+    key_refusal,
+    shipped_events,
+)
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.plans.schedule.cycles import NewCycle
+from saanphaen.workflows.plans.states import CycleKind
 from tests.support.api.api_models import DESK, OTHER, OWN, files, post, search, start, upload
 from tests.support.api.client import api
 from tests.support.api.jobs import ANSWER, FORM, deploy, own
 from tests.support.engine.bpmn import bundle, process
 from tests.support.processes.customising import without_contracts
-from web.api.v2.keys import KeyKind, encode_key
-from workflows.administration.service_accounts.statutory_processes import STATUTORY, key_refusal, shipped_events
-from workflows.core.process_ids import SHIPPED
-from workflows.plans.schedule.cycles import NewCycle
-from workflows.plans.states import CycleKind
 
 __all__ = ["api"]
 

@@ -5,12 +5,12 @@ import random
 
 import pytest
 
+from saanphaen.workflows.core.files.errors import ScannerUnavailable
+from saanphaen.workflows.core.files.store import DirectoryStore
 from tests.support.api.api_models import DESK, FORM, OWN, files, post, search, start, upload
 from tests.support.api.client import api as api  # noqa: PLC0414
 from tests.support.api.jobs import ASK, activate
 from tests.support.speedups.sampling import sample_cases
-from workflows.core.files.errors import ScannerUnavailable
-from workflows.core.files.store import DirectoryStore
 
 NOISE = "".join(map(chr, random.Random(1).choices(range(0x10000, 0x10FFFF), k=3000)))  # it cannot be compressed
 PLAIN = (None, True, -1, 2**31 - 1, 2**63, 1.5, "", "\0", "9" * 19, NOISE, [None], [[""]], {"": {"$date": 1}})

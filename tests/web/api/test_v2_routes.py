@@ -12,12 +12,12 @@ import pytest
 from flask.testing import FlaskClient
 from sqlalchemy import update
 
-from engine.services import queries, query_pages
-from engine.store import IncidentRow
+from saanphaen.engine.services import queries, query_pages
+from saanphaen.engine.store import IncidentRow
+from saanphaen.web.api.v2.aliases import from_api_id, to_api_id
+from saanphaen.web.api.v2.keys import KeyKind, decode_key, element_key, instance_of_element
 from tests.support.api.api_models import DESK, OTHER, OWN, THAI_ID, files, post, search, start, upload
 from tests.support.api.client import ALL, Api, api
-from web.api.v2.aliases import from_api_id, to_api_id
-from web.api.v2.keys import KeyKind, decode_key, element_key, instance_of_element
 
 __all__ = ["api"]
 Route = tuple[str, str, str, dict[str, Any]]

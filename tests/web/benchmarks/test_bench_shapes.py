@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from SpiffWorkflow.bpmn.parser import BpmnParser
 
-from engine import ProcessEngine, validate
+from saanphaen.engine import ProcessEngine, validate
 from tests.benchmarks.workloads.automatic import (
     ENGINE_DIALECT,
     SHAPES,

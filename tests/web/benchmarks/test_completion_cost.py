@@ -7,8 +7,8 @@ from contextlib import closing
 from psycopg import Cursor
 from sqlalchemy import Connection
 
-from engine import Prepared
-from engine.store.pipeline import Pipeline
+from saanphaen.engine import Prepared
+from saanphaen.engine.store.pipeline import Pipeline
 from tests.benchmarks.application import http
 from tests.benchmarks.application.clients import complete
 from tests.benchmarks.plan_tasks import drafted_plan

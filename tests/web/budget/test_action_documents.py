@@ -11,31 +11,31 @@ from lxml import etree
 from openpyxl import load_workbook
 from sqlalchemy import select, update
 
+from saanphaen.workflows.budget.action_plans.ministries.answers import RecordAnswer
+from saanphaen.workflows.budget.action_plans.ranking.commands import move_project
+from saanphaen.workflows.budget.action_plans.rules.checks import edition_checks
+from saanphaen.workflows.budget.action_plans.rules.overrides import override_rule
+from saanphaen.workflows.budget.action_plans.screening.commands import record_results
+from saanphaen.workflows.budget.action_plans.screening.results import ScreeningResult
+from saanphaen.workflows.budget.project_changes.models import ProjectChange
+from saanphaen.workflows.budget.project_changes.proposals import ProjectEdit
+from saanphaen.workflows.core.charts import Bar, BarChart
+from saanphaen.workflows.core.money import to_fixed_baht
+from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.plans.content.objects.annual_values import Evidence
+from saanphaen.workflows.plans.content.objects.rule_facts import Facts, Works
+from saanphaen.workflows.plans.documents.editable_forms import EditableFormRenderer
+from saanphaen.workflows.plans.documents.models import GeneratedDocument, Printing
+from saanphaen.workflows.plans.documents.render_job import FormRenderer
+from saanphaen.workflows.plans.documents.reports.layout import PROVISIONAL
+from saanphaen.workflows.plans.documents.reports.model import Heading, PrintableReport, ReportColumn, ReportTable
+from saanphaen.workflows.plans.documents.reports.printing import print_report
+from saanphaen.workflows.plans.models import Document
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.project_changes import CUT, ChangeOffice
 from tests.support.budget.ranking import MILLION, add_projects, content
 from tests.support.plans.data_requests import texts_at_xpath
 from tests.support.plans.paper_records import ADOPTED
-from workflows.budget.action_plans.ministries.answers import RecordAnswer
-from workflows.budget.action_plans.ranking.commands import move_project
-from workflows.budget.action_plans.rules.checks import edition_checks
-from workflows.budget.action_plans.rules.overrides import override_rule
-from workflows.budget.action_plans.screening.commands import record_results
-from workflows.budget.action_plans.screening.results import ScreeningResult
-from workflows.budget.project_changes.models import ProjectChange
-from workflows.budget.project_changes.proposals import ProjectEdit
-from workflows.core.charts import Bar, BarChart
-from workflows.core.money import to_fixed_baht
-from workflows.organization.geography import provinces
-from workflows.plans.content.objects.annual_values import Evidence
-from workflows.plans.content.objects.rule_facts import Facts, Works
-from workflows.plans.documents.editable_forms import EditableFormRenderer
-from workflows.plans.documents.models import GeneratedDocument, Printing
-from workflows.plans.documents.render_job import FormRenderer
-from workflows.plans.documents.reports.layout import PROVISIONAL
-from workflows.plans.documents.reports.model import Heading, PrintableReport, ReportColumn, ReportTable
-from workflows.plans.documents.reports.printing import print_report
-from workflows.plans.models import Document
 
 REASON = "=ช่วยผู้ประสบภัย <b> #panic()"
 

@@ -6,28 +6,28 @@ from unittest.mock import Mock
 import pytest
 from lxml import html
 
+from saanphaen.workflows.budget.action_plans.proposals.copy_projects import list_candidate_projects
+from saanphaen.workflows.budget.action_plans.screening.commands import record_results
+from saanphaen.workflows.budget.action_plans.screening.results import Y1, ScreeningResult, result_for_full_request
+from saanphaen.workflows.budget.action_plans.screening.submission import get_submission
+from saanphaen.workflows.budget.ledger.models import YearActivity, YearProject
+from saanphaen.workflows.budget.ledger.origins import find_project_origin
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.plans.content.annual.ranked_list import ranked_list
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.project_names import infer_kind_of_work
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
+from saanphaen.workflows.plans.content.objects.values import Party
+from saanphaen.workflows.plans.content.queries import working_copy
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models.paper_record import PaperRecord
+from saanphaen.workflows.plans.queries.names import subjects
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.proposals import WEIR, register_plan
-from workflows.budget.action_plans.proposals.copy_projects import list_candidate_projects
-from workflows.budget.action_plans.screening.commands import record_results
-from workflows.budget.action_plans.screening.results import Y1, ScreeningResult, result_for_full_request
-from workflows.budget.action_plans.screening.submission import get_submission
-from workflows.budget.ledger.models import YearActivity, YearProject
-from workflows.budget.ledger.origins import find_project_origin
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.states import StatementKind
-from workflows.budget.monitoring.releases.commands import publish_year_progress
-from workflows.core.calendar import day_of
-from workflows.plans.content.annual.ranked_list import ranked_list
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.project_names import infer_kind_of_work
-from workflows.plans.content.objects.tree import Content, Item, PlanFrame
-from workflows.plans.content.objects.values import Party
-from workflows.plans.content.queries import working_copy
-from workflows.plans.content.storage.working_copy import edit_working_copy
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models.paper_record import PaperRecord
-from workflows.plans.queries.names import subjects
 
 
 @pytest.fixture

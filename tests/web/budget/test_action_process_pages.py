@@ -8,13 +8,13 @@ import pytest
 from lxml import html
 from werkzeug.datastructures import MultiDict
 
+from saanphaen.workflows.plans.content.annual.requests import basis_of
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.models import Decision, Document, Edition
+from saanphaen.workflows.plans.tracking.plan_status import pending_steps_by_plan
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.pages.edit_forms import send_edit_form
 from tests.support.plans.reviewing_bodies import fields_of
-from workflows.plans.content.annual.requests import basis_of
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.models import Decision, Document, Edition
-from workflows.plans.tracking.plan_status import pending_steps_by_plan
 
 NEW = "/action-plans/new"
 

@@ -9,19 +9,19 @@ import orjson
 import pytest
 from lxml import html
 
-from engine import NotAuthorized
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.budget.action_plans.rules import overrides, table_upgrade
+from saanphaen.workflows.budget.action_plans.rules.checks import RulesBlock, edition_checks
+from saanphaen.workflows.budget.action_plans.rules.envelope import envelope_range
+from saanphaen.workflows.plans.content.objects.annual_values import Evidence
+from saanphaen.workflows.plans.content.objects.rule_facts import Facts, Works
+from saanphaen.workflows.plans.content.queries import content_file, load_working_copy
+from saanphaen.workflows.plans.content.storage.sealing import read_content_bytes
+from saanphaen.workflows.plans.content.storage.working_copy import derive_uid, edit_working_copy
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.processes import definitions
+from saanphaen.workflows.processes.shipped.commands import upgrade
 from tests.support.budget.action_plans import ActionOffice
-from workflows.budget.action_plans.rules import overrides, table_upgrade
-from workflows.budget.action_plans.rules.checks import RulesBlock, edition_checks
-from workflows.budget.action_plans.rules.envelope import envelope_range
-from workflows.plans.content.objects.annual_values import Evidence
-from workflows.plans.content.objects.rule_facts import Facts, Works
-from workflows.plans.content.queries import content_file, load_working_copy
-from workflows.plans.content.storage.sealing import read_content_bytes
-from workflows.plans.content.storage.working_copy import derive_uid, edit_working_copy
-from workflows.plans.editions.lifecycle import get_document
-from workflows.processes import definitions
-from workflows.processes.shipped.commands import upgrade
 
 HANDOUTS = Facts(works=Works.OTHER, handouts=True)
 STRICTER = ("saanphaen-eligibility.dmn", b"&lt; 500000", b"&lt; 9000000")

@@ -5,12 +5,12 @@ from contextlib import closing
 
 import pytest
 
+from saanphaen.web.cli.doctor.allotments import allotment_letters
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
+from saanphaen.workflows.budget.ledger.states import StatementKind
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.budget_files import BILL
 from tests.support.budget.budget_pages import ENTRY, planner_with_year, send, submit, total, upload
-from web.cli.doctor.allotments import allotment_letters
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
-from workflows.budget.ledger.states import StatementKind
 
 ARABIC = "นร 0716/4821"
 THAI = "นร ๐๗๑๖/๔๘๒๑"

@@ -5,24 +5,24 @@ from contextlib import closing
 import pytest
 from lxml import html
 
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.funds import Move, move_funds, reserve_funds
+from saanphaen.workflows.budget.ledger.imports import BudgetReader, apply_statement
+from saanphaen.workflows.budget.ledger.lines import Portion
+from saanphaen.workflows.budget.ledger.shares import confirm_shares
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.imports.models import ImportKind
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.reading import read_table
+from saanphaen.workflows.imports.store import add_import
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.budget_files import ACT, BILL, FARMING, SERVICES
 from tests.support.budget.budget_pages import submit, upload
 from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.imports.list_files import workbook
 from tests.support.pages.page_text import fetch_texts
-from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.funds import Move, move_funds, reserve_funds
-from workflows.budget.ledger.imports import BudgetReader, apply_statement
-from workflows.budget.ledger.lines import Portion
-from workflows.budget.ledger.shares import confirm_shares
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.states import StatementKind
-from workflows.core.calendar import day_of
-from workflows.imports.models import ImportKind
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.reading import read_table
-from workflows.imports.store import add_import
 
 MATCHING, BUNDLE = "/budget/1/matching", "/budget/1/lines/2"
 

@@ -8,31 +8,31 @@ from dataclasses import replace
 import pytest
 from lxml import html
 
-from engine import NotAuthorized
-from tests.support.budget.ledger import MILLION, funded_year
-from tests.support.budget.progress import ReportOffice, report, request_now
-from tests.support.budget.year_end import YearEndOffice
-from tests.support.core.task_forms import date_fields
-from web.budget.monitoring.withdrawal_figures import year_undo_warnings
-from workflows.budget.contracts import errors
-from workflows.budget.contracts.commands import (
+from saanphaen.engine import NotAuthorized
+from saanphaen.web.budget.monitoring.withdrawal_figures import year_undo_warnings
+from saanphaen.workflows.budget.contracts import errors
+from saanphaen.workflows.budget.contracts.commands import (
     amend_contract,
     cancel_contract,
     record_contract,
     withdraw_contract_version,
 )
-from workflows.budget.ledger.balances import load_year_position, load_year_positions
-from workflows.budget.ledger.contracts.values import ShareKey, Terms
-from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.years import ActivityRow, ProjectRow
-from workflows.budget.monitoring.releases.commands import publish_year_progress
-from workflows.budget.monitoring.reports.queries import count_offices_owing_figures
-from workflows.budget.monitoring.reports.recording import Spending
-from workflows.budget.monitoring.schedule import Schedule, set_schedule
-from workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
-from workflows.budget.monitoring.year_end.errors import FiguresDisagree, ProjectIsShort
-from workflows.core.calendar import day_of
+from saanphaen.workflows.budget.ledger.balances import load_year_position, load_year_positions
+from saanphaen.workflows.budget.ledger.contracts.values import ShareKey, Terms
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow
+from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress
+from saanphaen.workflows.budget.monitoring.reports.queries import count_offices_owing_figures
+from saanphaen.workflows.budget.monitoring.reports.recording import Spending
+from saanphaen.workflows.budget.monitoring.schedule import Schedule, set_schedule
+from saanphaen.workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
+from saanphaen.workflows.budget.monitoring.year_end.errors import FiguresDisagree, ProjectIsShort
+from saanphaen.workflows.core.calendar import day_of
+from tests.support.budget.ledger import MILLION, funded_year
+from tests.support.budget.progress import ReportOffice, report, request_now
+from tests.support.budget.year_end import YearEndOffice
+from tests.support.core.task_forms import date_fields
 
 PAGE = "/budget/1/projects/1"
 NEW = f"{PAGE}/contracts/new"

@@ -10,35 +10,40 @@ import pytest
 from lxml import etree, html
 from sqlalchemy import update
 
-from engine import NotAuthorized
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows import install
+from saanphaen.workflows.budget.evaluation.chapter import build_results_chapter
+from saanphaen.workflows.budget.evaluation.commands import (
+    conclude_evaluation,
+    reopen_evaluation,
+    save_judgement,
+    save_lesson,
+)
+from saanphaen.workflows.budget.evaluation.next_plan import answer_lesson, count_open_lessons, lessons_for
+from saanphaen.workflows.budget.evaluation.queries import evaluation_figures
+from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope
+from saanphaen.workflows.budget.monitoring.actuals import record_actual
+from saanphaen.workflows.budget.monitoring.indicators import IndicatorPoint
+from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress, unpublish_year_progress
+from saanphaen.workflows.budget.monitoring.reports.status import reported_statuses
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.data.releases.commands import release
+from saanphaen.workflows.data.releases.description import ReleaseTerms
+from saanphaen.workflows.plans.commands import open_cycle
+from saanphaen.workflows.plans.content.new_plan.previous_results import results_chapter
+from saanphaen.workflows.plans.content.queries import working_copy
+from saanphaen.workflows.plans.documents.rendering.filled_forms import SMALL_TEXT_SCALE
+from saanphaen.workflows.plans.documents.rendering.text_widths import INSETS, text_width
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.registration.period import FiscalYearRange
+from saanphaen.workflows.plans.rules.steps import usual_calendar
+from saanphaen.workflows.plans.schedule.cycles import NewCycle
+from saanphaen.workflows.plans.states import CycleKind
 from tests.support.budget.delivery import register_sheet
 from tests.support.budget.evaluation import PLAN, PLANNED, YEAR, register_old_plan, reported_year
 from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.budget.progress import report
 from tests.support.plans.paper_records import ADOPTED, LoneOffice
-from workflows import install
-from workflows.budget.evaluation.chapter import build_results_chapter
-from workflows.budget.evaluation.commands import conclude_evaluation, reopen_evaluation, save_judgement, save_lesson
-from workflows.budget.evaluation.next_plan import answer_lesson, count_open_lessons, lessons_for
-from workflows.budget.evaluation.queries import evaluation_figures
-from workflows.budget.evaluation.scopes import EvaluationScope
-from workflows.budget.monitoring.actuals import record_actual
-from workflows.budget.monitoring.indicators import IndicatorPoint
-from workflows.budget.monitoring.releases.commands import publish_year_progress, unpublish_year_progress
-from workflows.budget.monitoring.reports.status import reported_statuses
-from workflows.core.calendar import day_of
-from workflows.data.releases.commands import release
-from workflows.data.releases.description import ReleaseTerms
-from workflows.plans.commands import open_cycle
-from workflows.plans.content.new_plan.previous_results import results_chapter
-from workflows.plans.content.queries import working_copy
-from workflows.plans.documents.rendering.filled_forms import SMALL_TEXT_SCALE
-from workflows.plans.documents.rendering.text_widths import INSETS, text_width
-from workflows.plans.models import Cycle, Document
-from workflows.plans.registration.period import FiscalYearRange
-from workflows.plans.rules.steps import usual_calendar
-from workflows.plans.schedule.cycles import NewCycle
-from workflows.plans.states import CycleKind
 
 URL, NEXT = f"/evaluations/{YEAR.key}", "/plans/FY2571-NEW/TH-55"
 

@@ -6,16 +6,16 @@ import pytest
 from lxml import html
 from sqlalchemy import event
 
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow
+from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress
+from saanphaen.workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
+from saanphaen.workflows.budget.project_changes.models import ProjectChange
+from saanphaen.workflows.budget.project_changes.proposals import ProjectEdit
 from tests.support.budget.ledger import MILLION, PROJECTS, funded_year
 from tests.support.budget.progress import report, request_now
 from tests.support.budget.year_end import SPENT, YearEndOffice
 from tests.support.pages.edit_forms import OpenForm
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.years import ActivityRow, ProjectRow
-from workflows.budget.monitoring.releases.commands import publish_year_progress
-from workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
-from workflows.budget.project_changes.models import ProjectChange
-from workflows.budget.project_changes.proposals import ProjectEdit
 
 PAVING, WEIR = 1, 3
 TOTALS = "//*[@data-breakdown]//*[@data-amount]/text()"

@@ -7,39 +7,39 @@ import pytest
 from sqlalchemy import event
 from sqlalchemy.dialects import postgresql
 
+from saanphaen.web.organization.staffing.staff_import.command import ImportStaffList
+from saanphaen.web.organization.staffing.staff_import.store import StaffReader
+from saanphaen.workflows.budget.action_plans.proposals.copy_projects import propose_from_plan
+from saanphaen.workflows.budget.ledger.corrections import ProjectDetails, correct_project
+from saanphaen.workflows.budget.ledger.models import YearEvent, YearProject
+from saanphaen.workflows.budget.ledger.states import LedgerAction
+from saanphaen.workflows.budget.ledger.years import ProjectRow, open_year
+from saanphaen.workflows.imports.models import ImportKind
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.reading import read_table
+from saanphaen.workflows.imports.store import add_import
+from saanphaen.workflows.organization.approvals import changes
+from saanphaen.workflows.organization.geography import cluster_of
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.office_listener import announce_offices
+from saanphaen.workflows.organization.structure.offices import add_office
+from saanphaen.workflows.participation.stakeholders import commands as stakeholders
+from saanphaen.workflows.plans.content.imports.lines import ListKind
+from saanphaen.workflows.plans.content.linking.source_editions import source_for_year
+from saanphaen.workflows.plans.content.named_offices import offices_in_plans
+from saanphaen.workflows.plans.content.objects.kinds import Indicator, Issue, Project
+from saanphaen.workflows.plans.content.objects.rows import read_file
+from saanphaen.workflows.plans.content.projects.project_issues import issues_of
+from saanphaen.workflows.plans.content.projects.project_search import ProjectFilter, ProjectSearch, SearchSource
+from saanphaen.workflows.plans.content.queries import working_copy
+from saanphaen.workflows.plans.models import Document, Edition
+from saanphaen.workflows.plans.registration.commands import RegisterPlan
+from saanphaen.workflows.plans.registration.lists import ListFile, read_lists
+from saanphaen.workflows.plans.registration.period import FiscalYearRange
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.delivery import register_sheet
 from tests.support.imports.list_files import HEADS, workbook
 from tests.support.imports.undo import undo
-from web.organization.staffing.staff_import.command import ImportStaffList
-from web.organization.staffing.staff_import.store import StaffReader
-from workflows.budget.action_plans.proposals.copy_projects import propose_from_plan
-from workflows.budget.ledger.corrections import ProjectDetails, correct_project
-from workflows.budget.ledger.models import YearEvent, YearProject
-from workflows.budget.ledger.states import LedgerAction
-from workflows.budget.ledger.years import ProjectRow, open_year
-from workflows.imports.models import ImportKind
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.reading import read_table
-from workflows.imports.store import add_import
-from workflows.organization.approvals import changes
-from workflows.organization.geography import cluster_of
-from workflows.organization.roles import UnitKind
-from workflows.organization.structure.office_listener import announce_offices
-from workflows.organization.structure.offices import add_office
-from workflows.participation.stakeholders import commands as stakeholders
-from workflows.plans.content.imports.lines import ListKind
-from workflows.plans.content.linking.source_editions import source_for_year
-from workflows.plans.content.named_offices import offices_in_plans
-from workflows.plans.content.objects.kinds import Indicator, Issue, Project
-from workflows.plans.content.objects.rows import read_file
-from workflows.plans.content.projects.project_issues import issues_of
-from workflows.plans.content.projects.project_search import ProjectFilter, ProjectSearch, SearchSource
-from workflows.plans.content.queries import working_copy
-from workflows.plans.models import Document, Edition
-from workflows.plans.registration.commands import RegisterPlan
-from workflows.plans.registration.lists import ListFile, read_lists
-from workflows.plans.registration.period import FiscalYearRange
 
 HIGHWAYS = "แขวงทางหลวงน่านที่ 1"
 FARMING = "1. เกษตรปลอดภัย"
@@ -109,8 +109,8 @@ def propose(office):
 )
 def test_every_order_gives_the_same_links(database_url, tmp_path, monkeypatch, steps, seals_issues):
     if not seals_issues:  # Earlier releases sealed only the typed names.
-        monkeypatch.setattr("workflows.plans.registration.lists.with_derived_issues", lambda content: content)
-        monkeypatch.setattr("workflows.plans.registration.lists.unlinked_issue_names", lambda _items: ())
+        monkeypatch.setattr("saanphaen.workflows.plans.registration.lists.with_derived_issues", lambda content: content)
+        monkeypatch.setattr("saanphaen.workflows.plans.registration.lists.unlinked_issue_names", lambda _items: ())
     with closing(ActionOffice(database_url, tmp_path, opened=False)) as office:
         for step in steps:
             step(office)

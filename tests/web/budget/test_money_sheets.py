@@ -6,15 +6,15 @@ from contextlib import closing
 import pytest
 from lxml import html
 
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.models import LedgerStatement, YearActivity
+from saanphaen.workflows.budget.ledger.statements import withdraw_statement
+from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress
+from saanphaen.workflows.budget.monitoring.year_end.commands import reverse_year_end, settle_year
+from saanphaen.workflows.notifications.models import Notification
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.progress import request_now
 from tests.support.budget.progress_files import imported, sheet, submit, upload
-from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.models import LedgerStatement, YearActivity
-from workflows.budget.ledger.statements import withdraw_statement
-from workflows.budget.monitoring.releases.commands import publish_year_progress
-from workflows.budget.monitoring.year_end.commands import reverse_year_end, settle_year
-from workflows.notifications.models import Notification
 
 HEAD = ["ชื่อโครงการ", "กิจกรรม", "งบประมาณ (บาท)", "PO", "เบิกจ่าย"]
 ROAD = ["โครงการพัฒนาเส้นทาง", "ลาดยาง อำเภอปัว", 6_000_000]

@@ -8,6 +8,12 @@ import pytest
 from lxml import html
 from sqlalchemy import update
 
+from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow
+from saanphaen.workflows.budget.monitoring.public_commitments import promises_of_group, promises_of_year
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.fiscal_years import fiscal_year
+from saanphaen.workflows.organization.geography import cluster_of
+from saanphaen.workflows.plans.models import Consultation
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.budget.progress import report
@@ -16,12 +22,6 @@ from tests.support.budget.summary import LONG, crowded_year, record_control, rec
 from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.participation.opinions import WEIR, open_hearing, uid_of
 from tests.support.product import Product
-from workflows.budget.ledger.years import ActivityRow, ProjectRow
-from workflows.budget.monitoring.public_commitments import promises_of_group, promises_of_year
-from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import fiscal_year
-from workflows.organization.geography import cluster_of
-from workflows.plans.models import Consultation
 
 SUMMARY = "/monitoring/TH-55/2570"
 

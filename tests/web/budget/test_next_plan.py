@@ -9,33 +9,33 @@ from unittest.mock import Mock
 import pytest
 from lxml import html
 
+from saanphaen.workflows.budget.evaluation import queries
+from saanphaen.workflows.budget.evaluation.carried_results import is_contracted_one_off, is_finished_one_off
+from saanphaen.workflows.budget.evaluation.figures import DeliveryResult, ProjectResult, ProjectYear
+from saanphaen.workflows.budget.evaluation.planned_results import PlanOutline
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.ledger.origins import find_project_origin, match_projects
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.budget.monitoring.actuals import record_actual
+from saanphaen.workflows.budget.monitoring.indicators import IndicatorPoint
+from saanphaen.workflows.budget.monitoring.project_status import ProjectStatus
+from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress, unpublish_year_progress
+from saanphaen.workflows.budget.monitoring.releases.plan_progress import ReleasedProgress
+from saanphaen.workflows.budget.monitoring.schedule import Schedule, set_schedule
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.new_plan.default_chapters import chapters_for, numbered_chapters
+from saanphaen.workflows.plans.content.new_plan.previous_results import results_chapter
+from saanphaen.workflows.plans.content.objects.kinds import Issue, Project
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Kind, Link
+from saanphaen.workflows.plans.content.queries import working_copy
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
 from tests.support.budget.evaluation import PLAN, register_old_plan, reported_year
 from tests.support.budget.ledger import MILLION, funded_year, project_rows
 from tests.support.budget.progress import report
 from tests.support.plans.paper_records import LoneOffice
-from workflows.budget.evaluation import queries
-from workflows.budget.evaluation.carried_results import is_contracted_one_off, is_finished_one_off
-from workflows.budget.evaluation.figures import DeliveryResult, ProjectResult, ProjectYear
-from workflows.budget.evaluation.planned_results import PlanOutline
-from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.origins import find_project_origin, match_projects
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.states import StatementKind
-from workflows.budget.monitoring.actuals import record_actual
-from workflows.budget.monitoring.indicators import IndicatorPoint
-from workflows.budget.monitoring.project_status import ProjectStatus
-from workflows.budget.monitoring.releases.commands import publish_year_progress, unpublish_year_progress
-from workflows.budget.monitoring.releases.plan_progress import ReleasedProgress
-from workflows.budget.monitoring.schedule import Schedule, set_schedule
-from workflows.core.calendar import day_of
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.new_plan.default_chapters import chapters_for, numbered_chapters
-from workflows.plans.content.new_plan.previous_results import results_chapter
-from workflows.plans.content.objects.kinds import Issue, Project
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Kind, Link
-from workflows.plans.content.queries import working_copy
-from workflows.plans.content.storage.working_copy import edit_working_copy
 
 NEXT = "/plans/FY2571-NEW/TH-55"
 
@@ -156,7 +156,9 @@ def test_one_result_agrees_with_the_evaluation_and_reads_only_its_years(office, 
 def test_a_broken_seal_of_the_previous_plan_only_hides_the_result(office, monkeypatch):
     planner = office.browser("planner")
     planner.post(f"{NEXT}/content/begin", {"from": "last_year"})
-    monkeypatch.setattr("workflows.budget.evaluation.planned_results.sealed_bytes", Mock(side_effect=SealBroken))
+    monkeypatch.setattr(
+        "saanphaen.workflows.budget.evaluation.planned_results.sealed_bytes", Mock(side_effect=SealBroken)
+    )
     for url in (f"{NEXT}/projects", f"{NEXT}/projects/never"):
         response = planner.get(url)
         assert response.status_code == 200

@@ -12,6 +12,12 @@ import pytest
 from lxml import etree, html
 from openpyxl import load_workbook
 
+from saanphaen.web.api.mounting import mount_api
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope
+from saanphaen.workflows.budget.ledger.breakdown import EXCESSES
+from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress
+from saanphaen.workflows.core.money import format_baht
 from tests.support.api.client import Api
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.random_years import (
@@ -25,12 +31,6 @@ from tests.support.budget.random_years import (
 )
 from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.speedups.sampling import rounds
-from web.api.mounting import mount_api
-from web.core.composition import EXTENSION
-from workflows.budget.evaluation.scopes import EvaluationScope
-from workflows.budget.ledger.breakdown import EXCESSES
-from workflows.budget.monitoring.releases.commands import publish_year_progress
-from workflows.core.money import format_baht
 
 PARTS = {
     "paid": "เบิกจ่ายแล้ว",

@@ -6,15 +6,15 @@ from types import SimpleNamespace
 import pytest
 from lxml import html
 
+from saanphaen.workflows.budget.monitoring.reports.recording import Spending
+from saanphaen.workflows.budget.monitoring.reports.status import reported_statuses
+from saanphaen.workflows.budget.monitoring.year_end.commands import settle_year
+from saanphaen.workflows.core.calendar import day_of
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.progress import report
 from tests.support.budget.progress_files import FIRST, fair, imported, sheet, submit, upload, weir
 from tests.support.files.pdf_text import bare, bare_text_of
-from workflows.budget.monitoring.reports.recording import Spending
-from workflows.budget.monitoring.reports.status import reported_statuses
-from workflows.budget.monitoring.year_end.commands import settle_year
-from workflows.core.calendar import day_of
 
 HEAD = ["โครงการ", "กิจกรรม", "งบประมาณ (บาท)", "PO", "เบิกจ่ายสะสม", "ความก้าวหน้า", "คาดว่าแล้วเสร็จ", "ปัญหา"]
 ROAD = ["พัฒนาเส้นทาง", "ลาดยาง", 6_000_000, 4_000_000, 1_000_000, 20, "31/12/2569", "ฝนตก"]

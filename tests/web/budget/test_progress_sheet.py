@@ -6,6 +6,13 @@ from contextlib import closing
 import pytest
 from lxml import html
 
+from saanphaen.workflows.budget.ledger.balances import load_year_positions
+from saanphaen.workflows.budget.ledger.owners import is_own_office
+from saanphaen.workflows.budget.monitoring.progress_sheet.matching import RowTargets
+from saanphaen.workflows.budget.monitoring.releases.queries import released_years
+from saanphaen.workflows.budget.monitoring.reports.status import reported_statuses
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.offices import add_office
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ledger import PROJECTS, funded_year
 from tests.support.budget.progress_files import FAIR, FIRST, WEIR, fair, imported, sheet, submit, upload, weir
@@ -13,13 +20,6 @@ from tests.support.budget.proposals import register_plan
 from tests.support.budget.spending import import_report
 from tests.support.imports.list_files import workbook
 from tests.support.imports.project_lists import QUESTION, send_sheet_form
-from workflows.budget.ledger.balances import load_year_positions
-from workflows.budget.ledger.owners import is_own_office
-from workflows.budget.monitoring.progress_sheet.matching import RowTargets
-from workflows.budget.monitoring.releases.queries import released_years
-from workflows.budget.monitoring.reports.status import reported_statuses
-from workflows.organization.roles import UnitKind
-from workflows.organization.structure.offices import add_office
 
 
 @pytest.fixture

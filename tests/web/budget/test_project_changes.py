@@ -5,18 +5,18 @@ from contextlib import closing
 import pytest
 from lxml import html
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.budget.project_changes.models import ProjectChange
+from saanphaen.workflows.budget.project_changes.proposals import ProjectEdit
+from saanphaen.workflows.budget.project_changes.values import ProjectChangeStep
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.notifications.models import Notification
 from tests.support.budget.ledger import DAY, MILLION
 from tests.support.budget.project_changes import CUT, ChangeOffice
 from tests.support.budget.summary import record_spending
 from tests.support.plans.data_requests import texts_at_xpath
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.states import StatementKind
-from workflows.budget.project_changes.models import ProjectChange
-from workflows.budget.project_changes.proposals import ProjectEdit
-from workflows.budget.project_changes.values import ProjectChangeStep
-from workflows.core.calendar import day_of
-from workflows.notifications.models import Notification
 
 
 @pytest.fixture

@@ -11,33 +11,33 @@ from lxml import html
 from openpyxl import Workbook
 from sqlalchemy import select
 
+from saanphaen.web.plans.attachments.images import send_archive
+from saanphaen.workflows.budget.action_plans.proposals.copy_projects import propose_from_plan
+from saanphaen.workflows.budget.action_plans.proposals.editing import RequestEdit, edit_requests, withdraw_proposals
+from saanphaen.workflows.budget.action_plans.ranking.commands import move_project
+from saanphaen.workflows.core.richtext.blocks import Image
+from saanphaen.workflows.plans.access.read_log import FileAccessMethod, UnattachedFile, record_file_read
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.annual.requests import basis_of, requested_amount
+from saanphaen.workflows.plans.content.checks.findings import Gap, list_open_findings
+from saanphaen.workflows.plans.content.checks.funding_findings import PartnerRequest
+from saanphaen.workflows.plans.content.errors import StructureReadOnly
+from saanphaen.workflows.plans.content.history.undo import undo
+from saanphaen.workflows.plans.content.models import ContentChange
+from saanphaen.workflows.plans.content.objects.codec import to_json
+from saanphaen.workflows.plans.content.objects.issue_numbers import numbered_issues
+from saanphaen.workflows.plans.content.objects.kinds import Issue, Project, Section
+from saanphaen.workflows.plans.content.objects.values import Kind, Link
+from saanphaen.workflows.plans.content.publication.rule import pictures_of
+from saanphaen.workflows.plans.content.queries import edition_content, working_copy
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import Document, FileRead
 from tests.acceptance.story import A_PDF
 from tests.support.budget.action_plans import ENVELOPE, ActionOffice
 from tests.support.budget.proposals import FARMING, WEIR, register_plan
 from tests.support.files.images import picture
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
 from tests.support.plans.rich_chapter import rich_blocks
-from web.plans.attachments.images import send_archive
-from workflows.budget.action_plans.proposals.copy_projects import propose_from_plan
-from workflows.budget.action_plans.proposals.editing import RequestEdit, edit_requests, withdraw_proposals
-from workflows.budget.action_plans.ranking.commands import move_project
-from workflows.core.richtext.blocks import Image
-from workflows.plans.access.read_log import FileAccessMethod, UnattachedFile, record_file_read
-from workflows.plans.content import commands
-from workflows.plans.content.annual.requests import basis_of, requested_amount
-from workflows.plans.content.checks.findings import Gap, list_open_findings
-from workflows.plans.content.checks.funding_findings import PartnerRequest
-from workflows.plans.content.errors import StructureReadOnly
-from workflows.plans.content.history.undo import undo
-from workflows.plans.content.models import ContentChange
-from workflows.plans.content.objects.codec import to_json
-from workflows.plans.content.objects.issue_numbers import numbered_issues
-from workflows.plans.content.objects.kinds import Issue, Project, Section
-from workflows.plans.content.objects.values import Kind, Link
-from workflows.plans.content.publication.rule import pictures_of
-from workflows.plans.content.queries import edition_content, working_copy
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import Document, FileRead
 
 
 @pytest.fixture
@@ -110,7 +110,7 @@ def test_picking_copies_one_year_once_and_the_structure_is_read_only(office):
 
 def test_the_picker_marks_a_project_that_the_cluster_accepted(office, monkeypatch):
     monkeypatch.setattr(
-        "workflows.budget.action_plans.proposals.copy_projects.requested_by_partner",
+        "saanphaen.workflows.budget.action_plans.proposals.copy_projects.requested_by_partner",
         lambda *_: {"weir": PartnerRequest("ฝาย", ())},
     )
 

@@ -10,19 +10,19 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
+from saanphaen.workflows.budget.action_plans.ranking import commands
+from saanphaen.workflows.plans.content.annual.ranked_list import ranked_list
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.rule_facts import Facts, Works
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Alignment, Money
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
+from saanphaen.workflows.plans.models import Document, FileRead
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ranking import MILLION, add_projects, content, order, submit_cycle
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.plans.paper_records import decided
 from tests.support.plans.submitted_content import submit_content
-from workflows.budget.action_plans.ranking import commands
-from workflows.plans.content.annual.ranked_list import ranked_list
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.rule_facts import Facts, Works
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Alignment, Money
-from workflows.plans.content.storage.working_copy import edit_working_copy
-from workflows.plans.models import Document, FileRead
 
 JSON = {"Accept": "application/json"}
 

@@ -9,32 +9,32 @@ from openpyxl import load_workbook
 from sqlalchemy import delete
 from sqlalchemy.exc import DBAPIError
 
-from engine import NotAuthorized
-from tests.support.budget.action_plans import ActionOffice
-from tests.support.budget.screening import MILLION, screened, submit_projects
-from tests.support.imports.list_files import workbook_bytes
-from tests.support.plans.paper_records import A_PDF, ADOPTED, ago, decided
-from workflows.budget.action_plans.ministries.answers import answers_for_project
-from workflows.budget.action_plans.ministries.errors import EntryMissing
-from workflows.budget.action_plans.ministries.models import AgencyPlan, MinistryAnswer, Objection
-from workflows.budget.action_plans.ministries.objections import (
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.budget.action_plans.ministries.answers import answers_for_project
+from saanphaen.workflows.budget.action_plans.ministries.errors import EntryMissing
+from saanphaen.workflows.budget.action_plans.ministries.models import AgencyPlan, MinistryAnswer, Objection
+from saanphaen.workflows.budget.action_plans.ministries.objections import (
     AddAgencyPlan,
     RaiseObjection,
     RecordObjectionReply,
     RecordObjectionWithdrawal,
 )
-from workflows.budget.action_plans.screening.commands import record_results
-from workflows.budget.action_plans.screening.models import ScreeningEntry
-from workflows.budget.action_plans.screening.results import ScreeningResult
-from workflows.budget.evaluation.queries import evaluation_figures
-from workflows.budget.evaluation.scopes import EvaluationScope
-from workflows.budget.ledger.models import BudgetYear
-from workflows.core.calendar import day_of
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.models import Notification
-from workflows.organization.approvals.models import ApprovalRequest
-from workflows.organization.roles import UnitKind
-from workflows.organization.units import add_unit
+from saanphaen.workflows.budget.action_plans.screening.commands import record_results
+from saanphaen.workflows.budget.action_plans.screening.models import ScreeningEntry
+from saanphaen.workflows.budget.action_plans.screening.results import ScreeningResult
+from saanphaen.workflows.budget.evaluation.queries import evaluation_figures
+from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.units import add_unit
+from tests.support.budget.action_plans import ActionOffice
+from tests.support.budget.screening import MILLION, screened, submit_projects
+from tests.support.imports.list_files import workbook_bytes
+from tests.support.plans.paper_records import A_PDF, ADOPTED, ago, decided
 
 SOURCE = {"source": "นร 1112/ว 9"}
 

@@ -7,24 +7,28 @@ from decimal import Decimal
 import pytest
 from lxml import html
 
-from engine import NotAuthorized
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.budget.monitoring.indicators import IndicatorPoint, IndicatorStatus, indicators_for
+from saanphaen.workflows.budget.monitoring.national.commands import record_report, set_targets
+from saanphaen.workflows.budget.monitoring.national.figures import (
+    SpendingFigures,
+    latest_reports,
+    national_spending_history,
+)
+from saanphaen.workflows.budget.monitoring.national.targets import load_spending_targets
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.data.observations import Observation, ObservationOrigin
+from saanphaen.workflows.data.recording import record
+from saanphaen.workflows.data.states import Channel
+from saanphaen.workflows.plans.content.objects.kinds import Indicator
+from saanphaen.workflows.plans.content.objects.values import Baseline, MeasureLink, YearValue
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.budget.spending import import_report, register_indicators, report_file, submit, upload
 from tests.support.data.catalogue import months, record_values
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.states import StatementKind
-from workflows.budget.monitoring.indicators import IndicatorPoint, IndicatorStatus, indicators_for
-from workflows.budget.monitoring.national.commands import record_report, set_targets
-from workflows.budget.monitoring.national.figures import SpendingFigures, latest_reports, national_spending_history
-from workflows.budget.monitoring.national.targets import load_spending_targets
-from workflows.data.models import Measure
-from workflows.data.observations import Observation, ObservationOrigin
-from workflows.data.recording import record
-from workflows.data.states import Channel
-from workflows.plans.content.objects.kinds import Indicator
-from workflows.plans.content.objects.values import Baseline, MeasureLink, YearValue
 
 DAY = dt.date(2026, 3, 6)
 TARGETS = "/spending/targets?fiscal_year=2569"

@@ -6,13 +6,13 @@ from contextlib import closing
 import pytest
 from lxml import html
 
+from saanphaen.workflows.budget.monitoring.visits.commands import NewVisit, correct_visit, record_visit
+from saanphaen.workflows.budget.monitoring.visits.models import Visit
+from saanphaen.workflows.budget.monitoring.visits.states import UsageVerdict
+from saanphaen.workflows.budget.monitoring.year_end.commands import extend_carry_over, release_leftover
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.year_end import YearEndOffice
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
-from workflows.budget.monitoring.visits.commands import NewVisit, correct_visit, record_visit
-from workflows.budget.monitoring.visits.models import Visit
-from workflows.budget.monitoring.visits.states import UsageVerdict
-from workflows.budget.monitoring.year_end.commands import extend_carry_over, release_leftover
 
 PAVING, LEFTOVER = 1, "v:released_1"
 

@@ -8,18 +8,18 @@ import orjson
 from flask_babel import force_locale
 from lxml import html
 
+from saanphaen.web.budget.evaluation.labels import OUTCOMES
+from saanphaen.web.budget.labels import EXCESSES, PARTS
+from saanphaen.workflows.budget.evaluation.chapter import EXCESS_LABELS, OUTCOME_LABELS, PART_LABELS
+from saanphaen.workflows.budget.evaluation.commands import conclude_evaluation
+from saanphaen.workflows.budget.evaluation.queries import find_evaluation
+from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope
+from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress
+from saanphaen.workflows.budget.monitoring.releases.queries import current_release
+from saanphaen.workflows.budget.monitoring.reports.recording import NewReport, record_reports
+from saanphaen.workflows.budget.monitoring.year_end.commands import settle_year
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.year_end import SPENT, YearEndOffice
-from web.budget.evaluation.labels import OUTCOMES
-from web.budget.labels import EXCESSES, PARTS
-from workflows.budget.evaluation.chapter import EXCESS_LABELS, OUTCOME_LABELS, PART_LABELS
-from workflows.budget.evaluation.commands import conclude_evaluation
-from workflows.budget.evaluation.queries import find_evaluation
-from workflows.budget.evaluation.scopes import EvaluationScope
-from workflows.budget.monitoring.releases.commands import publish_year_progress
-from workflows.budget.monitoring.releases.queries import current_release
-from workflows.budget.monitoring.reports.recording import NewReport, record_reports
-from workflows.budget.monitoring.year_end.commands import settle_year
 
 SCOPE = EvaluationScope("TH-55", 2569, 2569)
 EXPECTED_END = dt.date(2027, 3, 31)

@@ -6,25 +6,25 @@ from contextlib import closing
 import pytest
 from lxml import html
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.budget.evaluation.commands import conclude_evaluation
+from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
+from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress
+from saanphaen.workflows.budget.monitoring.reports.recording import NewReport, Spending, record_reports
+from saanphaen.workflows.budget.monitoring.signals.commands import OWNERS, assign_signal_items
+from saanphaen.workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
+from saanphaen.workflows.budget.project_changes.commands import send_change
+from saanphaen.workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
+from saanphaen.workflows.budget.report_withdrawal import ReportInUse, withdraw_report
+from saanphaen.workflows.core.database.entry_notes.models import EntryNote
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.units import add_unit
 from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.budget.progress import ReportOffice, request_now
 from tests.support.budget.signals import stored_signal
-from workflows.budget.evaluation.commands import conclude_evaluation
-from workflows.budget.evaluation.scopes import EvaluationScope
-from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
-from workflows.budget.monitoring.releases.commands import publish_year_progress
-from workflows.budget.monitoring.reports.recording import NewReport, Spending, record_reports
-from workflows.budget.monitoring.signals.commands import OWNERS, assign_signal_items
-from workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
-from workflows.budget.project_changes.commands import send_change
-from workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
-from workflows.budget.report_withdrawal import ReportInUse, withdraw_report
-from workflows.core.database.entry_notes.models import EntryNote
-from workflows.notifications.models import Notification
-from workflows.organization.roles import UnitKind
-from workflows.organization.units import add_unit
 
 REASON = "บันทึกผิดรายการ"
 TODAY = dt.date(2027, 2, 10)

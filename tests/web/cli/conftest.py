@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from saanphaen.workflows.install import open_engine
 from tests.support.command import Command
-from workflows.install import open_engine
 
 
 @pytest.fixture

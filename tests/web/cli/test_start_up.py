@@ -5,17 +5,17 @@ import subprocess
 import sys
 from pathlib import Path
 
-from web.core.config.settings_file import without_installation
+from saanphaen.web.core.config.settings_file import without_installation
 
 RELEASE = Path(__file__).parents[2] / "fixtures" / "releases" / "c1dc1fab1"
-RUN_COMMAND = "from web.cli import cli; cli.main(standalone_mode=False)"
+RUN_COMMAND = "from saanphaen.web.cli import cli; cli.main(standalone_mode=False)"
 RARE_MODULES = {
-    "engine.bpmn.merging",
-    "web.administration.privacy.inventory",
-    "web.processes.editor.forms.page",
-    "workflows.imports.readers.formats.xlsx",
-    "workflows.plans.documents.rendering.word",
-    "workflows.processes.step_edits",
+    "saanphaen.engine.bpmn.merging",
+    "saanphaen.web.administration.privacy.inventory",
+    "saanphaen.web.processes.editor.forms.page",
+    "saanphaen.workflows.imports.readers.formats.xlsx",
+    "saanphaen.workflows.plans.documents.rendering.word",
+    "saanphaen.workflows.processes.step_edits",
 }
 
 
@@ -31,7 +31,9 @@ def output_and_modules(script, *arguments, **settings):
 
 
 def test_the_areas_load_their_rare_parts_on_first_use():
-    _, modules = output_and_modules("import web, workflows.install; web.installed_areas()")
+    _, modules = output_and_modules(
+        "import saanphaen.web, saanphaen.workflows.install; saanphaen.web.installed_areas()"
+    )
 
     assert modules & RARE_MODULES == set()
 
@@ -42,14 +44,14 @@ def test_reading_a_list_loads_neither_the_interpreter_nor_the_plans():
     output, modules = output_and_modules(RUN_COMMAND, "read", "staff", file, "--province", "TH-52", "--json")
 
     assert '"outcome": "read"' in output
-    assert modules & {"engine.interpreter", "workflows.plans.models"} == set()
+    assert modules & {"saanphaen.engine.interpreter", "saanphaen.workflows.plans.models"} == set()
 
 
 def test_two_threads_can_be_the_first_to_use_the_statistics_reader():
     script = """
 import sys, threading, time
 from concurrent.futures import ThreadPoolExecutor
-package = "workflows.data.imports.reader"
+package = "saanphaen.workflows.data.imports.reader"
 is_loading = threading.Event()
 class SlowFinder:
     def find_spec(self, name, *_):
@@ -59,12 +61,12 @@ class SlowFinder:
 sys.meta_path.insert(0, SlowFinder())
 loading = ThreadPoolExecutor().submit(exec, f"from {package} import read_indicators", {})
 is_loading.wait()
-from workflows.data.imports.reader.periods import split_period
+from saanphaen.workflows.data.imports.reader.periods import split_period
 loading.result()"""
 
     _, modules = output_and_modules(script)
 
-    assert "workflows.data.imports.reader.reader" in modules
+    assert "saanphaen.workflows.data.imports.reader.reader" in modules
 
 
 def test_a_seal_is_checked_without_the_areas(sqlite_url):
@@ -73,4 +75,4 @@ def test_a_seal_is_checked_without_the_areas(sqlite_url):
     output, modules = output_and_modules(RUN_COMMAND, "documents", "verify", file, SAANPHAEN_DATABASE_URL=sqlite_url)
 
     assert output.startswith("Not valid (")
-    assert "workflows.install" not in modules
+    assert "saanphaen.workflows.install" not in modules

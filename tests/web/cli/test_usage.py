@@ -12,10 +12,10 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
-from engine import head_revision
+from saanphaen.engine import head_revision
+from saanphaen.web.cli import COMMAND_MODULES, cli
+from saanphaen.web.core.config.settings import Settings
 from tests.support.command import Command
-from web.cli import COMMAND_MODULES, cli
-from web.core.config.settings import Settings
 
 
 def test_help_names_every_command_and_every_command_has_its_own(command: Command) -> None:
@@ -31,7 +31,7 @@ def test_help_names_every_command_and_every_command_has_its_own(command: Command
 
 def test_help_answers_without_the_engine() -> None:
     script = (
-        "import sys; from click.testing import CliRunner; from web.cli import cli;"
+        "import sys; from click.testing import CliRunner; from saanphaen.web.cli import cli;"
         "assert CliRunner().invoke(cli, ['--help']).exit_code == 0;"
         "print([name for name in ('sqlalchemy', 'SpiffWorkflow', 'flask', 'rich', 'waitress') if name in sys.modules])"
     )
@@ -91,7 +91,7 @@ def test_thai_is_written_in_utf8_whatever_the_locale_says(tmp_path: Path) -> Non
     arguments = ["clocks", "explain", "--start", "2026-04-08", "--days", "3", "--unit", "working", "--area", "TH-52"]
 
     answer = subprocess.run(
-        [sys.executable, "-m", "web.cli", *arguments], env=environment, capture_output=True, check=True
+        [sys.executable, "-m", "saanphaen.web.cli", *arguments], env=environment, capture_output=True, check=True
     )
 
     assert "วันสงกรานต์" in answer.stdout.decode("utf-8")
@@ -103,7 +103,7 @@ def test_a_reader_that_has_seen_enough_is_no_error() -> None:
     os.close(reading)
 
     answer = subprocess.run(
-        [sys.executable, "-m", "web.cli", "feel", "1"], stdout=writing, stderr=subprocess.PIPE, check=False
+        [sys.executable, "-m", "saanphaen.web.cli", "feel", "1"], stdout=writing, stderr=subprocess.PIPE, check=False
     )
     os.close(writing)
 

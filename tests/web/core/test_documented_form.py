@@ -5,8 +5,8 @@ import datetime as dt
 from flask import request
 from flask_babel import lazy_gettext
 
+from saanphaen.web.core import record_forms
 from tests.support.environment.manual import python_examples
-from web.core import record_forms
 
 
 def test_the_example_form_returns_the_selected_person(drafting):

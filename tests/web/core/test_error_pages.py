@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-import web.core.composition
-from engine import DatabaseUnavailable
+import saanphaen.web.core.composition
+from saanphaen.engine import DatabaseUnavailable
+from saanphaen.web.core.permissions.route_guards import UndeclaredAccess, declared_access
 from tests.support.web import Browser, Office
-from web.core.permissions.route_guards import UndeclaredAccess, declared_access
 
 
 def test_an_unknown_page_is_told_in_thai(office: Office) -> None:
@@ -58,7 +58,7 @@ def test_an_accident_shows_a_reference_and_no_trace(office: Office, monkeypatch:
     def broken(*_arguments: object, **_options: object) -> None:
         raise RuntimeError("secret detail")
 
-    monkeypatch.setattr("web.processes.tasks.views.read_inbox", broken)
+    monkeypatch.setattr("saanphaen.web.processes.tasks.views.read_inbox", broken)
 
     answer = office.browser("somchai").get("/tasks", headers={"X-Request-ID": "reference-1"})
 
@@ -104,7 +104,7 @@ def test_health_follows_the_database(office: Office) -> None:
 
 def test_a_form_that_cannot_be_evaluated_answers_null(office: Office) -> None:
     with office.app.app_context():
-        assert web.core.composition.evaluate("1 +", {}) is None
+        assert saanphaen.web.core.composition.evaluate("1 +", {}) is None
 
 
 def test_the_sign_of_nothing_in_an_address_says_nothing(database_url: str) -> None:

@@ -14,17 +14,17 @@ from lxml import html
 from sqlalchemy import select
 from werkzeug.exceptions import HTTPException
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.notifications.models import Delivery
+from saanphaen.workflows.notifications.states import DeliveryState
+from saanphaen.workflows.organization.geography import clusters, provinces
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.plans.queries import listing
 from tests.support.product import Product
 from tests.support.speedups.sampling import sample_cases
 from tests.support.web import Browser
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.notifications.models import Delivery
-from workflows.notifications.states import DeliveryState
-from workflows.organization.geography import clusters, provinces
-from workflows.organization.models import Person
-from workflows.plans.queries import listing
 
 ADMINISTRATOR = "demo-th-system-admin"
 REGIONS = ("EAST", "SOUTH")

@@ -14,10 +14,10 @@ from flask import Flask
 from werkzeug.datastructures import FileStorage
 from werkzeug.test import encode_multipart
 
+from saanphaen.web.core.http import oversized_forms
 from tests.support.core.entry_tables import ANSWERS, OPINIONS, SHEETS, attendance, minutes, shipped
 from tests.support.core.task_forms import typed
 from tests.support.files.fuzzing import RUNS, SEED, damaged
-from web.core.http import oversized_forms
 
 PASTES = (
     *(sheet for sheet, _expected, _said in SHEETS.values()),

@@ -10,10 +10,10 @@ import pytest
 from flask import Flask
 from flask_babel import Babel
 
-from web.core.text import formatting
-from web.core.text.formatting import Urgency
-from web.processes.tasks.inbox_page.ordering import due_bounds
-from workflows.core.calendar import shipped_calendar
+from saanphaen.web.core.text import formatting
+from saanphaen.web.core.text.formatting import Urgency
+from saanphaen.web.processes.tasks.inbox_page.ordering import due_bounds
+from saanphaen.workflows.core.calendar import shipped_calendar
 
 NOW = dt.datetime(2026, 11, 24, 2, 30, tzinfo=dt.UTC)  # Tuesday 09:30 in Bangkok
 HOUR, DAY = dt.timedelta(hours=1), dt.timedelta(days=1)

@@ -12,12 +12,12 @@ import pytest
 from sqlalchemy.exc import OperationalError
 from werkzeug.datastructures import MultiDict
 
-from engine import DatabaseUnavailable
-from engine.store.outages import ServerSilent
-from engine.store.postgresql import PostgresDialect
+from saanphaen.engine import DatabaseUnavailable
+from saanphaen.engine.store.outages import ServerSilent
+from saanphaen.engine.store.postgresql import PostgresDialect
+from saanphaen.web.core.composition import unit_of_work
+from saanphaen.web.core.permissions.route_guards import public
 from tests.support.web import Office
-from web.core.composition import unit_of_work
-from web.core.permissions.route_guards import public
 
 TYPED = 'แผน "ลำปาง" <ฉบับ> & ทบทวน'
 FORM = {"v:title": TYPED, "outcome": "submit", "once": "0123456789abcdef0123456789abcdef"}

@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-import web
+from saanphaen import web
+from saanphaen.web.core.http.assets import DIST, manifest
 from tests.support.web_areas import PLACES
-from web.core.http.assets import DIST, manifest
 
 WEB = Path(web.__file__).parent
 TEMPLATES = sorted((WEB / "templates").rglob("*.html"))

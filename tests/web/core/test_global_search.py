@@ -8,26 +8,26 @@ import pytest
 from lxml import html
 from sqlalchemy import select, update
 
-from engine import Actor
+from saanphaen.engine import Actor
+from saanphaen.web.administration.privacy.anonymisation import anonymise
+from saanphaen.web.administration.privacy.person import named_subject
+from saanphaen.web.core.help import guide
+from saanphaen.web.core.search.excerpts import Highlighter
+from saanphaen.web.core.search.sources import GROUPS
+from saanphaen.workflows.core.search.indexing import build_index_row, insert_entries
+from saanphaen.workflows.core.search.models import SearchEntry
+from saanphaen.workflows.core.search.sources import IndexableEntry
+from saanphaen.workflows.core.search.terms import SearchTerms
+from saanphaen.workflows.install import search_indexer
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.organization.roles import ROLES
+from saanphaen.workflows.participation.committees.models import Meeting
+from saanphaen.workflows.plans.models import Consultation, Document, Opinion
+from saanphaen.workflows.plans.search.content import ReadableContent
+from saanphaen.workflows.simulation.demo.english import translate_text
+from saanphaen.workflows.simulation.replay.people import agency_position
 from tests.support.simulation.demo import demo_app
 from tests.support.web import new_browser
-from web.administration.privacy.anonymisation import anonymise
-from web.administration.privacy.person import named_subject
-from web.core.help import guide
-from web.core.search.excerpts import Highlighter
-from web.core.search.sources import GROUPS
-from workflows.core.search.indexing import build_index_row, insert_entries
-from workflows.core.search.models import SearchEntry
-from workflows.core.search.sources import IndexableEntry
-from workflows.core.search.terms import SearchTerms
-from workflows.install import search_indexer
-from workflows.organization.models import PositionAppointment
-from workflows.organization.roles import ROLES
-from workflows.participation.committees.models import Meeting
-from workflows.plans.models import Consultation, Document, Opinion
-from workflows.plans.search.content import ReadableContent
-from workflows.simulation.demo.english import translate_text
-from workflows.simulation.replay.people import agency_position
 
 PLANNER = "province_strategy@TH-52"
 NEIGHBOUR = "province_strategy@TH-51"
@@ -276,7 +276,7 @@ def test_every_offered_page_opens(site, role, monkeypatch):
     position = site.position_of(role)
     with monkeypatch.context() as patch:
         patch.setattr(SearchTerms, "match", lambda *_: True)
-        patch.setattr("web.core.search.views._PAGE_SIZE", 200)
+        patch.setattr("saanphaen.web.core.search.views._PAGE_SIZE", 200)
         links = site.links(position, "everything", "pages")
 
     assert len(links) > 30
@@ -401,7 +401,7 @@ def test_thai_without_spaces_finds_its_parts(site):
 
 
 def test_known_thai_words_are_split_without_a_search_for_typing_errors(site, monkeypatch):
-    monkeypatch.delattr("web.core.search.spelling.similar_texts")
+    monkeypatch.delattr("saanphaen.web.core.search.spelling.similar_texts")
 
     assert site.links(PLANNER, "แผนลำปาง") == site.links(PLANNER, "แผน ลำปาง")
 

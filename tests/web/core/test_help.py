@@ -8,14 +8,14 @@ from urllib.parse import urljoin
 import pytest
 from lxml import etree, html
 
+from saanphaen.web.core.help import guide
+from saanphaen.web.core.help.task_guides import guide_url
+from saanphaen.web.core.http.preferences import LANGUAGES
+from saanphaen.web.release.translations import catalogue_files, read_catalogue
+from saanphaen.workflows.organization.roles import ROLES
+from saanphaen.workflows.organization.translations.catalogue import SHIPPED_CATALOGUE
+from saanphaen.workflows.organization.translations.sources import source_texts
 from tests.support.web import Office, new_browser
-from web.core.help import guide
-from web.core.help.task_guides import guide_url
-from web.core.http.preferences import LANGUAGES
-from web.release.translations import catalogue_files, read_catalogue
-from workflows.organization.roles import ROLES
-from workflows.organization.translations.catalogue import SHIPPED_CATALOGUE
-from workflows.organization.translations.sources import source_texts
 
 ROOT = guide.PAGES.parents[3]
 DEFINITIONS = ROOT / "workflows" / "processes" / "definitions"

@@ -2,10 +2,10 @@
 
 import pytest
 
-from web.core.help import guide
-from web.core.help.questions import question_subject
-from web.core.help.topics import find_topics, keywords
-from workflows.core.search.terms import SearchTerms
+from saanphaen.web.core.help import guide
+from saanphaen.web.core.help.questions import question_subject
+from saanphaen.web.core.help.topics import find_topics, keywords
+from saanphaen.workflows.core.search.terms import SearchTerms
 
 
 def topics(query):

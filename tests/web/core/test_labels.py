@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from web.core.text.labels import PROCESS_MESSAGES
+from saanphaen.web.core.text.labels import PROCESS_MESSAGES
 
 DEFINITIONS = Path(__file__).parents[3] / "workflows" / "processes" / "definitions"
 

@@ -9,11 +9,11 @@ from types import SimpleNamespace
 import pytest
 from lxml import html
 
+from saanphaen.web.core.navigation import build_menu
+from saanphaen.web.core.permissions.route_guards import may_open
+from saanphaen.workflows.organization.roles import ROLES
 from tests.support.web import Office
 from tests.support.web_areas import PLACES
-from web.core.navigation import build_menu
-from web.core.permissions.route_guards import may_open
-from workflows.organization.roles import ROLES
 
 
 @pytest.fixture
@@ -102,7 +102,7 @@ def test_the_entry_that_leads_to_the_current_page_is_marked_in_the_users_languag
 def test_every_page_of_these_areas_highlights_a_section(office):
     related = [name for place in PLACES for name in place.blueprints]
     known = {*related, *(place.endpoint.partition(".")[0] for place in PLACES)}
-    areas = ("web.budget.", "web.data.", "web.deadlines.", "web.participation.")
+    areas = ("saanphaen.web.budget.", "saanphaen.web.data.", "saanphaen.web.deadlines.", "saanphaen.web.participation.")
     needed = {
         rule.endpoint.partition(".")[0]
         for rule in office.app.url_map.iter_rules()

@@ -11,10 +11,10 @@ import pytest
 from lxml import html
 from sqlalchemy import delete
 
+from saanphaen.workflows.deadlines.conversation.models import CaseNote
 from tests.support.pages.crawl import Visitor, traced_statements
 from tests.support.pages.task_targets.demo_run import copy_of_demo, demo_run
 from tests.support.pages.task_targets.scripts import MAE_HONG_SON, reach_draft
-from workflows.deadlines.conversation.models import CaseNote
 
 LAMPANG = "FY2571-NEW/TH-52"
 PAGE_STATEMENTS = 60

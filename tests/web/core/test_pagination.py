@@ -6,9 +6,9 @@ import pytest
 from flask import get_template_attribute
 from lxml import html
 
+from saanphaen.web.core.pagination import UncountedPage, cursor_page, offset_page
+from saanphaen.web.processes.drafts import page as drafts
 from tests.support.security.permissions import A_PROCESS
-from web.core.pagination import UncountedPage, cursor_page, offset_page
-from web.processes.drafts import page as drafts
 
 
 def pager(page, **options):

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 from flask import Flask
 
-from web.core.config.settings import Settings
-from web.core.http.https_redirect import install_https_redirect
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.http.https_redirect import install_https_redirect
 
 BROWSER = {"Accept": "text/html,*/*;q=0.8"}
 

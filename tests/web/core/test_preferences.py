@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from web.core.http.preferences import safe_local_url
+from saanphaen.web.core.http.preferences import safe_local_url
 
 
 @pytest.mark.parametrize("text", ["/tasks", "/tasks?tab=mine&q=ลำปาง", "/"])

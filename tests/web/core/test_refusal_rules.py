@@ -9,13 +9,13 @@ from pathlib import Path
 
 import pytest
 
-import web
-from engine import EngineError
-from web.core.error_pages.error_handlers import http_status_for_error
-from web.core.error_pages.field_errors import describe_form_refusal
-from web.core.error_pages.user_messages import ENGINE_MESSAGES, user_message
-from web.release.translations import catalogue_files, read_catalogue
-from workflows.core.errors import DomainError
+from saanphaen import web
+from saanphaen.engine import EngineError
+from saanphaen.web.core.error_pages.error_handlers import http_status_for_error
+from saanphaen.web.core.error_pages.field_errors import describe_form_refusal
+from saanphaen.web.core.error_pages.user_messages import ENGINE_MESSAGES, user_message
+from saanphaen.web.release.translations import catalogue_files, read_catalogue
+from saanphaen.workflows.core.errors import DomainError
 
 ROOT = Path(web.__file__).parents[1]
 FACTS = {"days": 3, "first": "2026-11-27", "ending_body": "cabinet"}

@@ -12,15 +12,15 @@ import pytest
 from flask import url_for
 from lxml import html
 
-import web
+from saanphaen import web
+from saanphaen.web.core.http import request_limits
+from saanphaen.web.core.http.submitted_forms import SentForm
+from saanphaen.web.processes.editor.concurrent_edits import BASELINE_INPUT, baseline_for
+from saanphaen.workflows.organization.errors import OfficeExists
 from tests.support.core.task_forms import date_fields
 from tests.support.plans.task_steps import PLANNER
 from tests.support.product import Product
 from tests.support.web import Office, token_of
-from web.core.http import request_limits
-from web.core.http.submitted_forms import SentForm
-from web.processes.editor.concurrent_edits import BASELINE_INPUT, baseline_for
-from workflows.organization.errors import OfficeExists
 
 POSTED = re.compile(r'<form [^\n]*?method="post".*?</form>', re.DOTALL)
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from engine import InstanceState
+from saanphaen.engine import InstanceState
 from tests.support.engine.bpmn import process
 from tests.support.web import GOVERNOR, PLANNERS, Browser, Office
 

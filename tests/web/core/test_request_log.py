@@ -11,10 +11,10 @@ from typing import Any
 import pytest
 import structlog
 
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.runtime.logs import configure_logging
 from tests.support.engine.bpmn import process
 from tests.support.web import PEOPLE, Office
-from web.core.config.settings import Settings
-from web.core.runtime.logs import configure_logging
 
 
 class Log:

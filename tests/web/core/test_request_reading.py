@@ -7,7 +7,7 @@ from contextlib import contextmanager
 
 import pytest
 
-from engine import ProcessEngine, UnitOfWork
+from saanphaen.engine import ProcessEngine, UnitOfWork
 from tests.support.web import Office
 
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from flask import Flask, render_template_string, url_for
 from flask_babel import force_locale
 
+from saanphaen.web.core.http.url_cache import with_query
 from tests.support.web import Office
-from web.core.http.url_cache import with_query
 
 SHOWN = '{{ _("Search everything") }}|{{ _("done %(when)s", when=when) }}|{{ url_for("tasks.inbox") }}'
 

@@ -9,14 +9,14 @@ import pytest
 from lxml import html
 from sqlalchemy import select, update
 
-from engine import TaskFilter
+from saanphaen.engine import TaskFilter
+from saanphaen.web.core.withdrawals.kinds import withdrawable_kinds
+from saanphaen.workflows.budget.ledger import follow_up
+from saanphaen.workflows.budget.ledger.balances import load_year_positions
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.notifications.models import Notification
 from tests.support.core.withdrawal_recipes import RECIPES
 from tests.support.speedups.sampling import sample_cases
-from web.core.withdrawals.kinds import withdrawable_kinds
-from workflows.budget.ledger import follow_up
-from workflows.budget.ledger.balances import load_year_positions
-from workflows.budget.ledger.models import BudgetYear
-from workflows.notifications.models import Notification
 
 REASON = "บันทึกผิดรายการ"
 # The parts of an address that change although its action does not: a new task's ID, a version's hash, an anchor.

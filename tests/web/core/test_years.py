@@ -6,19 +6,19 @@ import pytest
 from flask import Flask
 from flask_babel import Babel, force_locale
 
-from web.core.text import years
-from web.core.text.formatting import short_date
-from web.core.text.plan_content import field_title
-from web.core.text.translated_names import translated
-from web.plans.projects.fields import CODES, join_entry
-from web.plans.projects.list_fields import fields_to_inputs, inputs_to_fields
+from saanphaen.web.core.text import years
+from saanphaen.web.core.text.formatting import short_date
+from saanphaen.web.core.text.plan_content import field_title
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.plans.projects.fields import CODES, join_entry
+from saanphaen.web.plans.projects.list_fields import fields_to_inputs, inputs_to_fields
 
 PLAN = "แผนพัฒนาจังหวัดลำปาง พ.ศ. 2571–2575"
 
 
 @pytest.fixture(autouse=True)
 def _english():
-    app = Flask("web")
+    app = Flask("saanphaen.web")
     Babel(app, default_locale="en")
     with app.test_request_context():
         yield

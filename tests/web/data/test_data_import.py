@@ -6,16 +6,16 @@ import pytest
 from lxml import html
 from sqlalchemy import update
 
-from engine import Actor
+from saanphaen.engine import Actor
+from saanphaen.workflows.data.imports import jobs
+from saanphaen.workflows.data.imports.exporting import exported_rows
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.data.permissions import access_of
 from tests.support.data.open_data import release
 from tests.support.data.statistics import HOTELS, UNNAMED, URL, form_of, imported, upload
 from tests.support.organization.demo_people import PLANNER
 from tests.support.plans.data_requests import texts_at_xpath
 from tests.support.product import Product
-from workflows.data.imports import jobs
-from workflows.data.imports.exporting import exported_rows
-from workflows.data.models import Measure
-from workflows.data.permissions import access_of
 
 
 @pytest.fixture

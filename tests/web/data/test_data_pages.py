@@ -13,18 +13,18 @@ import pytest
 from lxml import html
 from openpyxl import load_workbook
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.core.text.periods import period_label
+from saanphaen.web.data.pages import sentences, views
+from saanphaen.web.data.uses import MeasureUse
+from saanphaen.workflows.data.decisions import undo_batches
+from saanphaen.workflows.data.measures import MeasureDescription, add_measure
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.data.observations import ObservationOrigin
+from saanphaen.workflows.data.states import Channel
+from saanphaen.workflows.install import search_indexer
 from tests.support.data.catalogue import NOW, SOURCE, Catalogue, observations, record_values
 from tests.support.product import Product
-from web.core.text.periods import period_label
-from web.data.pages import sentences, views
-from web.data.uses import MeasureUse
-from workflows.data.decisions import undo_batches
-from workflows.data.measures import MeasureDescription, add_measure
-from workflows.data.models import Measure
-from workflows.data.observations import ObservationOrigin
-from workflows.data.states import Channel
-from workflows.install import search_indexer
 
 
 class Site:

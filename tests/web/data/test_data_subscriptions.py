@@ -8,25 +8,25 @@ import pytest
 from lxml import html
 from sqlalchemy import delete, select, update
 
-from engine import NotAuthorized
+from saanphaen.engine import NotAuthorized
+from saanphaen.web.data.subscriptions.labels import failure_text
+from saanphaen.web.data.subscriptions.transport import CheckedTransport
+from saanphaen.workflows.data.imports.applying import apply_import
+from saanphaen.workflows.data.imports.reading import DataOptions, DataReader
+from saanphaen.workflows.data.models import Batch, Measure, SeriesValue
+from saanphaen.workflows.data.subscriptions import commands, fetching
+from saanphaen.workflows.data.subscriptions.commands import INTERVALS
+from saanphaen.workflows.data.subscriptions.errors import SubscriptionFailureCode, SubscriptionNotFound
+from saanphaen.workflows.data.subscriptions.job import SubscriptionRefresher
+from saanphaen.workflows.data.subscriptions.models import SubscribedTable, Subscription
+from saanphaen.workflows.imports import store
+from saanphaen.workflows.imports.errors import QuestionsOpen
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.imports.reading import read_table
+from saanphaen.workflows.notifications.models import Notification
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
 from tests.support.product import Product
 from tests.support.servers.ckan import LOOPBACK, PUBLISHER, Response, ckan_site, error
-from web.data.subscriptions.labels import failure_text
-from web.data.subscriptions.transport import CheckedTransport
-from workflows.data.imports.applying import apply_import
-from workflows.data.imports.reading import DataOptions, DataReader
-from workflows.data.models import Batch, Measure, SeriesValue
-from workflows.data.subscriptions import commands, fetching
-from workflows.data.subscriptions.commands import INTERVALS
-from workflows.data.subscriptions.errors import SubscriptionFailureCode, SubscriptionNotFound
-from workflows.data.subscriptions.job import SubscriptionRefresher
-from workflows.data.subscriptions.models import SubscribedTable, Subscription
-from workflows.imports import store
-from workflows.imports.errors import QuestionsOpen
-from workflows.imports.models import StoredImport
-from workflows.imports.reading import read_table
-from workflows.notifications.models import Notification
 
 PAGE = "/data/subscriptions"
 HEADER = "จังหวัด,ปี,จำนวน,หน่วย\n"
@@ -202,7 +202,7 @@ def test_a_crash_is_reported_and_keeps_the_schedule(s, monkeypatch):
 
 @pytest.mark.both_databases
 def test_no_transaction_is_open_during_a_request(s, monkeypatch):
-    monkeypatch.setattr("workflows.core.jobs.queue.HEARTBEAT_SECONDS", 3600)
+    monkeypatch.setattr("saanphaen.workflows.core.jobs.queue.HEARTBEAT_SECONDS", 3600)
     browser, steps, open_counts = s.product.browser(s.actor.id), [], []
     s.site.before_request = lambda: open_counts.append(sum(steps))
 

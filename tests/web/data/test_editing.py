@@ -6,12 +6,12 @@ from decimal import Decimal
 
 import pytest
 
-from engine import NotAuthorized
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.data.decisions import undo_batches
+from saanphaen.workflows.data.errors import MeasureNotFound
+from saanphaen.workflows.data.measures import archive_measure, owner_position, possible_owners
 from tests.support.data.catalogue import Catalogue, record_values
 from tests.support.pages.form_users import FormUsers, text_at_xpath
-from workflows.data.decisions import undo_batches
-from workflows.data.errors import MeasureNotFound
-from workflows.data.measures import archive_measure, owner_position, possible_owners
 
 PLANNER = "province_strategy@TH-52"
 EDIT, VALUE, SOURCES = (f"/data/measures/1/{page}" for page in ("edit", "value", "sources"))

@@ -6,13 +6,13 @@ import pytest
 from click.testing import CliRunner
 from lxml import html
 
+from saanphaen.web.cli.importing.read import command
+from saanphaen.workflows.data.imports import reading
+from saanphaen.workflows.data.imports.exporting import exported_rows
 from tests.support.data.statistics import form_of, imported, upload
 from tests.support.organization.demo_people import PLANNER
 from tests.support.plans.data_requests import texts_at_xpath
 from tests.support.product import Product
-from web.cli.importing.read import command
-from workflows.data.imports import reading
-from workflows.data.imports.exporting import exported_rows
 
 
 @pytest.fixture

@@ -9,23 +9,23 @@ from decimal import Decimal
 import pytest
 from lxml import etree, html
 
-from engine import NotAuthorized
+from saanphaen.engine import NotAuthorized
+from saanphaen.web.public.data import dcat
+from saanphaen.workflows.data.calculations.formulas import Formula
+from saanphaen.workflows.data.calculations.queries import calculate_figures
+from saanphaen.workflows.data.errors import MeasureNotFound
+from saanphaen.workflows.data.observations import ObservationOrigin
+from saanphaen.workflows.data.releases import commands, preview
+from saanphaen.workflows.data.states import Channel
+from saanphaen.workflows.imports.readers.values.name_titles import split_title
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.plans.content.baselines.catalogue import calculated_values, released_calculations
 from tests.support.data.catalogue import NAME, SOURCE, Catalogue, months, observations, record_values
 from tests.support.data.open_data import EMAIL, fetch, fields_of, record, release
 from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.plans.data_requests import texts_at_xpath
 from tests.support.product import Product
-from web.public.data import dcat
-from workflows.data.calculations.formulas import Formula
-from workflows.data.calculations.queries import calculate_figures
-from workflows.data.errors import MeasureNotFound
-from workflows.data.observations import ObservationOrigin
-from workflows.data.releases import commands, preview
-from workflows.data.states import Channel
-from workflows.imports.readers.values.name_titles import split_title
-from workflows.organization.models import Person
-from workflows.plans.content.baselines.catalogue import calculated_values, released_calculations
 
 FORM, PAGE, CATALOGUE = "/data/measures/1/release", "/p/data/1", "/p/data/catalog.rdf"
 FORMATS = (PAGE, f"{PAGE}.csv", f"{PAGE}.json")

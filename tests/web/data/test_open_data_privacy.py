@@ -5,13 +5,13 @@ import io
 
 import pytest
 
+from saanphaen.workflows.data.releases.errors import RowsAreIndividuals
+from saanphaen.workflows.data.releases.suppression import are_individuals
 from tests.support.data.open_data import EMAIL, fetch, fields_of, release
 from tests.support.data.statistics import imported
 from tests.support.organization.demo_people import PLANNER
 from tests.support.plans.data_requests import texts_at_xpath
 from tests.support.product import Product
-from workflows.data.releases.errors import RowsAreIndividuals
-from workflows.data.releases.suppression import are_individuals
 
 PATIENTS = "ปี,ผู้ป่วยทั้งหมด (คน),ผู้ป่วยชาย (คน),ผู้ป่วยหญิง (คน)\n2566,43,40,3\n2567,52,45,7\n"
 WITH_OTHERS = (

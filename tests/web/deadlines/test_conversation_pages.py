@@ -9,25 +9,25 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
+from saanphaen.web.administration.backups.stores import referenced_upload_hashes
+from saanphaen.web.deadlines.conversation import entries
+from saanphaen.web.notifications.messages.email_rendering import render_parcel
+from saanphaen.workflows.deadlines.conversation.commands import add_comment, answer_question, ask_colleague
+from saanphaen.workflows.deadlines.conversation.models import NoteKind
+from saanphaen.workflows.deadlines.conversation.queries import unused_by_notes
+from saanphaen.workflows.deadlines.conversation.time_requests import decline_time, grant_time, request_time
+from saanphaen.workflows.deadlines.due_dates import find_deadline
+from saanphaen.workflows.deadlines.overview import Cause
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.delivery.dispatch import Parcel
+from saanphaen.workflows.notifications.messages import list_notifications
+from saanphaen.workflows.notifications.models import Delivery, Notification
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.units import add_unit
+from saanphaen.workflows.plans.access.partner_masking import PartnerMask
 from tests.support.core.task_forms import date_fields
 from tests.support.deadlines.conversation import AGENCY, GOVERNOR, HEAD, NESDC, PLANNER, act, give_task
 from tests.support.security.permissions import PDF
-from web.administration.backups.stores import referenced_upload_hashes
-from web.deadlines.conversation import entries
-from web.notifications.messages.email_rendering import render_parcel
-from workflows.deadlines.conversation.commands import add_comment, answer_question, ask_colleague
-from workflows.deadlines.conversation.models import NoteKind
-from workflows.deadlines.conversation.queries import unused_by_notes
-from workflows.deadlines.conversation.time_requests import decline_time, grant_time, request_time
-from workflows.deadlines.due_dates import find_deadline
-from workflows.deadlines.overview import Cause
-from workflows.notifications.channels import Channel
-from workflows.notifications.delivery.dispatch import Parcel
-from workflows.notifications.messages import list_notifications
-from workflows.notifications.models import Delivery, Notification
-from workflows.organization.roles import UnitKind
-from workflows.organization.units import add_unit
-from workflows.plans.access.partner_masking import PartnerMask
 
 LATER = dt.date(2026, 3, 20)
 
@@ -277,7 +277,7 @@ def delivery_states(product, note):
 
 def test_a_replaced_request_is_not_sent_and_its_answer_leads_to_the_new_one(product, monkeypatch):
     email = SimpleNamespace(channel=Channel.EMAIL, digest=False, at=product.clock.now())  # Demo staff have no address.
-    monkeypatch.setattr("workflows.notifications.messages.schedule_deliveries", lambda *_, **__: [email])
+    monkeypatch.setattr("saanphaen.workflows.notifications.messages.schedule_deliveries", lambda *_, **__: [email])
     task = give_task(product)
     url, head = f"/conversations/{task.id}", browser_of(product, HEAD)
     old = act(product, AGENCY, request_time, task.id, LATER, Cause.STAFF, "Two are ill")

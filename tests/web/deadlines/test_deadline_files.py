@@ -11,10 +11,10 @@ import pytest
 from flask import Flask
 from openpyxl import load_workbook
 
+from saanphaen.web.core.http.downloads import download_sheet
+from saanphaen.workflows.core.spreadsheets import ExportSheet, Value
 from tests.support.product import Product
 from tests.support.web import Browser
-from web.core.http.downloads import download_sheet
-from workflows.core.spreadsheets import ExportSheet, Value
 
 EVIL = ['=HYPERLINK("http://x")', "+1", "-1+2", "@SUM(A1)", "\t=1", "＝1+1", "ปกติ", 'a"b,\nc', "\x00\x07x"]
 

@@ -11,14 +11,14 @@ from contextlib import closing
 
 import pytest
 
+from saanphaen.web.simulation.demo.people import ADMINISTRATOR, PLANNER
+from saanphaen.web.simulation.demo.sample_proposal import add_sample_proposal
+from saanphaen.workflows.processes.step_edits import NewStep, insert_step
 from tests.support.engine import bpmn
 from tests.support.pages.page_text import element_texts, fetch_page
 from tests.support.plans.drafting import LAMPANG, open_drafting
 from tests.support.simulation.demo import demo_app
 from tests.support.web import new_browser
-from web.simulation.demo.people import ADMINISTRATOR, PLANNER
-from web.simulation.demo.sample_proposal import add_sample_proposal
-from workflows.processes.step_edits import NewStep, insert_step
 
 APPROVER = "demo-th-second-admin"
 PLAN = "provincial-plan"

@@ -11,13 +11,13 @@ import pytest
 from lxml.html import fromstring
 from sqlalchemy import select
 
+from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.workflows.notifications.messages import list_notifications
 from tests.support.core.charts import map_classes
 from tests.support.engine.bpmn import process
 from tests.support.pages.edit_forms import assert_keeps_a_colleagues_value, send_edit_form
 from tests.support.product import Product
 from tests.support.web import Browser
-from workflows.deadlines.due_dates.models import TaskDeadline
-from workflows.notifications.messages import list_notifications
 
 CYCLE = "FY2571-NEW"
 NESDC, HEAD, PLANNER, NEIGHBOUR, AUDITOR = (

@@ -7,14 +7,14 @@ import re
 import pytest
 from lxml.html import fromstring
 
+from saanphaen.web.deadlines.escalation.page import step_titles
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.deadlines.due_dates import read_escalation_policies
+from saanphaen.workflows.organization.roles import ADMIN, ROLES
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value, send_edit_form
 from tests.support.product import NESDC, Product
-from web.deadlines.escalation.page import step_titles
-from workflows.core.calendar import day_of
-from workflows.deadlines.due_dates import read_escalation_policies
-from workflows.organization.roles import ADMIN, ROLES
 
 HEAD, STRATEGY, GOVERNOR = "province_office_head@TH-52", "province_strategy@TH-52", "governor@TH-52"
 

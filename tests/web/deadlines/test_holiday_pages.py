@@ -11,19 +11,19 @@ import lxml.html
 import pytest
 from openpyxl import Workbook
 
-from engine import Task
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.workflows.core.calendar import BANGKOK, CalendarChange, day_of, moment_of
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.core.files.virus_scan import ClamAv
+from saanphaen.workflows.deadlines.recalculation import announce
+from saanphaen.workflows.plans.commands import reissue_due
 from tests.support.deadlines.calendar_forms import a_day, hours, seen
 from tests.support.deadlines.earlier_calendar import make_calendar_earlier
 from tests.support.engine.bpmn import process
 from tests.support.organization.demo_people import ADMIN, switched_browser
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.product import Product
-from web.core.composition import EXTENSION
-from workflows.core.calendar import BANGKOK, CalendarChange, day_of, moment_of
-from workflows.core.files.store import DirectoryStore
-from workflows.core.files.virus_scan import ClamAv
-from workflows.deadlines.recalculation import announce
-from workflows.plans.commands import reissue_due
 
 FORM = b'{"type":"default","id":"f","components":[{"type":"textfield","key":"a","label":"A"}]}'
 PLANNER = "demo-th52-planner"

@@ -11,22 +11,22 @@ import pytest
 from lxml import html
 from sqlalchemy import update
 
+from saanphaen.web.core.text.formatting import Urgency
+from saanphaen.web.notifications.messages import email_rendering, escalation_texts
+from saanphaen.web.notifications.messages.email_rendering import render_parcel
+from saanphaen.web.notifications.messages.template_language import MessageTemplate
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.deadlines.conversation.queries import Delay
+from saanphaen.workflows.deadlines.conversation.time_requests import grant_time
+from saanphaen.workflows.deadlines.due_dates import OrganizationPositions
+from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.delivery.dispatch import Parcel
+from saanphaen.workflows.notifications.messages import list_notifications
+from saanphaen.workflows.participation.meeting_days import meeting_days
+from saanphaen.workflows.simulation.replay.people import office_holder
 from tests.support.simulation.demo import demo_app
 from tests.support.web import new_browser
-from web.core.text.formatting import Urgency
-from web.notifications.messages import email_rendering, escalation_texts
-from web.notifications.messages.email_rendering import render_parcel
-from web.notifications.messages.template_language import MessageTemplate
-from workflows.core.calendar import day_of
-from workflows.deadlines.conversation.queries import Delay
-from workflows.deadlines.conversation.time_requests import grant_time
-from workflows.deadlines.due_dates import OrganizationPositions
-from workflows.deadlines.due_dates.models import TaskDeadline
-from workflows.notifications.channels import Channel
-from workflows.notifications.delivery.dispatch import Parcel
-from workflows.notifications.messages import list_notifications
-from workflows.participation.meeting_days import meeting_days
-from workflows.simulation.replay.people import office_holder
 
 GOVERNOR = "demo-th58-governor"
 NOTE = "น้ำท่วมที่อำเภอปาย"

@@ -8,13 +8,13 @@ from contextlib import closing
 import lxml.html
 import pytest
 
+from saanphaen.web.deadlines.analytics.labels import TABS
+from saanphaen.workflows.deadlines.analytics import refresh
+from saanphaen.workflows.organization.units import unit_names
 from tests.support.deadlines.slow_steps import product_with_history
 from tests.support.engine.bpmn import process
 from tests.support.product import Product
 from tests.support.web import Office
-from web.deadlines.analytics.labels import TABS
-from workflows.deadlines.analytics import refresh
-from workflows.organization.units import unit_names
 
 
 @pytest.fixture

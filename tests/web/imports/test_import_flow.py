@@ -10,6 +10,15 @@ import pytest
 from lxml import html
 from sqlalchemy import select, update
 
+from saanphaen.web.administration.privacy.exports import export
+from saanphaen.web.administration.privacy.person import find_subject
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.organization.positions.appointments import ProposedAppointment, appoint_all
+from saanphaen.workflows.organization.positions.endings import end_term
+from saanphaen.workflows.plans.content.assignments.assign_parts import assignable_offices
+from saanphaen.workflows.plans.content.objects.kinds import ProjectSet
 from tests.support.command import Command
 from tests.support.imports.import_cases import ADMIN, CASES, SECOND
 from tests.support.imports.import_pages import correct, count, every_kind, import_form, product, send, states, upload
@@ -21,15 +30,6 @@ from tests.support.participation.opinions import uid_of
 from tests.support.plans.plan_pages import LAMPANG
 from tests.support.plans.writing import add_content_object, content_of
 from tests.support.plans.writing_pages import AGRI, DUE
-from web.administration.privacy.exports import export
-from web.administration.privacy.person import find_subject
-from workflows.imports.models import StoredImport
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.organization.models import PositionAppointment
-from workflows.organization.positions.appointments import ProposedAppointment, appoint_all
-from workflows.organization.positions.endings import end_term
-from workflows.plans.content.assignments.assign_parts import assignable_offices
-from workflows.plans.content.objects.kinds import ProjectSet
 
 __all__ = ["product"]
 

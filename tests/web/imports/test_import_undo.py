@@ -8,13 +8,13 @@ import pytest
 from lxml import html
 from sqlalchemy import delete, event, update
 
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.participation.opinions.intake.importing import imports_of
 from tests.support.command import Command
 from tests.support.imports.import_cases import ADMIN, CASES, SECOND
 from tests.support.imports.import_pages import count, every_kind, send, states, upload
 from tests.support.participation.opinions import group_opinions, open_hearing, round_transaction
-from workflows.core.errors import DomainError
-from workflows.imports.models import StoredImport
-from workflows.participation.opinions.intake.importing import imports_of
 
 UNDO = "/imports/1/undo"
 

@@ -8,11 +8,11 @@ import pytest
 from flask_babel import Domain
 from lxml import html
 
+from saanphaen.web.core.text.notifications import MESSAGE_TEXTS
+from saanphaen.web.notifications.messages import template_language
 from tests.support.pages.edit_forms import send_edit_form
 from tests.support.product import Product
 from tests.support.web import Browser
-from web.core.text.notifications import MESSAGE_TEXTS
-from web.notifications.messages import template_language
 
 HOLE = re.compile(r"“\s*–?”|\(\s*\)|\S  +\S| [.,:](?!\w)|[:–] $|–\.?$|^\s|\{\{|%\(|\bNone\b|\b0\b")
 

@@ -9,19 +9,19 @@ from pathlib import Path
 
 import pytest
 
-from engine import SYSTEM, Task
+from saanphaen.engine import SYSTEM, Task
+from saanphaen.web.core.text.notifications import MESSAGE_TEXTS
+from saanphaen.web.notifications.messages.email_rendering import render_parcel
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.delivery.dispatch import Parcel, lease_due_parcels, record_delivery_failure
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, NotificationMessage, notify
+from saanphaen.workflows.notifications.templates import newest_wording
+from saanphaen.workflows.organization.models import Person
 from tests.support.engine.bpmn import process
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value, send_edit_form
 from tests.support.product import Product
 from tests.support.web import Browser
-from web.core.text.notifications import MESSAGE_TEXTS
-from web.notifications.messages.email_rendering import render_parcel
-from workflows.notifications.channels import Channel
-from workflows.notifications.delivery.dispatch import Parcel, lease_due_parcels, record_delivery_failure
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, NotificationMessage, notify
-from workflows.notifications.templates import newest_wording
-from workflows.organization.models import Person
 
 PLANNER, KEY = "province_strategy@TH-52", "FY2571-NEW/TH-52"
 TEXTS = "/message-texts/edit"

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
+from saanphaen.web.notifications.messages.sentences import describe_message
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import list_notifications
 from tests.support.notifications.deliveries import OVER, tell
 from tests.support.web import Office
-from web.notifications.messages.sentences import describe_message
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import list_notifications
 
 NEW = MessageKind.NEW_TASK
 

@@ -8,15 +8,15 @@ from pathlib import Path
 
 import pytest
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.notifications.preference_commands import get_preferences, mutes_of, save_language
+from saanphaen.workflows.notifications.preferences import NewTaskTiming, QuietHours
+from saanphaen.workflows.organization.models import Person
 from tests.support.product import Product
 from tests.support.web import Browser
-from workflows.notifications.channels import Channel
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.notifications.preference_commands import get_preferences, mutes_of, save_language
-from workflows.notifications.preferences import NewTaskTiming, QuietHours
-from workflows.organization.models import Person
 
 PLANNER = "province_strategy@TH-52"
 PAGE = "/notifications/settings"

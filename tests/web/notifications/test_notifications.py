@@ -7,11 +7,11 @@ from functools import partial
 import pytest
 from lxml import html
 
-from engine import Task
+from saanphaen.engine import Task
+from saanphaen.workflows.notifications.kinds import MessageKind
 from tests.support.notifications.deliveries import OVER
 from tests.support.notifications.deliveries import tell as tell_anything
 from tests.support.web import GOVERNOR, LAMPHUN, PLANNERS, Office
-from workflows.notifications.kinds import MessageKind
 
 TODAY = "2026-11-24T16:59:59+00:00"
 tell = partial(tell_anything, by="wichai")  # The bell shows a reminder only if a person sent it.
@@ -229,7 +229,7 @@ def test_the_inbox_and_the_bells_poll_count_the_tasks_for_the_navigation(office)
 
 
 def test_the_list_goes_on_page_by_page(office: Office, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("web.notifications.views.PAGE_SIZE", 2)
+    monkeypatch.setattr("saanphaen.web.notifications.views.PAGE_SIZE", 2)
     for name in ("หนึ่ง", "สอง", "สาม"):
         tell(office, name=name)
     browser = office.browser("somchai")

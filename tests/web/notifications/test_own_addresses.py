@@ -14,18 +14,23 @@ from pathlib import Path
 import pytest
 from lxml import html
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.notifications.preferences import LINE_CODE_LIFETIME
+from saanphaen.workflows.core.calendar import day_of, end_of_business
+from saanphaen.workflows.deadlines.due_dates.extensions import Order, Orders
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.preference_commands import (
+    MAX_ADDRESSES,
+    add_address,
+    addresses_of,
+    get_preferences,
+)
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from tests.support.product import Product
 from tests.support.security.addresses import ADDRESSES
 from tests.support.security.side_effect_monitor import CONNECTS, monitor_side_effects
 from tests.support.web import Browser
-from web.notifications.preferences import LINE_CODE_LIFETIME
-from workflows.core.calendar import day_of, end_of_business
-from workflows.deadlines.due_dates.extensions import Order, Orders
-from workflows.notifications.channels import Channel
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.preference_commands import MAX_ADDRESSES, add_address, addresses_of, get_preferences
-from workflows.organization.structure.calendar_areas import areas_of
 
 PLANNER = "province_strategy@TH-52"
 PAGE = "/notifications/settings"
@@ -207,7 +212,7 @@ def test_one_address_too_many_is_refused_on_the_page_and_at_its_field(prepared: 
 
 def test_a_feed_without_due_dates_has_a_component(browser: Browser, monkeypatch: pytest.MonkeyPatch) -> None:
     """RFC 5545 requires a component in section 3.6, and these properties of a time zone in section 3.6.5."""
-    monkeypatch.setattr("web.notifications.calendar_feeds.MAX_EVENTS", 0)
+    monkeypatch.setattr("saanphaen.web.notifications.calendar_feeds.MAX_EVENTS", 0)
 
     feed = browser.get(new_feed(browser))
 

@@ -14,6 +14,22 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.documents import forms
+from saanphaen.workflows.plans.documents.models import StoredLetter
+from saanphaen.workflows.plans.documents.official_letters import letterheads
+from saanphaen.workflows.plans.documents.official_letters.context import BLANK
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind
+from saanphaen.workflows.plans.documents.rendering.style import (
+    DocumentStyle,
+    shipped_layout,
+    shipped_letters,
+    shipped_source,
+)
+from saanphaen.workflows.plans.models import FileRead
+from saanphaen.workflows.plans.review.corrections import correct
+from saanphaen.workflows.plans.review.recorded_decisions import decisions_recorded_in_task
 from tests.acceptance.story import A_PDF, LETTER, MEETING
 from tests.support.administration.audit import exported
 from tests.support.files.letters import docx_text
@@ -26,17 +42,6 @@ from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.organization.approvals.conftest import SECOND
-from workflows.plans.content import commands
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.documents import forms
-from workflows.plans.documents.models import StoredLetter
-from workflows.plans.documents.official_letters import letterheads
-from workflows.plans.documents.official_letters.context import BLANK
-from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.documents.rendering.style import DocumentStyle, shipped_layout, shipped_letters, shipped_source
-from workflows.plans.models import FileRead
-from workflows.plans.review.corrections import correct
-from workflows.plans.review.recorded_decisions import decisions_recorded_in_task
 
 UNIT = "TH-52"
 PLANNER, GOVERNOR = f"province_strategy@{UNIT}", f"governor@{UNIT}"

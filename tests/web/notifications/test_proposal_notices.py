@@ -10,17 +10,17 @@ from pathlib import Path
 
 import pytest
 
-from engine import Actor
+from saanphaen.engine import Actor
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import list_notifications
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.organization.positions.capacities import holders_of_any
+from saanphaen.workflows.organization.roles import ADMIN
 from tests.support.core.conversions import run_conversion
 from tests.support.engine.bpmn import process
 from tests.support.processes.statutory_step import files_of
 from tests.support.product import Product
 from tests.support.web import Browser
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import list_notifications
-from workflows.notifications.models import Notification
-from workflows.organization.positions.capacities import holders_of_any
-from workflows.organization.roles import ADMIN
 
 PLANNER = "province_strategy@TH-52"
 SMALL = process("small", "งานย่อย").start().user_task("work", groups=PLANNER, form="decide").end()

@@ -5,20 +5,20 @@ from __future__ import annotations
 import pytest
 from lxml import html
 
-from engine import SYSTEM, NotAuthorized
+from saanphaen.engine import SYSTEM, NotAuthorized
+from saanphaen.workflows import install
+from saanphaen.workflows.organization.directory.vacancies import count_vacancies
+from saanphaen.workflows.organization.positions.appointments import appoint, register_person
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.errors import CalendarRefused, CycleRefused
+from saanphaen.workflows.plans.process.join_open_cycle import join_cycle
+from saanphaen.workflows.plans.rules.steps import usual_calendar
+from saanphaen.workflows.plans.schedule.cycles import NewCycle
+from saanphaen.workflows.plans.states import CycleKind
 from tests.support.administration.installation import set_scope
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.pages.page_text import fetch_texts
 from tests.support.product import Product
-from workflows import install
-from workflows.organization.directory.vacancies import count_vacancies
-from workflows.organization.positions.appointments import appoint, register_person
-from workflows.plans import commands
-from workflows.plans.errors import CalendarRefused, CycleRefused
-from workflows.plans.process.join_open_cycle import join_cycle
-from workflows.plans.rules.steps import usual_calendar
-from workflows.plans.schedule.cycles import NewCycle
-from workflows.plans.states import CycleKind
 
 PLANNER, ADMIN, CYCLE = "province_strategy@TH-52", "system_admin@TH", "FY2571-NEW"
 

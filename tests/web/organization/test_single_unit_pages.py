@@ -8,15 +8,15 @@ from contextlib import closing
 import pytest
 from lxml import html
 
-from engine import ObstacleCode, RepairAct, RepairPlan, RepairRefused, RepairStep
+from saanphaen.engine import ObstacleCode, RepairAct, RepairPlan, RepairRefused, RepairStep
+from saanphaen.workflows.plans.models import Cycle
+from saanphaen.workflows.plans.registration.commands import RegisterPlan
+from saanphaen.workflows.plans.registration.period import FiscalYearRange
+from saanphaen.workflows.plans.rules.steps import stages_of
+from saanphaen.workflows.plans.states import PlanLevel
 from tests.support.plans.paper_records import LoneOffice, decided
 from tests.support.processes.repairs import WHY, hidden_preview_fields
 from tests.support.web import new_browser
-from workflows.plans.models import Cycle
-from workflows.plans.registration.commands import RegisterPlan
-from workflows.plans.registration.period import FiscalYearRange
-from workflows.plans.rules.steps import stages_of
-from workflows.plans.states import PlanLevel
 
 
 @pytest.fixture

@@ -9,21 +9,21 @@ import pytest
 from lxml import html
 from sqlalchemy import event
 
-from engine import SYSTEM, Actor, NotAuthorized
+from saanphaen.engine import SYSTEM, Actor, NotAuthorized
+from saanphaen.web.core.task_forms import TaskForm, parse_form
+from saanphaen.web.core.task_forms.translation import translated_form
+from saanphaen.workflows.core.calendar.shipped_holidays import shipped_awaited, shipped_holidays
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.organization.translations.catalogue import SHIPPED_CATALOGUE, has_thai
+from saanphaen.workflows.organization.translations.custom import check_translation, save_translations
+from saanphaen.workflows.organization.translations.sources import source_texts
+from saanphaen.workflows.plans.rules.steps import STAGE_NAMES
+from saanphaen.workflows.processes import definitions
+from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES
 from tests.support.notifications.sending import NotificationOffice
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.plans.drafting import LAMPANG
-from web.core.task_forms import TaskForm, parse_form
-from web.core.task_forms.translation import translated_form
-from workflows.core.calendar.shipped_holidays import shipped_awaited, shipped_holidays
-from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
-from workflows.notifications.channels import Channel
-from workflows.organization.translations.catalogue import SHIPPED_CATALOGUE, has_thai
-from workflows.organization.translations.custom import check_translation, save_translations
-from workflows.organization.translations.sources import source_texts
-from workflows.plans.rules.steps import STAGE_NAMES
-from workflows.processes import definitions
-from workflows.processes.calendar_steps import CALENDAR_NAMES
 
 PAGE = "/processes/translations"
 ADMIN = Actor("admin", groups=frozenset({"system_admin@TH"}))

@@ -2,9 +2,9 @@
 
 from lxml.html import fromstring
 
-from workflows.organization.delegation.absences import absences_of
-from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
-from workflows.organization.positions.appointments import appoint
+from saanphaen.workflows.organization.delegation.absences import absences_of
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
+from saanphaen.workflows.organization.positions.appointments import appoint
 
 HEAD, STRATEGY = "province_office_head@TH-52", "province_strategy@TH-52"
 WARNING = "ไม่มีผู้ปฏิบัติหน้าที่แทนท่านในฐานะ"

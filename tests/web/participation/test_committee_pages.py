@@ -9,7 +9,36 @@ import pytest
 from lxml import html
 from pypdf import PdfReader
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.budget.evaluation.commands import save_judgement
+from saanphaen.workflows.budget.evaluation.figures import OVERALL
+from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope
+from saanphaen.workflows.core.jobs.queue import Progress
+from saanphaen.workflows.organization.positions.appointments import appoint
+from saanphaen.workflows.participation.committees import agenda, meetings, minutes_format
+from saanphaen.workflows.participation.committees.models import AgendaItem, AgendaSection, Meeting, Seat
+from saanphaen.workflows.participation.committees.process import CALL, MEETING
+from saanphaen.workflows.participation.committees.quorum_and_votes import Rules, Votes
+from saanphaen.workflows.participation.committees.resolutions import Attendance, Notes, record_attendance, save_notes
+from saanphaen.workflows.participation.committees.seats import save_committee
+from saanphaen.workflows.participation.documents.meetings.pack import (
+    PackDocument,
+    PackSection,
+    build_pack,
+    plans_in_pack,
+)
+from saanphaen.workflows.plans.commands import attach_file
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.objects import kinds
+from saanphaen.workflows.plans.documents.official_letters.letterheads import TEXT_FIELDS, change_letterhead
+from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle
+from saanphaen.workflows.plans.documents.reports.model import PrintableReport
+from saanphaen.workflows.plans.documents.reports.printing import print_report
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.handover.shown_content import parse_shown_editions
+from saanphaen.workflows.plans.models import FileRead
+from saanphaen.workflows.plans.states import FileRole
+from saanphaen.workflows.simulation.replay.participation.partnerships import propose
 from tests.support.files.letters import docx_text
 from tests.support.files.pdf_text import bare
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
@@ -23,30 +52,6 @@ from tests.support.participation.committees import (
 )
 from tests.support.plans.paper_records import ADOPTED, LoneOffice
 from tests.support.plans.rich_chapter import paragraph
-from workflows.budget.evaluation.commands import save_judgement
-from workflows.budget.evaluation.figures import OVERALL
-from workflows.budget.evaluation.scopes import EvaluationScope
-from workflows.core.jobs.queue import Progress
-from workflows.organization.positions.appointments import appoint
-from workflows.participation.committees import agenda, meetings, minutes_format
-from workflows.participation.committees.models import AgendaItem, AgendaSection, Meeting, Seat
-from workflows.participation.committees.process import CALL, MEETING
-from workflows.participation.committees.quorum_and_votes import Rules, Votes
-from workflows.participation.committees.resolutions import Attendance, Notes, record_attendance, save_notes
-from workflows.participation.committees.seats import save_committee
-from workflows.participation.documents.meetings.pack import PackDocument, PackSection, build_pack, plans_in_pack
-from workflows.plans.commands import attach_file
-from workflows.plans.content import commands
-from workflows.plans.content.objects import kinds
-from workflows.plans.documents.official_letters.letterheads import TEXT_FIELDS, change_letterhead
-from workflows.plans.documents.rendering.style import Digits, DocumentStyle
-from workflows.plans.documents.reports.model import PrintableReport
-from workflows.plans.documents.reports.printing import print_report
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.handover.shown_content import parse_shown_editions
-from workflows.plans.models import FileRead
-from workflows.plans.states import FileRole
-from workflows.simulation.replay.participation.partnerships import propose
 
 
 @pytest.fixture

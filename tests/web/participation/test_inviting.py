@@ -12,22 +12,22 @@ import pytest
 from sqlalchemy import select, update
 from werkzeug.test import TestResponse
 
-from engine import SYSTEM, Base
+from saanphaen.engine import SYSTEM, Base
+from saanphaen.web import create_app
+from saanphaen.web.core.config.providers import Provider
+from saanphaen.web.core.display.people_directory import OrganizationDirectory
+from saanphaen.web.notifications.delivery.channels import transports_of
+from saanphaen.web.notifications.delivery.worker import Courier
+from saanphaen.web.organization.accounts.authentication.worker import PasswordRequests
+from saanphaen.web.organization.accounts.models import OneTimeLink
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.models import Delivery
+from saanphaen.workflows.notifications.preference_commands import get_preferences, save_preferences
+from saanphaen.workflows.organization.positions.appointments import appoint, register_person
 from tests.support.organization.staffed_installation import PLANNERS, SITE, StaffedInstallation, code_in, set_password
 from tests.support.organization.staffing_forms import send_staffing_form, staffing_inputs
 from tests.support.servers.smtp_process import SmtpProcess
 from tests.support.web import PASSWORD
-from web import create_app
-from web.core.config.providers import Provider
-from web.core.display.people_directory import OrganizationDirectory
-from web.notifications.delivery.channels import transports_of
-from web.notifications.delivery.worker import Courier
-from web.organization.accounts.authentication.worker import PasswordRequests
-from web.organization.accounts.models import OneTimeLink
-from workflows.notifications.channels import Channel
-from workflows.notifications.models import Delivery
-from workflows.notifications.preference_commands import get_preferences, save_preferences
-from workflows.organization.positions.appointments import appoint, register_person
 
 LAMPANG = "/users/invite?area=TH-52"
 

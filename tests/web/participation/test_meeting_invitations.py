@@ -10,7 +10,24 @@ import pytest
 from lxml import html
 from pypdf import PdfReader
 
-from engine import NotAuthorized, sqlite3
+from saanphaen.engine import NotAuthorized, sqlite3
+from saanphaen.web.administration.privacy.retention import purge_expired
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.web.core.outbound.smtp import MailUnavailable
+from saanphaen.web.participation.invitations.worker import InvitationMailer
+from saanphaen.web.processes.tasks.page_sections.missing_minutes import minutes_advice
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.participation.invitations import check_in, contacts, replies
+from saanphaen.workflows.participation.invitations.issuing import issue_links, send_link
+from saanphaen.workflows.participation.invitations.links import find_link, scanned_code
+from saanphaen.workflows.participation.invitations.models import InviteeContact, Participation, WalkIn
+from saanphaen.workflows.participation.invitations.report import SectorCounts, count_by_sector, sum_sector_counts
+from saanphaen.workflows.participation.opinions.rounds import Round, get_round
+from saanphaen.workflows.plans.consultation import consultations
+from saanphaen.workflows.plans.editions.generated_minutes import generated_minutes
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import Opinion
+from saanphaen.workflows.plans.states import FileRole
 from tests.support.environment.captured_logs import capture_logs
 from tests.support.files.letters import docx_text
 from tests.support.files.pdf_text import bare, bare_text_of
@@ -29,23 +46,6 @@ from tests.support.participation.public_client import post, rows, send_public_op
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import WRITERS
 from tests.support.servers.smtp_process import running_smtp_server
-from web.administration.privacy.retention import purge_expired
-from web.core.composition import EXTENSION
-from web.core.outbound.smtp import MailUnavailable
-from web.participation.invitations.worker import InvitationMailer
-from web.processes.tasks.page_sections.missing_minutes import minutes_advice
-from workflows.core.calendar import day_of
-from workflows.participation.invitations import check_in, contacts, replies
-from workflows.participation.invitations.issuing import issue_links, send_link
-from workflows.participation.invitations.links import find_link, scanned_code
-from workflows.participation.invitations.models import InviteeContact, Participation, WalkIn
-from workflows.participation.invitations.report import SectorCounts, count_by_sector, sum_sector_counts
-from workflows.participation.opinions.rounds import Round, get_round
-from workflows.plans.consultation import consultations
-from workflows.plans.editions.generated_minutes import generated_minutes
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import Opinion
-from workflows.plans.states import FileRole
 
 NAMES = [one["name"] for one in invented_invitees(6)]
 DOOR, WISH, CODE = f"{MEETING}/door", "ขอให้เพิ่มฝาย <b>ชะลอน้ำ</b>", "00000012345678901234567890123456"
@@ -347,7 +347,7 @@ def test_links_are_emailed_once_and_again_after_an_outage(database_url, tmp_path
             desk.post(f"{MEETING}/3/revoke")
             mailer = InvitationMailer(product.engine, settings, lambda: product.app)
             with monkeypatch.context() as outage:
-                outage.setattr("web.core.outbound.smtp.connection._connect_and_sign_in", unavailable)
+                outage.setattr("saanphaen.web.core.outbound.smtp.connection._connect_and_sign_in", unavailable)
                 mailer.send_due()
             for _ in range(2):
                 product.clock.advance(hours=2)

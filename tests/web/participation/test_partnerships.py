@@ -6,15 +6,15 @@ from contextlib import closing
 import pytest
 from lxml import html
 
+from saanphaen.web.administration.backups.stores import referenced_upload_hashes
+from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress
+from saanphaen.workflows.participation.partnerships.models import Commitment, Offer, Partnership, ProofFile
+from saanphaen.workflows.participation.partnerships.queries import unused_by_partnerships
 from tests.acceptance.story import A_PDF
 from tests.support.budget.ledger import funded_year
 from tests.support.budget.project_changes import ChangeOffice
 from tests.support.budget.proposals import register_plan
 from tests.support.participation.partnerships import PARTNER, dated, deliver, fields, pledge, proposed, recorded
-from web.administration.backups.stores import referenced_upload_hashes
-from workflows.budget.monitoring.releases.commands import publish_year_progress
-from workflows.participation.partnerships.models import Commitment, Offer, Partnership, ProofFile
-from workflows.participation.partnerships.queries import unused_by_partnerships
 
 PUBLIC = "/p/TH-55/support/project/water"
 LIST = "/participation/TH-55/partnerships"

@@ -6,23 +6,23 @@ import pytest
 from lxml import html
 from sqlalchemy import update
 
+from saanphaen.workflows.organization.models import Person, Unit
+from saanphaen.workflows.participation.committees import agenda, errors, meetings
+from saanphaen.workflows.participation.committees.models import Meeting
+from saanphaen.workflows.participation.committees.quorum_and_votes import Rules
+from saanphaen.workflows.participation.committees.seats import save_committee
+from saanphaen.workflows.participation.stakeholders.models import Profile
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.objects import kinds
+from saanphaen.workflows.plans.documents.render_job import FormRenderer
+from saanphaen.workflows.plans.editions.generated_minutes import generated_minutes
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import Consultation, Edition, PlanFile
 from tests.support.files.letters import docx_text
 from tests.support.files.pdf_text import bare
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.participation.committees import SIX_SEATS, TODAY, MeetingInSession
 from tests.support.plans.paper_records import ADOPTED, LoneOffice
-from workflows.organization.models import Person, Unit
-from workflows.participation.committees import agenda, errors, meetings
-from workflows.participation.committees.models import Meeting
-from workflows.participation.committees.quorum_and_votes import Rules
-from workflows.participation.committees.seats import save_committee
-from workflows.participation.stakeholders.models import Profile
-from workflows.plans.content import commands
-from workflows.plans.content.objects import kinds
-from workflows.plans.documents.render_job import FormRenderer
-from workflows.plans.editions.generated_minutes import generated_minutes
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import Consultation, Edition, PlanFile
 
 
 @pytest.fixture

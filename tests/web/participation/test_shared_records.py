@@ -6,6 +6,32 @@ from io import BytesIO
 import pytest
 from lxml import html
 
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.organization.staff_import.applying import load_register_snapshot
+from saanphaen.workflows.organization.structure.office_names import office_name_key
+from saanphaen.workflows.participation.committees.models import Seat
+from saanphaen.workflows.participation.committees.quorum_and_votes import Rules
+from saanphaen.workflows.participation.committees.seats import save_committee
+from saanphaen.workflows.participation.office_merging import merge_offices
+from saanphaen.workflows.participation.partnerships.models import Commitment
+from saanphaen.workflows.participation.stakeholders.commands import find_or_add
+from saanphaen.workflows.participation.stakeholders.queries import invitation_addresses, list_stakeholders
+from saanphaen.workflows.participation.surveys.invitees import invite
+from saanphaen.workflows.participation.surveys.models import SurveyInvitee
+from saanphaen.workflows.plans.commands import begin_edition
+from saanphaen.workflows.plans.content.annual.basis import update_basis
+from saanphaen.workflows.plans.content.objects.kinds import Indicator, Need, Project
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Party
+from saanphaen.workflows.plans.content.queries import working_copy
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy, new_uid
+from saanphaen.workflows.plans.editions.lifecycle import get_document, last_edition, seal_edition
+from saanphaen.workflows.plans.models import DataReturn, Edition, Opinion, OpinionGroup
+from saanphaen.workflows.plans.states import EditionState
+from saanphaen.workflows.simulation.replay.participation.surveys import add_survey
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.progress import ReportOffice
 from tests.support.imports.list_files import workbook
@@ -17,32 +43,6 @@ from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.live_blocks import recorded
 from tests.support.plans.paper_records import AGENCY, LoneOffice
 from tests.support.plans.writing import WRITERS
-from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.years import ActivityRow, ProjectRow
-from workflows.data.models import Measure
-from workflows.organization.models import Person
-from workflows.organization.staff_import.applying import load_register_snapshot
-from workflows.organization.structure.office_names import office_name_key
-from workflows.participation.committees.models import Seat
-from workflows.participation.committees.quorum_and_votes import Rules
-from workflows.participation.committees.seats import save_committee
-from workflows.participation.office_merging import merge_offices
-from workflows.participation.partnerships.models import Commitment
-from workflows.participation.stakeholders.commands import find_or_add
-from workflows.participation.stakeholders.queries import invitation_addresses, list_stakeholders
-from workflows.participation.surveys.invitees import invite
-from workflows.participation.surveys.models import SurveyInvitee
-from workflows.plans.commands import begin_edition
-from workflows.plans.content.annual.basis import update_basis
-from workflows.plans.content.objects.kinds import Indicator, Need, Project
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Party
-from workflows.plans.content.queries import working_copy
-from workflows.plans.content.storage.working_copy import edit_working_copy, new_uid
-from workflows.plans.editions.lifecycle import get_document, last_edition, seal_edition
-from workflows.plans.models import DataReturn, Edition, Opinion, OpinionGroup
-from workflows.plans.states import EditionState
-from workflows.simulation.replay.participation.surveys import add_survey
 
 REGISTER = "/participation/TH-55/stakeholders"
 AGRICULTURE = "สำนักงานเกษตรจังหวัดน่าน"

@@ -8,27 +8,27 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
-from engine import SYSTEM, NotAuthorized, NotFound, TaskFilter
+from saanphaen.engine import SYSTEM, NotAuthorized, NotFound, TaskFilter
+from saanphaen.web.participation.stakeholders.labels import KINDS
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.organization.directory.vacancies import count_vacancies
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.structure.offices import close_office
+from saanphaen.workflows.participation.readers.stakeholders import mask_except_phones, read_stakeholders
+from saanphaen.workflows.participation.stakeholders import commands
+from saanphaen.workflows.participation.stakeholders.classification import district_names
+from saanphaen.workflows.participation.stakeholders.errors import OfficeManaged
+from saanphaen.workflows.participation.stakeholders.models import Profile
+from saanphaen.workflows.participation.stakeholders.queries import has_unused_contact, list_stakeholders
+from saanphaen.workflows.plans.models import Consultation, Cycle, Document, Invitation
 from tests.support.command import Command
 from tests.support.files.word_files import document, p, table
 from tests.support.imports.list_files import csv_text, open_document, workbook
 from tests.support.pages.edit_forms import assert_keeps_a_colleagues_value
 from tests.support.participation.stakeholders import HEAD, NAN_LIST, fill_register
 from tests.support.plans.paper_records import LoneOffice, ago
-from web.participation.stakeholders.labels import KINDS
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.imports.models import StoredImport
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.organization.directory.vacancies import count_vacancies
-from workflows.organization.models import Unit
-from workflows.organization.structure.offices import close_office
-from workflows.participation.readers.stakeholders import mask_except_phones, read_stakeholders
-from workflows.participation.stakeholders import commands
-from workflows.participation.stakeholders.classification import district_names
-from workflows.participation.stakeholders.errors import OfficeManaged
-from workflows.participation.stakeholders.models import Profile
-from workflows.participation.stakeholders.queries import has_unused_contact, list_stakeholders
-from workflows.plans.models import Consultation, Cycle, Document, Invitation
 
 NAN, URL = "TH-55", "/participation/TH-55/stakeholders"
 AGRICULTURE, YOUTH = "สำนักงานเกษตรจังหวัดน่าน", "สภาเด็กและเยาวชนจังหวัดน่าน"

@@ -10,14 +10,14 @@ import pytest
 from sqlalchemy import select
 from werkzeug.test import TestResponse
 
-from engine import Task
+from saanphaen.engine import Task
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.models import Opinion
 from tests.acceptance.story import LETTER
 from tests.support.participation.comment_period import assume_meeting_day_over
 from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
 from tests.support.plans.task_steps import all_present, effects_mark, filled, names_in
 from tests.support.product import NESDC, Product
-from workflows.plans import commands
-from workflows.plans.models import Opinion
 
 LAMPANG = "TH-52"
 

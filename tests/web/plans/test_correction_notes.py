@@ -6,19 +6,19 @@ from dataclasses import replace
 import pytest
 from sqlalchemy import select, update
 
+from saanphaen.workflows.organization.bodies import DecisionBody
+from saanphaen.workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
+from saanphaen.workflows.plans.documents.official_letters.printing import build_letter_order, list_plan_letters
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind
+from saanphaen.workflows.plans.documents.rendering.letter_layout import build_letter
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.models import Consultation, Decision, Document, PaperRecord, PlanStep
+from saanphaen.workflows.plans.process.correction_notes.commands import CorrectPaperRecord, add_correction
+from saanphaen.workflows.plans.process.correction_notes.related import corrections_of_sealed_file
 from tests.support.files.letters import letters_of_all
 from tests.support.plans.paper_records import AGENCY, NAMES, LoneOffice, ago
 from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import Product
-from workflows.organization.bodies import DecisionBody
-from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
-from workflows.plans.documents.official_letters.printing import build_letter_order, list_plan_letters
-from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.documents.rendering.letter_layout import build_letter
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.models import Consultation, Decision, Document, PaperRecord, PlanStep
-from workflows.plans.process.correction_notes.commands import CorrectPaperRecord, add_correction
-from workflows.plans.process.correction_notes.related import corrections_of_sealed_file
 
 NOTE = "วันที่ในหนังสือคลาดเคลื่อน"
 PHONE = "081-234-5678"
@@ -178,7 +178,7 @@ def test_a_note_reaches_the_planner_the_slip_and_only_later_letters(database_url
 @pytest.mark.parametrize("is_earlier_release", [True, False])
 def test_a_letter_signed_under_an_earlier_release_gains_no_note(office, monkeypatch, is_earlier_release):
     if is_earlier_release:
-        monkeypatch.setattr("workflows.plans.signing.document_evidence.LETTER_NOTES", "unrelated")
+        monkeypatch.setattr("saanphaen.workflows.plans.signing.document_evidence.LETTER_NOTES", "unrelated")
     office.do("governor", "sign_submission", "sign", comment="ส่งแบบภายหลัง")
 
     with office.engine.reading() as read:

@@ -12,15 +12,15 @@ import pytest
 from flask import Flask
 from flask_babel import Babel
 
-from engine import ProcessEngine
+from saanphaen.engine import ProcessEngine
+from saanphaen.web.core.task_forms import BoundForm, TaskForm, parse_form
+from saanphaen.web.core.task_forms import told as in_words
+from saanphaen.web.core.task_forms.values import value_to_inputs
+from saanphaen.workflows.plans.rules.steps import usual_calendar
+from saanphaen.workflows.processes import definitions
+from saanphaen.workflows.processes.calendar_steps import CALENDAR
+from saanphaen.workflows.simulation.replay.fy2570 import _DUE_DATE_BY_STEP as REAL
 from tests.support.clock import ManualClock
-from web.core.task_forms import BoundForm, TaskForm, parse_form
-from web.core.task_forms import told as in_words
-from web.core.task_forms.values import value_to_inputs
-from workflows.plans.rules.steps import usual_calendar
-from workflows.processes import definitions
-from workflows.processes.calendar_steps import CALENDAR
-from workflows.simulation.replay.fy2570 import _DUE_DATE_BY_STEP as REAL
 
 FOLDER = Path(definitions.__file__).parent
 TODAY = dt.date(2026, 11, 24)

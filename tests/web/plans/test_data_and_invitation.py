@@ -11,6 +11,14 @@ from lxml import html
 from sqlalchemy import select
 from werkzeug.datastructures import MultiDict
 
+from saanphaen.web.administration.backups.stores import referenced_upload_hashes
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.offices import add_office
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.data_requests import agency_files
+from saanphaen.workflows.plans.editions.files import unreferenced_hashes
+from saanphaen.workflows.plans.models import FileRead, ReturnFile
 from tests.support.core.task_forms import date_fields
 from tests.support.imports.list_files import workbook
 from tests.support.organization.demo_people import browser_in_position
@@ -29,14 +37,6 @@ from tests.support.plans.task_steps import (
 )
 from tests.support.product import Product
 from tests.support.web import Browser
-from web.administration.backups.stores import referenced_upload_hashes
-from workflows.core.calendar import day_of
-from workflows.organization.roles import UnitKind
-from workflows.organization.structure.offices import add_office
-from workflows.plans import commands
-from workflows.plans.data_requests import agency_files
-from workflows.plans.editions.files import unreferenced_hashes
-from workflows.plans.models import FileRead, ReturnFile
 
 SCRIPT = {"HX-Request": "true"}
 SAID = {"v:summary": "ผลผลิตลำไย", "v:source": "สำรวจปี 2568"}

@@ -7,20 +7,20 @@ from decimal import Decimal
 import pytest
 from openpyxl import load_workbook
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.data.decisions import withdraw_series
+from saanphaen.workflows.data.errors import UnconfirmedJump
+from saanphaen.workflows.data.models import Batch, SeriesValue
+from saanphaen.workflows.plans.data_requests.errors import InvalidAnswer, InvalidSelection, UnconfirmedAnswer
+from saanphaen.workflows.plans.data_requests.models import DataRequest
+from saanphaen.workflows.plans.models import DataReturn
+from saanphaen.workflows.processes import definitions
 from tests.support.core.task_forms import date_fields
 from tests.support.files.letters import docx_text
 from tests.support.imports.list_files import workbook, workbook_bytes
 from tests.support.plans.data_requests import PLANNER, WORK, Province, fields_of, texts_at_xpath
 from tests.support.plans.plan_pages import A_PDF
 from tests.support.product import Product
-from workflows.data.decisions import withdraw_series
-from workflows.data.errors import UnconfirmedJump
-from workflows.data.models import Batch, SeriesValue
-from workflows.plans.data_requests.errors import InvalidAnswer, InvalidSelection, UnconfirmedAnswer
-from workflows.plans.data_requests.models import DataRequest
-from workflows.plans.models import DataReturn
-from workflows.processes import definitions
 
 A24, A25, B24, B25 = (f"v:figures:S{series}:{year}" for series in (1, 2) for year in (2024, 2025))
 SOURCE = {"v:source": "ทะเบียนเกษตรกร"}

@@ -9,6 +9,9 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
+from saanphaen.web.core.display.people_directory import OrganizationDirectory
+from saanphaen.web.processes.tasks.completion.confirmation import certain_next_step_name
+from saanphaen.workflows.plans.models import Consultation
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.participation.answers import single_form_consultation
 from tests.support.plans.task_steps import (
@@ -23,9 +26,6 @@ from tests.support.plans.task_steps import (
     to_the_minutes,
 )
 from tests.support.product import Product
-from web.core.display.people_directory import OrganizationDirectory
-from web.processes.tasks.completion.confirmation import certain_next_step_name
-from workflows.plans.models import Consultation
 
 DESK = "nesdc@TH"
 

@@ -8,25 +8,25 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.processes.tasks.inbox_page import submitted_plans
+from saanphaen.workflows.participation.committees import meetings
+from saanphaen.workflows.participation.committees.models import AgendaItem
+from saanphaen.workflows.participation.committees.quorum_and_votes import Rules
+from saanphaen.workflows.participation.committees.seats import save_committee
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.objects import kinds
+from saanphaen.workflows.plans.documents.models import BookPrinting
+from saanphaen.workflows.plans.documents.render_job import FormRenderer
+from saanphaen.workflows.plans.editions.generated_minutes import GeneratedMinutes
+from saanphaen.workflows.plans.editions.required_files import Demand, EnclosuresMissing, SendingStep, change_rule
+from saanphaen.workflows.plans.models import Consultation, PlanFile, Sending
+from saanphaen.workflows.plans.states import FileRole
 from tests.support.budget.action_plans import MEETING, ActionOffice
 from tests.support.budget.evaluation import register_old_plan
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.participation.committees import SIX_SEATS, TODAY, MeetingInSession, text_of
 from tests.support.plans.paper_records import ADOPTED, LoneOffice, decided
-from web.processes.tasks.inbox_page import submitted_plans
-from workflows.participation.committees import meetings
-from workflows.participation.committees.models import AgendaItem
-from workflows.participation.committees.quorum_and_votes import Rules
-from workflows.participation.committees.seats import save_committee
-from workflows.plans.content import commands
-from workflows.plans.content.objects import kinds
-from workflows.plans.documents.models import BookPrinting
-from workflows.plans.documents.render_job import FormRenderer
-from workflows.plans.editions.generated_minutes import GeneratedMinutes
-from workflows.plans.editions.required_files import Demand, EnclosuresMissing, SendingStep, change_rule
-from workflows.plans.models import Consultation, PlanFile, Sending
-from workflows.plans.states import FileRole
 
 REASON = "v:missing_files_reason"
 
@@ -143,7 +143,7 @@ def test_plans_to_send_are_listed_by_deadline(office, monkeypatch):
         for title in deadlines
     ]
     signatures = [Mock(due=due) for due in deadlines.values()]
-    monkeypatch.setattr("web.processes.tasks.views.find_submitted_plans", Mock(return_value=plans))
+    monkeypatch.setattr("saanphaen.web.processes.tasks.views.find_submitted_plans", Mock(return_value=plans))
     monkeypatch.setattr(submitted_plans, "signature_to_dispatch", Mock(side_effect=signatures))
 
     listing = text_at(office, "planner", "/tasks", "//*[@aria-labelledby='group-to-send']")

@@ -15,6 +15,17 @@ from urllib.parse import quote
 import pytest
 from sqlalchemy import select
 
+from saanphaen.web.core.composition import EXTENSION, Composition, file_store
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.imports.flow import ReadingRefused, store_file
+from saanphaen.web.processes.drafts.uploads import read_upload
+from saanphaen.workflows.core.files.errors import ScannerUnavailable
+from saanphaen.workflows.core.files.kinds import KIND_OF_TYPE, PDF
+from saanphaen.workflows.core.files.names import MAX_NAME_LENGTH, clean_name
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.core.files.virus_scan import ClamAv
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.states import DocumentState
 from tests.support.files import hostile_files as made
 from tests.support.organization.demo_people import PLANNER, as_
 from tests.support.pages.page_text import words
@@ -22,17 +33,6 @@ from tests.support.plans.plan_pages import A_PDF, LAMPANG, fetch, files_of, send
 from tests.support.product import Product
 from tests.support.servers.clamd import clamd_at
 from tests.support.web import Browser
-from web.core.composition import EXTENSION, Composition, file_store
-from web.core.config.settings import Settings
-from web.imports.flow import ReadingRefused, store_file
-from web.processes.drafts.uploads import read_upload
-from workflows.core.files.errors import ScannerUnavailable
-from workflows.core.files.kinds import KIND_OF_TYPE, PDF
-from workflows.core.files.names import MAX_NAME_LENGTH, clean_name
-from workflows.core.files.store import DirectoryStore
-from workflows.core.files.virus_scan import ClamAv
-from workflows.plans.models import Document
-from workflows.plans.states import DocumentState
 
 STORE = Path("data", "files")
 

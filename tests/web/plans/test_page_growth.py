@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.offices import add_office
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.objects.kinds import Target
+from saanphaen.workflows.plans.schedule.cycles import UnitOfCycle
+from saanphaen.workflows.plans.states import PlanLevel
 from tests.acceptance.story import LETTER, MEETING
 from tests.support.pages.crawl import Visitor, traced_statements
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.reviewing_bodies import story_after
 from tests.support.plans.working_copy import write_plan
-from workflows.organization.roles import UnitKind
-from workflows.organization.structure.offices import add_office
-from workflows.plans.content import commands
-from workflows.plans.content.objects.kinds import Target
-from workflows.plans.schedule.cycles import UnitOfCycle
-from workflows.plans.states import PlanLevel
 
 PLANNER, SECRETARIAT = "demo-th52-planner", "demo-th-nesdc"
 

@@ -8,17 +8,17 @@ import json
 from lxml import html
 from sqlalchemy import select, update
 
-from engine import SYSTEM, Task
+from saanphaen.engine import SYSTEM, Task
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.notifications.messages import mark_all_read
+from saanphaen.workflows.plans.models import CycleDue, Document, PlanStep
+from saanphaen.workflows.plans.queries.remarks import observations, remarks_for_plans
+from saanphaen.workflows.plans.tracking.plan_status import is_overdue
 from tests.acceptance.story import LETTER
 from tests.support.pages.page_text import text_of
 from tests.support.plans.decisions import bodies, correct, corrections, once_screened
 from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
 from tests.support.product import NESDC
-from workflows.core.calendar import day_of
-from workflows.notifications.messages import mark_all_read
-from workflows.plans.models import CycleDue, Document, PlanStep
-from workflows.plans.queries.remarks import observations, remarks_for_plans
-from workflows.plans.tracking.plan_status import is_overdue
 
 __all__ = ["bodies"]
 

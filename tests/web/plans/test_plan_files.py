@@ -13,19 +13,19 @@ from urllib.parse import quote
 import pytest
 from sqlalchemy import select
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.workflows.core.files.kinds import DOCX
+from saanphaen.workflows.core.files.limits import Limits
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.plans.editions.lifecycle import seal_edition
+from saanphaen.workflows.plans.models import Document, Edition
+from saanphaen.workflows.plans.states import DocumentState, EditionState
 from tests.support.organization.demo_people import PLANNER, as_
 from tests.support.pages.page_text import words
 from tests.support.plans.plan_pages import A_PDF, LAMPANG, LAMPHUN, fetch, files_of, send
 from tests.support.product import Product
 from tests.support.web import Browser
-from web.core.composition import EXTENSION
-from workflows.core.files.kinds import DOCX
-from workflows.core.files.limits import Limits
-from workflows.core.files.store import DirectoryStore
-from workflows.plans.editions.lifecycle import seal_edition
-from workflows.plans.models import Document, Edition
-from workflows.plans.states import DocumentState, EditionState
 
 THAI_NAME = "แผนพัฒนาจังหวัดลำปาง (ฉบับ ก.บ.จ.).pdf"
 

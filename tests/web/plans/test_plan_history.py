@@ -10,16 +10,16 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.core.form_values import split_into_points
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.organization.positions.appointments import end_appointment
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.errors import EditionCannotAnswer
+from saanphaen.workflows.plans.queries import observations
 from tests.acceptance.story import LETTER, MEETING
 from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import NESDC, Product
-from workflows.core.form_values import split_into_points
-from workflows.organization.models import PositionAppointment
-from workflows.organization.positions.appointments import end_appointment
-from workflows.plans import commands
-from workflows.plans.errors import EditionCannotAnswer
-from workflows.plans.queries import observations
 
 PLANNER, GOVERNOR, OFFICE = "province_strategy@TH-52", "governor@TH-52", "cluster_office@NU1"
 INPUT = {"projects": "เส้นทางเชื่อมสองจังหวัด", "summary": "ประโยชน์ร่วม"}

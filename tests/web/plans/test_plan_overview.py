@@ -10,18 +10,18 @@ import pytest
 from lxml import html
 from werkzeug.datastructures import MultiDict
 
+from saanphaen.workflows.deadlines.impact.diagrams import shipped_process
+from saanphaen.workflows.install import search_indexer
+from saanphaen.workflows.plans.content.baselines.trends import build_trend_charts
+from saanphaen.workflows.plans.content.objects.values import YearValue
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import PlanStep
+from saanphaen.workflows.plans.tracking.main_line import side_elements
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.live_blocks import cited_indicator
 from tests.support.plans.plan_pages import upload
 from tests.support.plans.task_steps import plan_meeting
 from tests.support.plans.working_copy import write_plan
-from workflows.deadlines.impact.diagrams import shipped_process
-from workflows.install import search_indexer
-from workflows.plans.content.baselines.trends import build_trend_charts
-from workflows.plans.content.objects.values import YearValue
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import PlanStep
-from workflows.plans.tracking.main_line import side_elements
 
 PLANNER = "demo-th52-planner"
 

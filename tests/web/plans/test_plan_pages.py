@@ -11,14 +11,14 @@ import pytest
 from lxml import html
 from sqlalchemy import select, update
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.plans.models import ClusterInput, Document, Observation, PlanStep
+from saanphaen.workflows.plans.queries import listing
+from saanphaen.workflows.plans.states import DocumentState, ObservationState, ReviewStage, StepState
 from tests.support.organization.demo_people import PLANNER, as_
 from tests.support.pages.page_text import words
 from tests.support.plans.plan_pages import A_PDF, CYCLE, LAMPANG, LAMPHUN, upload
 from tests.support.product import Product
-from workflows.plans.models import ClusterInput, Document, Observation, PlanStep
-from workflows.plans.queries import listing
-from workflows.plans.states import DocumentState, ObservationState, ReviewStage, StepState
 
 NU1 = f"/plans/{CYCLE}/NU1"
 
@@ -287,7 +287,7 @@ def test_the_whole_process_shows_who_else_is_awaited_and_how_late_they_are(draft
 
 
 def test_a_moved_date_shows_the_first_one_and_the_reason(drafting: Product) -> None:
-    from workflows.plans import commands
+    from saanphaen.workflows.plans import commands
 
     with drafting.engine.unit_of_work(drafting.holder("nesdc@TH").actor) as uow:
         commands.reissue_due(

@@ -12,14 +12,14 @@ import pytest
 from lxml import html
 from openpyxl import load_workbook
 
-import web
+from saanphaen import web
+from saanphaen.web.core.http.downloads import download_sheet
+from saanphaen.workflows.core.spreadsheets import ExportSheet
 from tests.support.core.task_forms import date_fields, form, typed
 from tests.support.plans.plan_pages import A_PDF, fetch, files_of, send
 from tests.support.plans.task_steps import GOVERNOR, PLANNER, all_present, begin, filled, to_the_draft
 from tests.support.product import Product
 from tests.support.speedups.scenario_cache import cached_scenario_step
-from web.core.http.downloads import download_sheet
-from workflows.core.spreadsheets import ExportSheet
 
 
 @cached_scenario_step

@@ -6,7 +6,16 @@ import io
 import pytest
 from lxml import html
 
-from engine import NotAuthorized
+from saanphaen.engine import NotAuthorized
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.workflows.plans.content import commands, queries
+from saanphaen.workflows.plans.content.checks.blocking_rules import open_findings
+from saanphaen.workflows.plans.content.objects.kinds import Issue
+from saanphaen.workflows.plans.content.objects.values import Alignment
+from saanphaen.workflows.plans.references.importing import withdraw_version
+from saanphaen.workflows.plans.references.shipped import shipped_trees
+from saanphaen.workflows.plans.references.stored_imports import lock_trees
+from saanphaen.workflows.plans.references.trees import all_versions, trees_for
 from tests.support.command import Command
 from tests.support.imports.import_cases import ADMIN
 from tests.support.imports.import_pages import TREE_FORM, TREE_ROWS, TREE_URL
@@ -17,15 +26,6 @@ from tests.support.plans.drafting import LAMPANG as PLAN
 from tests.support.plans.drafting import bring_to_draft
 from tests.support.plans.working_copy import FINDINGS, WRITER
 from tests.support.product import Product
-from web.core.composition import EXTENSION
-from workflows.plans.content import commands, queries
-from workflows.plans.content.checks.blocking_rules import open_findings
-from workflows.plans.content.objects.kinds import Issue
-from workflows.plans.content.objects.values import Alignment
-from workflows.plans.references.importing import withdraw_version
-from workflows.plans.references.shipped import shipped_trees
-from workflows.plans.references.stored_imports import lock_trees
-from workflows.plans.references.trees import all_versions, trees_for
 
 
 @pytest.fixture

@@ -8,40 +8,40 @@ from types import SimpleNamespace
 
 import pytest
 
-from engine import SYSTEM, Actor, InboxFilter, NotAuthorized, TaskList, excluded_users
-from engine.validation import validate
+from saanphaen.engine import SYSTEM, Actor, InboxFilter, NotAuthorized, TaskList, excluded_users
+from saanphaen.engine.validation import validate
+from saanphaen.web.processes.instances.earlier_answers import _from_first_difference, _is_outdated_decision
+from saanphaen.web.simulation.demo.english_pages import translate_page
+from saanphaen.workflows import install
+from saanphaen.workflows.core.typed_values.numbers import BAHT, parse_number
+from saanphaen.workflows.deadlines.conversation.commands import withdraw_note
+from saanphaen.workflows.deadlines.conversation.queries import asked_of, task_notes
+from saanphaen.workflows.deadlines.conversation.time_requests import request_time
+from saanphaen.workflows.deadlines.due_dates.escalation_recipients import Ownership, find_recipients
+from saanphaen.workflows.deadlines.overview import Cause
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import list_notifications
+from saanphaen.workflows.notifications.new_tasks.unsignable import find_unsignable_tasks
+from saanphaen.workflows.organization.authority import OwnRequest, SecondAnswer
+from saanphaen.workflows.organization.custom_cases import NewCase, start_case
+from saanphaen.workflows.organization.directory.position_holders import CachedPositions, OrganizationPositions
+from saanphaen.workflows.organization.directory.vacancies import units_with_too_few_people
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
+from saanphaen.workflows.organization.positions.appointments import appoint
+from saanphaen.workflows.organization.safeguards.excluded_people import excluded_people
+from saanphaen.workflows.plans.documents.errors import NotPrinted
+from saanphaen.workflows.plans.documents.official_letters.added_fields import format_answer, require_known_added_fields
+from saanphaen.workflows.plans.documents.official_letters.printing import build_letter_order, list_plan_letters
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind
+from saanphaen.workflows.plans.documents.rendering.letter_layout import build_letter, with_added_field
+from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.process.correction_notes.commands import add_correction
+from saanphaen.workflows.plans.process.correction_notes.errors import ApprovalIsOpen
+from saanphaen.workflows.plans.process.plan_facts import read_plan_facts
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.step_edits import NewStep, insert_step
 from tests.support.engine.bpmn import process
-from web.processes.instances.earlier_answers import _from_first_difference, _is_outdated_decision
-from web.simulation.demo.english_pages import translate_page
-from workflows import install
-from workflows.core.typed_values.numbers import BAHT, parse_number
-from workflows.deadlines.conversation.commands import withdraw_note
-from workflows.deadlines.conversation.queries import asked_of, task_notes
-from workflows.deadlines.conversation.time_requests import request_time
-from workflows.deadlines.due_dates.escalation_recipients import Ownership, find_recipients
-from workflows.deadlines.overview import Cause
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import list_notifications
-from workflows.notifications.new_tasks.unsignable import find_unsignable_tasks
-from workflows.organization.authority import OwnRequest, SecondAnswer
-from workflows.organization.custom_cases import NewCase, start_case
-from workflows.organization.directory.position_holders import CachedPositions, OrganizationPositions
-from workflows.organization.directory.vacancies import units_with_too_few_people
-from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
-from workflows.organization.positions.appointments import appoint
-from workflows.organization.safeguards.excluded_people import excluded_people
-from workflows.plans.documents.errors import NotPrinted
-from workflows.plans.documents.official_letters.added_fields import format_answer, require_known_added_fields
-from workflows.plans.documents.official_letters.printing import build_letter_order, list_plan_letters
-from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.documents.rendering.letter_layout import build_letter, with_added_field
-from workflows.plans.documents.rendering.style import Digits, DocumentStyle
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.process.correction_notes.commands import add_correction
-from workflows.plans.process.correction_notes.errors import ApprovalIsOpen
-from workflows.plans.process.plan_facts import read_plan_facts
-from workflows.processes.definitions import bundle
-from workflows.processes.step_edits import NewStep, insert_step
 
 ADMIN = "system_admin@TH"
 PLANNER = "province_strategy@TH-52"

@@ -11,17 +11,17 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner, Result
 
-from engine import NotAuthorized, ProcessEngine
-from engine.validation import validate
+from saanphaen.engine import NotAuthorized, ProcessEngine
+from saanphaen.engine.validation import validate
+from saanphaen.web.cli import cli
+from saanphaen.workflows import install
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import list_notifications
+from saanphaen.workflows.processes.definitions import bundle
 from tests.support.engine.bpmn import Builder, process
 from tests.support.product import Product
 from tests.support.web import Browser
-from web.cli import cli
-from workflows import install
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import list_notifications
-from workflows.processes.definitions import bundle
 
 ADMIN, STRATEGY, GOVERNOR = "system_admin@TH", "province_strategy@TH-52", "governor@TH-52"
 PLANS, RULES = '="province_strategy@" + unit', '="governor@" + unit'

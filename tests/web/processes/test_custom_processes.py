@@ -8,23 +8,23 @@ from typing import Any
 
 import pytest
 
-from engine import NotAuthorized, Task
-from engine.validation import validate
+from saanphaen.engine import NotAuthorized, Task
+from saanphaen.engine.validation import validate
+from saanphaen.web.processes.text.expressions.diagram_values import read_assignee
+from saanphaen.web.processes.text.expressions.result_roles import assignee_for_role, read_by_result
+from saanphaen.workflows import install
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.organization.assignees import PLANNING_PROCESSES
+from saanphaen.workflows.organization.custom_cases import NewCase, offices_for, start_case
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.offices import add_office
+from saanphaen.workflows.plans.tracking.waiting_for import PendingStep, WaitKind
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.deploy_rules.validation import NOT_APPROVED
 from tests.support.engine.bpmn import Builder, process
 from tests.support.processes.repairs import WHY, preview_and_repair, repair_form
 from tests.support.product import Product
 from tests.support.web import Browser
-from web.processes.text.expressions.diagram_values import read_assignee
-from web.processes.text.expressions.result_roles import assignee_for_role, read_by_result
-from workflows import install
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.organization.assignees import PLANNING_PROCESSES
-from workflows.organization.custom_cases import NewCase, offices_for, start_case
-from workflows.organization.roles import UnitKind
-from workflows.organization.structure.offices import add_office
-from workflows.plans.tracking.waiting_for import PendingStep, WaitKind
-from workflows.processes.definitions import bundle
-from workflows.processes.deploy_rules.validation import NOT_APPROVED
 
 ADMIN, STRATEGY, SUBJECT = "system_admin@TH", "province_strategy@TH-52", "ขอเปลี่ยนพื้นที่โครงการฝาย"
 GOVERNOR = "governor@TH-52"
@@ -243,7 +243,9 @@ def test_a_plan_whose_position_does_not_exist_leads_to_its_repair(product: Produ
     run = product.engine.start("change", {"unit": "TH-52", "starting_office": "TH-52"})
     (task,) = product.engine.tasks(instance_id=run.id)
     stuck = PendingStep("FY/TH-52", "แผน", "TH-52", "FY", WaitKind.VACANT, task.name, task.id, task.candidate_groups)
-    monkeypatch.setattr("web.administration.operations.stranded_plans.find_pending_steps", lambda *_given: [stuck])
+    monkeypatch.setattr(
+        "saanphaen.web.administration.operations.stranded_plans.find_pending_steps", lambda *_given: [stuck]
+    )
 
     assert f'href="/processes/runs/{run.id}/repair"' in _as(product, ADMIN).get("/operations").text
 

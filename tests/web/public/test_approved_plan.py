@@ -10,33 +10,33 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
-from migrations import versions
+from saanphaen.migrations import versions
+from saanphaen.web.public.outline import PublicPlanOutline
+from saanphaen.workflows.core.files.reencoding import reencode
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind, Run
+from saanphaen.workflows.data.models import Series
+from saanphaen.workflows.data.releases.commands import withdraw
+from saanphaen.workflows.participation.documents.public_books import PublicBookPrinter
+from saanphaen.workflows.participation.surveys.models import SurveyReply
+from saanphaen.workflows.participation.surveys.queries import open_surveys
+from saanphaen.workflows.plans.content.objects.citations import baseline_from
+from saanphaen.workflows.plans.content.objects.kinds import Guideline, Indicator, Issue, Need, Project, Section, Target
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Alignment, Citation, Kind, Link, MeasureLink
+from saanphaen.workflows.plans.content.publication.decisions import confirm_pictures
+from saanphaen.workflows.plans.content.storage.images import add_image
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy, new_uid
+from saanphaen.workflows.plans.documents.models import BookPrinting
+from saanphaen.workflows.plans.documents.public_book_recall import recall_public_books
+from saanphaen.workflows.plans.documents.render_job import FormRenderer
+from saanphaen.workflows.plans.references.names import ReferenceNames
+from saanphaen.workflows.plans.references.shipped import shipped_trees
+from saanphaen.workflows.simulation.replay.participation.surveys import add_survey
 from tests.support.files.images import picture
 from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.plans.live_blocks import live, recorded
 from tests.support.plans.paper_records import LoneOffice, ago, decided
 from tests.unit.plans.content.plans import FRAME
-from web.public.outline import PublicPlanOutline
-from workflows.core.files.reencoding import reencode
-from workflows.core.richtext.blocks import Block, BlockKind, Run
-from workflows.data.models import Series
-from workflows.data.releases.commands import withdraw
-from workflows.participation.documents.public_books import PublicBookPrinter
-from workflows.participation.surveys.models import SurveyReply
-from workflows.participation.surveys.queries import open_surveys
-from workflows.plans.content.objects.citations import baseline_from
-from workflows.plans.content.objects.kinds import Guideline, Indicator, Issue, Need, Project, Section, Target
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Alignment, Citation, Kind, Link, MeasureLink
-from workflows.plans.content.publication.decisions import confirm_pictures
-from workflows.plans.content.storage.images import add_image
-from workflows.plans.content.storage.working_copy import edit_working_copy, new_uid
-from workflows.plans.documents.models import BookPrinting
-from workflows.plans.documents.public_book_recall import recall_public_books
-from workflows.plans.documents.render_job import FormRenderer
-from workflows.plans.references.names import ReferenceNames
-from workflows.plans.references.shipped import shipped_trees
-from workflows.simulation.replay.participation.surveys import add_survey
 
 HOME = "/p/TH-55"
 PLAN = f"{HOME}/FY2571-NEW"

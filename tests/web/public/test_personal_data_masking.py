@@ -15,7 +15,14 @@ from flask import Flask, Response, render_template_string
 from lxml import html
 from sqlalchemy import event, select
 
-from engine import Base, Cache
+from saanphaen.engine import Base, Cache
+from saanphaen.web.administration.privacy.inventory import BY_TABLE
+from saanphaen.web.administration.privacy.table_descriptions import ColumnKind
+from saanphaen.web.public import output_masking
+from saanphaen.workflows.core.richtext.blocks import Block, Run
+from saanphaen.workflows.plans.content.objects.kinds import Project, Section
+from saanphaen.workflows.plans.content.publication import editions as public_editions
+from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
 from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.participation.opinions import (
     enter_opinions,
@@ -28,13 +35,6 @@ from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import add_content_object
 from tests.support.product import Product
 from tests.support.simulation.demo import demo_app
-from web.administration.privacy.inventory import BY_TABLE
-from web.administration.privacy.table_descriptions import ColumnKind
-from web.public import output_masking
-from workflows.core.richtext.blocks import Block, Run
-from workflows.plans.content.objects.kinds import Project, Section
-from workflows.plans.content.publication import editions as public_editions
-from workflows.plans.content.storage.sealing import sealed_bytes
 
 NAME, PHONE, ID_NUMBER = "สมมติ ทดลองดี", "080-000-0123", "0-0000-00000-00-1"
 PLANTED = f" ของนาย{NAME} โทร {PHONE} เลขบัตร {ID_NUMBER}"
@@ -200,7 +200,7 @@ def test_no_text_field_of_the_demo_leaks(tmp_path_factory, monkeypatch):
 
 
 def test_no_text_field_of_a_published_report_leaks(sqlite_url, tmp_path, monkeypatch):
-    monkeypatch.setattr("web.participation.opinions.report_files.RENDER_TIMEOUT", 120)
+    monkeypatch.setattr("saanphaen.web.participation.opinions.report_files.RENDER_TIMEOUT", 120)
     with closing(open_hearing(sqlite_url, tmp_path)) as product:
         group_opinions(product, "ถนน", enter_opinions(product, "ขอถนน"), "declined")
         product.act(LAMPANG, "hold_meeting", {"held_on": product.day(), "summary": "สรุป"})

@@ -7,7 +7,15 @@ from contextlib import closing
 import pytest
 from lxml import html
 
-from engine import NotAuthorized
+from saanphaen.engine import NotAuthorized
+from saanphaen.web.administration.backups.upload_names import describe_uploads
+from saanphaen.web.public.output_masking import masked, public_on_purpose
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.plans.commands import attach_file
+from saanphaen.workflows.plans.content.publication.decisions import withdraw_decision
+from saanphaen.workflows.plans.content.publication.queries import unused_as_copies
+from saanphaen.workflows.plans.content.publication.worker import PublicationChecker
+from saanphaen.workflows.plans.states import FileRole
 from tests.support.command import Command
 from tests.support.files import word_files
 from tests.support.files.hostile_files import PDF as SCAN
@@ -17,14 +25,6 @@ from tests.support.participation.opinions import write_draft
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.registration import PLANNER, by_command, filled, send, upload
 from tests.support.product import Product
-from web.administration.backups.upload_names import describe_uploads
-from web.public.output_masking import masked, public_on_purpose
-from workflows.core.files.store import DirectoryStore
-from workflows.plans.commands import attach_file
-from workflows.plans.content.publication.decisions import withdraw_decision
-from workflows.plans.content.publication.queries import unused_as_copies
-from workflows.plans.content.publication.worker import PublicationChecker
-from workflows.plans.states import FileRole
 
 PHONE, NUMBER = "080-000-0123", "1-2345-67890-12-1"
 LEAKING = word_files.document(word_files.p(f"โทร {PHONE} เลขบัตร {NUMBER}"))
@@ -37,7 +37,7 @@ DRAFT = "/p/TH-52/FY2571-NEW/1/draft"
 
 @pytest.fixture
 def product(database_url, tmp_path, monkeypatch):
-    monkeypatch.setattr("web.plans.attachments.personal_data.WAIT_SECONDS", 60)
+    monkeypatch.setattr("saanphaen.web.plans.attachments.personal_data.WAIT_SECONDS", 60)
     with closing(Product(database_url, tmp_path)) as product:
         product.cli = Command(database_url, tmp_path)
         yield product
@@ -190,7 +190,7 @@ def test_the_upgrade_searches_what_is_already_public_and_waits_for_a_missing_fil
 
 def test_the_worker_searches_a_copy_that_takes_too_long_for_the_request(product, monkeypatch):
     register(product, LEAKING)
-    monkeypatch.setattr("web.plans.attachments.personal_data.WAIT_SECONDS", 0)
+    monkeypatch.setattr("saanphaen.web.plans.attachments.personal_data.WAIT_SECONDS", 0)
     assert replace(browser_of(product, PLANNER), CLEAN, "right.docx").status_code == 303
     assert served(product) is None
     work(product)

@@ -9,7 +9,26 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
-from engine import NotAuthorized
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows import install
+from saanphaen.workflows.budget.action_plans.process.opening import open_action_plans
+from saanphaen.workflows.budget.action_plans.proposals.copy_projects import propose_from_plan
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.ledger.states import ProjectState, StatementKind
+from saanphaen.workflows.budget.ledger.years import activities_of, amend_project, load_project_row
+from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress, unpublish_year_progress
+from saanphaen.workflows.budget.monitoring.releases.models import DeliveryRelease
+from saanphaen.workflows.budget.monitoring.reports.recording import NewReport, record_reports
+from saanphaen.workflows.budget.monitoring.visits.models import Photo
+from saanphaen.workflows.budget.monitoring.visits.photos import withdraw_approval
+from saanphaen.workflows.budget.monitoring.year_end.commands import release_leftover
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.participation.opinions.intake.receipts import hash_code
+from saanphaen.workflows.participation.opinions.models import Receipt
+from saanphaen.workflows.plans.content.commands import change
+from saanphaen.workflows.plans.content.objects.rule_facts import Facts, Works
+from saanphaen.workflows.plans.content.queries import working_copy
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.delivery import SHEET, register_sheet
 from tests.support.budget.ledger import MILLION, PROJECTS, funded_year
@@ -18,25 +37,6 @@ from tests.support.budget.promises import promise, resolve
 from tests.support.budget.summary import record_spending
 from tests.support.budget.visits import visit
 from tests.support.participation.opinions import WEIR, enter_opinions, open_hearing, uid_of
-from workflows import install
-from workflows.budget.action_plans.process.opening import open_action_plans
-from workflows.budget.action_plans.proposals.copy_projects import propose_from_plan
-from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.states import ProjectState, StatementKind
-from workflows.budget.ledger.years import activities_of, amend_project, load_project_row
-from workflows.budget.monitoring.releases.commands import publish_year_progress, unpublish_year_progress
-from workflows.budget.monitoring.releases.models import DeliveryRelease
-from workflows.budget.monitoring.reports.recording import NewReport, record_reports
-from workflows.budget.monitoring.visits.models import Photo
-from workflows.budget.monitoring.visits.photos import withdraw_approval
-from workflows.budget.monitoring.year_end.commands import release_leftover
-from workflows.core.calendar import day_of
-from workflows.participation.opinions.intake.receipts import hash_code
-from workflows.participation.opinions.models import Receipt
-from workflows.plans.content.commands import change
-from workflows.plans.content.objects.rule_facts import Facts, Works
-from workflows.plans.content.queries import working_copy
 
 STAFF, YEAR = "/budget/1/public", "/p/TH-55/delivery/2569"
 ADDRESSES = [YEAR + one for one in ("", ".json", "/projects.csv", "/districts.csv", "/projects/1")]

@@ -12,6 +12,21 @@ from types import SimpleNamespace
 import pytest
 from lxml import html
 
+from saanphaen.web import create_app
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.display.people_directory import OrganizationDirectory
+from saanphaen.web.public import posters
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.participation.opinions import forums
+from saanphaen.workflows.plans.access.withheld_files import set_withheld
+from saanphaen.workflows.plans.commands import attach_file
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Answer, Money, Place
+from saanphaen.workflows.plans.content.storage.working_copy import derive_uid as made_uid
+from saanphaen.workflows.plans.models import Opinion, SkippedPlanStep
+from saanphaen.workflows.plans.states import FileRole, OpinionState
 from tests.benchmarks.application.public import first_view, publish_sample_plans
 from tests.benchmarks.workloads.content_office import ContentOffice
 from tests.support.files.pdf_text import bare, bare_text_of
@@ -29,21 +44,6 @@ from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.publication import release_files
 from tests.support.plans.writing import WRITERS, add_content_object
 from tests.support.security.permissions import PDF
-from web import create_app
-from web.core.config.settings import Settings
-from web.core.display.people_directory import OrganizationDirectory
-from web.public import posters
-from workflows.core.files.store import DirectoryStore
-from workflows.install import open_engine
-from workflows.participation.opinions import forums
-from workflows.plans.access.withheld_files import set_withheld
-from workflows.plans.commands import attach_file
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Answer, Money, Place
-from workflows.plans.content.storage.working_copy import derive_uid as made_uid
-from workflows.plans.models import Opinion, SkippedPlanStep
-from workflows.plans.states import FileRole, OpinionState
 
 HOME = "/p/TH-52"
 YEAR = f"{HOME}/FY2571-NEW"

@@ -7,18 +7,18 @@ import pytest
 from flask import Response
 from lxml import html
 
+from saanphaen.web.api.application import create_api
+from saanphaen.web.api.common.authentication import _PUBLIC
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.web.core.permissions.route_guards import AccessLevel, declared_access
+from saanphaen.web.plans.documents import verification
+from saanphaen.web.simulation.demo.views import blueprint as demo_blueprint
+from saanphaen.workflows.core.personal_data.masking import NAME_PLACEHOLDER, NUMBER_PLACEHOLDER, PUBLIC_OUTPUT
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.documents.render_job import FormRenderer
+from saanphaen.workflows.plans.models import Edition
 from tests.support.plans.paper_records import LoneOffice, ago
-from web.api.application import create_api
-from web.api.common.authentication import _PUBLIC
-from web.core.composition import EXTENSION
-from web.core.permissions.route_guards import AccessLevel, declared_access
-from web.plans.documents import verification
-from web.simulation.demo.views import blueprint as demo_blueprint
-from workflows.core.personal_data.masking import NAME_PLACEHOLDER, NUMBER_PLACEHOLDER, PUBLIC_OUTPUT
-from workflows.plans.content import commands
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.documents.render_job import FormRenderer
-from workflows.plans.models import Edition
 
 PHONE = "080-000-0123"
 NOT_GATED = {

@@ -4,6 +4,17 @@ from contextlib import closing
 
 import pytest
 
+from saanphaen.web.administration.privacy.anonymisation import anonymise
+from saanphaen.web.administration.privacy.person import named_subject
+from saanphaen.workflows.participation.opinions.answers.effects import add_effect
+from saanphaen.workflows.participation.opinions.answers.redaction import redact_phrase
+from saanphaen.workflows.participation.opinions.answers.report import answer_rows
+from saanphaen.workflows.participation.opinions.answers.unreleased_baselines import UNRELEASED
+from saanphaen.workflows.plans.content.objects.kinds import Issue, Project
+from saanphaen.workflows.plans.content.objects.values import Kind, Link
+from saanphaen.workflows.plans.content.projects.budget_totals import money_by_issues
+from saanphaen.workflows.plans.documents.models import PublicBook
+from saanphaen.workflows.plans.models import Effect
 from tests.support.participation.opinions import (
     ISSUE,
     WEIR,
@@ -16,17 +27,6 @@ from tests.support.participation.opinions import (
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.live_blocks import cited_indicator
 from tests.support.plans.writing import add_content_object, content_of
-from web.administration.privacy.anonymisation import anonymise
-from web.administration.privacy.person import named_subject
-from workflows.participation.opinions.answers.effects import add_effect
-from workflows.participation.opinions.answers.redaction import redact_phrase
-from workflows.participation.opinions.answers.report import answer_rows
-from workflows.participation.opinions.answers.unreleased_baselines import UNRELEASED
-from workflows.plans.content.objects.kinds import Issue, Project
-from workflows.plans.content.objects.values import Kind, Link
-from workflows.plans.content.projects.budget_totals import money_by_issues
-from workflows.plans.documents.models import PublicBook
-from workflows.plans.models import Effect
 
 
 @pytest.fixture

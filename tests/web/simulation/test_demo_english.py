@@ -9,10 +9,10 @@ from pathlib import Path
 import lxml.html
 import pytest
 
-from web.simulation.demo.english_pages import translate_page
-from workflows import simulation
-from workflows.organization.translations.catalogue import has_thai
-from workflows.simulation.demo.english import in_english
+from saanphaen.web.simulation.demo.english_pages import translate_page
+from saanphaen.workflows import simulation
+from saanphaen.workflows.organization.translations.catalogue import has_thai
+from saanphaen.workflows.simulation.demo.english import in_english
 
 PROJECT = "โครงการฟื้นฟูป่าต้นน้ำวัง"
 ENGLISH = "Restoring the Wang headwater forest"

@@ -12,20 +12,20 @@ import lxml.html
 import pytest
 from sqlalchemy import select, update
 
+from saanphaen.web.cli.context import open_installation, read_settings
+from saanphaen.web.cli.demo_processes import StallDetector
+from saanphaen.web.cli.serve.application import make_application
+from saanphaen.web.core.config.settings import Settings, SettingsError
+from saanphaen.web.core.outbound.smtp import read_address, send
+from saanphaen.web.simulation.demo.people import PLANNER
+from saanphaen.web.simulation.demo.views import PAGE_SIZE
+from saanphaen.workflows.core.calendar import BANGKOK
+from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.workflows.notifications.models import Delivery
+from saanphaen.workflows.simulation.demo.marker import DemoRefused
+from saanphaen.workflows.simulation.replay.people import office_holder
 from tests.support.simulation.demo import demo_app
 from tests.support.web import new_browser
-from web.cli.context import open_installation, read_settings
-from web.cli.demo_processes import StallDetector
-from web.cli.serve.application import make_application
-from web.core.config.settings import Settings, SettingsError
-from web.core.outbound.smtp import read_address, send
-from web.simulation.demo.people import PLANNER
-from web.simulation.demo.views import PAGE_SIZE
-from workflows.core.calendar import BANGKOK
-from workflows.deadlines.due_dates.models import TaskDeadline
-from workflows.notifications.models import Delivery
-from workflows.simulation.demo.marker import DemoRefused
-from workflows.simulation.replay.people import office_holder
 
 
 @pytest.fixture
@@ -164,7 +164,7 @@ def test_a_configured_mail_server_is_still_used(sqlite_url, tmp_path, monkeypatc
 def test_the_mailbox_shows_emails_as_text_a_page_at_a_time(visitor, parts, monkeypatch):
     set_demo_environment(monkeypatch, parts.settings.database_url, parts.settings.data_dir)
     monkeypatch.setattr(
-        "web.core.outbound.smtp.connection._dial", lambda *_: pytest.fail("the demo opened a connection")
+        "saanphaen.web.core.outbound.smtp.connection._dial", lambda *_: pytest.fail("the demo opened a connection")
     )
     server, text = (
         read_address(read_settings().smtp_url),

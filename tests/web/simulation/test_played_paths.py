@@ -7,18 +7,18 @@ import re
 import pytest
 from flask_babel import force_locale
 
+from saanphaen.web.processes.test_runs.forms import answer_with_examples
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.step_edits import TOTAL, UNIT, Condition, NewStep, insert_step
+from saanphaen.workflows.simulation.test_runs.autoplay import play_to_end
+from saanphaen.workflows.simulation.test_runs.environment import environment_for_version
+from saanphaen.workflows.simulation.test_runs.runner import play_script
+from saanphaen.workflows.simulation.test_runs.script import MessageMove, Script, TaskAnswer
+from saanphaen.workflows.simulation.test_runs.start_data import planning_data
 from tests.support.processes.playable_findings import conditional_review, return_across_split
 from tests.support.processes.statutory_step import FIRST
 from tests.support.speedups.sampling import is_sampled
-from web.processes.test_runs.forms import answer_with_examples
-from workflows.core.process_ids import SHIPPED
-from workflows.processes.definitions import bundle
-from workflows.processes.step_edits import TOTAL, UNIT, Condition, NewStep, insert_step
-from workflows.simulation.test_runs.autoplay import play_to_end
-from workflows.simulation.test_runs.environment import environment_for_version
-from workflows.simulation.test_runs.runner import play_script
-from workflows.simulation.test_runs.script import MessageMove, Script, TaskAnswer
-from workflows.simulation.test_runs.start_data import planning_data
 
 
 def shipped_run(read, process_id):

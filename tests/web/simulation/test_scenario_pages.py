@@ -9,11 +9,11 @@ import re
 from flask_babel import force_locale
 from werkzeug.test import TestResponse
 
+from saanphaen.web.processes.test_runs.scenario_labels import difference_sentences
+from saanphaen.workflows.simulation.test_runs.outcomes import DifferenceKind, OutcomeDifference
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.processes.drafts import BEGINNING, Trial
 from tests.support.web import Browser, Office
-from web.processes.test_runs.scenario_labels import difference_sentences
-from workflows.simulation.test_runs.outcomes import DifferenceKind, OutcomeDifference
 
 EARLIER_AGAIN = "“ยกร่างแผน” ครบกำหนดวันที่ 22 เมษายน 2569 เดิมวันที่ 28 เมษายน 2569"
 

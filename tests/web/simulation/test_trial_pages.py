@@ -7,12 +7,12 @@ import re
 
 from sqlalchemy import func, select
 
-from engine import Base, ProcessEngine
+from saanphaen.engine import Base, ProcessEngine
+from saanphaen.workflows.simulation.test_runs.models import TrialRun
 from tests.support.engine.bpmn import Builder, process
 from tests.support.processes.drafts import BEGINNING, Trial
 from tests.support.product import Product
 from tests.support.web import DECIDE_FORM, PLANNERS, Browser, Office
-from workflows.simulation.test_runs.models import TrialRun
 
 
 def counted(engine: ProcessEngine) -> dict[str, int]:

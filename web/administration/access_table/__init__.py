@@ -2,6 +2,6 @@
 
 from __future__ import annotations
 
-from web.administration.access_table.views import blueprint
+from saanphaen.web.administration.access_table.views import blueprint
 
 __all__ = ["blueprint"]

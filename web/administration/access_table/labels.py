@@ -9,7 +9,7 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.permissions.access_terms import (
+from saanphaen.web.core.permissions.access_terms import (
     ANONYMOUS,
     CLUSTER,
     ELSEWHERE,
@@ -23,8 +23,8 @@ from web.core.permissions.access_terms import (
     AccessTarget,
     ExpectedResponse,
 )
-from web.core.text.escalation import role_display_name
-from workflows.organization.roles import ROLES
+from saanphaen.web.core.text.escalation import role_display_name
+from saanphaen.workflows.organization.roles import ROLES
 
 # the most categories that "group except …" may list
 MAX_EXCEPTIONS: Final = 2

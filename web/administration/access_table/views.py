@@ -14,20 +14,20 @@ from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from web.administration.access_table.labels import (
+from saanphaen.web.administration.access_table.labels import (
     HEADINGS,
     RESPONSE_LABELS,
     TARGET_LABELS,
     describe_user_categories,
     user_category_labels,
 )
-from web.core.inputs import Code, Query
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, expected_routes, set_access_heading
-from web.core.permissions.access_terms import ANONYMOUS, EVERYBODY, AccessLine, ExpectedResponse, Route
-from web.core.permissions.route_guards import requires_admin_or_auditor
-from workflows.organization.authority import may_perform
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, expected_routes, set_access_heading
+from saanphaen.web.core.permissions.access_terms import ANONYMOUS, EVERYBODY, AccessLine, ExpectedResponse, Route
+from saanphaen.web.core.permissions.route_guards import requires_admin_or_auditor
+from saanphaen.workflows.organization.authority import may_perform
 
 METHODS = ("GET", "POST", "PUT", "PATCH", "DELETE")
 ROUTES_PER_PAGE = 25

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from web.administration.audit import (
+from saanphaen.web.administration.audit import (
     plan_report,  # noqa: F401
     verify_views,  # noqa: F401  # they add their pages to the blueprint
 )
-from web.administration.audit.views import blueprint
+from saanphaen.web.administration.audit.views import blueprint
 
 __all__ = ["blueprint"]

@@ -17,18 +17,18 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM
-from web.administration.audit.forms import AuditCriteria
-from web.administration.audit.search_results import AuditSearchResult, SearchableLog, parse_cursor
-from web.core.composition import Reading, composition, directory
-from web.core.display.change_authors import describe_command_line_author
-from web.core.text.formatting import date_time
-from web.core.users.former_names import HistoricalNames
-from web.organization.accounts.account_log import SLIP_USE_ACTIONS, AccountActionKind
-from web.organization.accounts.models import Account, AccountAction, OneTimeLink
-from workflows.notifications.kinds import AccountChangeKind
-from workflows.plans.access.read_log import FileAccessMethod, editions_containing_files
-from workflows.plans.models import Document, FileRead
+from saanphaen.engine import SYSTEM
+from saanphaen.web.administration.audit.forms import AuditCriteria
+from saanphaen.web.administration.audit.search_results import AuditSearchResult, SearchableLog, parse_cursor
+from saanphaen.web.core.composition import Reading, composition, directory
+from saanphaen.web.core.display.change_authors import describe_command_line_author
+from saanphaen.web.core.text.formatting import date_time
+from saanphaen.web.core.users.former_names import HistoricalNames
+from saanphaen.web.organization.accounts.account_log import SLIP_USE_ACTIONS, AccountActionKind
+from saanphaen.web.organization.accounts.models import Account, AccountAction, OneTimeLink
+from saanphaen.workflows.notifications.kinds import AccountChangeKind
+from saanphaen.workflows.plans.access.read_log import FileAccessMethod, editions_containing_files
+from saanphaen.workflows.plans.models import Document, FileRead
 
 _ACCESS_LABELS: Final[Mapping[str, LazyString]] = {
     FileAccessMethod.SHOWN: _l("viewed"),

@@ -21,39 +21,45 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import ColumnElement, or_, select
 from sqlalchemy.orm import QueryableAttribute
 
-from engine import SYSTEM
-from web.administration.audit.forms import AuditCriteria
-from web.administration.audit.position_terms import causing_appointments, operators_of_records, term_capacity
-from web.administration.audit.search_results import (
+from saanphaen.engine import SYSTEM
+from saanphaen.web.administration.audit.forms import AuditCriteria
+from saanphaen.web.administration.audit.position_terms import causing_appointments, operators_of_records, term_capacity
+from saanphaen.web.administration.audit.search_results import (
     AuditSearchResult,
     SearchableLog,
     decode_cursor_time,
     encode_cursor_time,
     parse_cursor,
 )
-from web.administration.service_accounts.labels import FIELDS, scope_label, unit_label
-from web.core.composition import Reading, directory
-from web.core.display.acting_orders import acting_order_description
-from web.core.display.change_authors import describe_command_line_author, with_approver
-from web.core.forms.change_commands import ACTION_LABELS
-from web.core.text.areas import area_name
-from web.core.text.formatting import period
-from web.core.users.former_names import HistoricalNames
-from web.organization.staffing.terms import describe_corrections
-from workflows.administration.service_accounts.models import ServiceAccount
-from workflows.administration.service_accounts.queries import OPERATOR_PREFIX
-from workflows.organization.approvals.authors import (
+from saanphaen.web.administration.service_accounts.labels import FIELDS, scope_label, unit_label
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.display.acting_orders import acting_order_description
+from saanphaen.web.core.display.change_authors import describe_command_line_author, with_approver
+from saanphaen.web.core.forms.change_commands import ACTION_LABELS
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.formatting import period
+from saanphaen.web.core.users.former_names import HistoricalNames
+from saanphaen.web.organization.staffing.terms import describe_corrections
+from saanphaen.workflows.administration.service_accounts.models import ServiceAccount
+from saanphaen.workflows.administration.service_accounts.queries import OPERATOR_PREFIX
+from saanphaen.workflows.organization.approvals.authors import (
     authors_of_changes,
     authors_of_endings,
     authors_of_terms,
     capacities_of_changers,
     comes_from_request,
 )
-from workflows.organization.approvals.models import ChangeRequest, RequestState
-from workflows.organization.delegation.absences import orders_for_absences
-from workflows.organization.models import Absence, ActingOrder, PositionAppointment, RegisterCorrection, ScopeChange
-from workflows.organization.positions.acting_orders import displayed_acting_kind
-from workflows.organization.positions.term_history import (
+from saanphaen.workflows.organization.approvals.models import ChangeRequest, RequestState
+from saanphaen.workflows.organization.delegation.absences import orders_for_absences
+from saanphaen.workflows.organization.models import (
+    Absence,
+    ActingOrder,
+    PositionAppointment,
+    RegisterCorrection,
+    ScopeChange,
+)
+from saanphaen.workflows.organization.positions.acting_orders import displayed_acting_kind
+from saanphaen.workflows.organization.positions.term_history import (
     AnyTerm,
     TermChange,
     TermChangeKind,
@@ -62,8 +68,8 @@ from workflows.organization.positions.term_history import (
     dates_of_term,
     is_term_change,
 )
-from workflows.plans.seals.models import KeyChange, KeyState
-from workflows.plans.seals.register import format_fingerprint
+from saanphaen.workflows.plans.seals.models import KeyChange, KeyState
+from saanphaen.workflows.plans.seals.register import format_fingerprint
 
 _Column = QueryableAttribute[Any]
 _SERVICE_ACCOUNT_EVENTS: Final[Sequence[tuple[LazyString, _Column, _Column, _Column | None]]] = (

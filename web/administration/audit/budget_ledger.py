@@ -9,14 +9,14 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
-from engine import SYSTEM
-from web.administration.audit.forms import AuditCriteria
-from web.administration.audit.search_results import AuditSearchResult, SearchableLog, parse_cursor
-from web.budget.ledger import labels
-from web.core.composition import Reading, directory
-from web.core.text.years import format_fiscal_year
-from web.data.labels import area_label
-from workflows.budget.ledger.models import BudgetYear, YearEvent
+from saanphaen.engine import SYSTEM
+from saanphaen.web.administration.audit.forms import AuditCriteria
+from saanphaen.web.administration.audit.search_results import AuditSearchResult, SearchableLog, parse_cursor
+from saanphaen.web.budget.ledger import labels
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.text.years import format_fiscal_year
+from saanphaen.web.data.labels import area_label
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearEvent
 
 
 def _find_ledger_events(read: Reading, criteria: AuditCriteria, before: str, limit: int) -> list[AuditSearchResult]:

@@ -12,21 +12,21 @@ from flask import url_for
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import ColumnElement, select
 
-from engine import SYSTEM
-from web.administration.audit.forms import AuditCriteria
-from web.administration.audit.search_results import (
+from saanphaen.engine import SYSTEM
+from saanphaen.web.administration.audit.forms import AuditCriteria
+from saanphaen.web.administration.audit.search_results import (
     AuditSearchResult,
     SearchableLog,
     decode_cursor_time,
     encode_cursor_time,
     parse_cursor,
 )
-from web.core.composition import Reading, directory
-from web.core.display.change_authors import describe_command_line_author
-from web.data.editing.measure_form import change_text
-from web.data.labels import CHANNELS, area_label
-from workflows.data.models import Batch, Measure, MeasureChange, Series, SeriesValue
-from workflows.data.states import Channel
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.display.change_authors import describe_command_line_author
+from saanphaen.web.data.editing.measure_form import change_text
+from saanphaen.web.data.labels import CHANNELS, area_label
+from saanphaen.workflows.data.models import Batch, Measure, MeasureChange, Series, SeriesValue
+from saanphaen.workflows.data.states import Channel
 
 Row = TypeVar("Row", Batch, MeasureChange)
 _TABLES: Final = (MeasureChange, Batch)  # the order of entries with the same time

@@ -9,10 +9,10 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
-from web.administration.audit.forms import AuditCriteria
-from web.administration.audit.search_results import AuditSearchResult, SearchableLog, parse_cursor
-from web.core.composition import Reading, directory
-from workflows.data.releases.models import Release
+from saanphaen.web.administration.audit.forms import AuditCriteria
+from saanphaen.web.administration.audit.search_results import AuditSearchResult, SearchableLog, parse_cursor
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.workflows.data.releases.models import Release
 
 _ACTION_LABELS: Final = {"released": _l("Data released"), "withdrawn": _l("Data withdrawn")}
 

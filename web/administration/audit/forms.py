@@ -11,19 +11,19 @@ from sqlalchemy import ColumnElement, Select, select
 from sqlalchemy.orm import QueryableAttribute
 from typing_extensions import override
 
-from web.core.composition import Reading
-from web.core.forms.date_ranges import UNTIL_TODAY, limit_years_from_today
-from web.core.forms.people_picker import People, whole_register
-from web.core.inputs import Button, Code, QueryOrAction
-from web.core.record_forms import Choice, Day, FilterForm, Search
-from web.core.text.template_texts import language
-from workflows.core.calendar import moment_of
-from workflows.core.form_values import day, text
-from workflows.organization.name_order import name_order
-from workflows.organization.positions.titles import unit_name
-from workflows.organization.units import unit_names
-from workflows.plans.models import Cycle, Document
-from workflows.plans.states import INTAKE_KIND
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.date_ranges import UNTIL_TODAY, limit_years_from_today
+from saanphaen.web.core.forms.people_picker import People, whole_register
+from saanphaen.web.core.inputs import Button, Code, QueryOrAction
+from saanphaen.web.core.record_forms import Choice, Day, FilterForm, Search
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.workflows.core.calendar import moment_of
+from saanphaen.workflows.core.form_values import day, text
+from saanphaen.workflows.organization.name_order import name_order
+from saanphaen.workflows.organization.positions.titles import unit_name
+from saanphaen.workflows.organization.units import unit_names
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.states import INTAKE_KIND
 
 
 @dataclass(frozen=True, slots=True)

@@ -17,30 +17,30 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
-from engine import HistoryEntry, HistoryFilter
-from web.administration.audit.forms import AuditCriteria
-from web.administration.audit.search_results import (
+from saanphaen.engine import HistoryEntry, HistoryFilter
+from saanphaen.web.administration.audit.forms import AuditCriteria
+from saanphaen.web.administration.audit.search_results import (
     AuditSearchResult,
     SearchableLog,
     decode_cursor_time,
     encode_cursor_time,
     parse_cursor,
 )
-from web.core.composition import Reading, composition
-from web.core.display.correction_notes import describe_corrections_for_staff
-from web.core.display.instance_labels import AUDIT_ENTRY_LABELS, MAIN_HISTORY_KINDS, element_names
-from web.core.text import labels
-from web.plans.attachments.publication.labels import publication_facts
-from web.plans.registration.page import trail_facts
-from web.processes.instances.history import HistoryRow, describe_history
-from web.processes.text.expressions.instance_data import known_values_of_bundle
-from workflows.core.form_values import mapping, rows, text
-from workflows.plans.content.publication.decisions import PUBLICATION_KINDS
-from workflows.plans.models import Document
-from workflows.plans.registration.audit import REGISTERED, SUPERSEDED
-from workflows.plans.rules.paper_source import RECORDED_FROM_PAPER
-from workflows.plans.rules.registry_numbers import LETTER_NUMBERED
-from workflows.plans.signing.document_evidence import (
+from saanphaen.web.core.composition import Reading, composition
+from saanphaen.web.core.display.correction_notes import describe_corrections_for_staff
+from saanphaen.web.core.display.instance_labels import AUDIT_ENTRY_LABELS, MAIN_HISTORY_KINDS, element_names
+from saanphaen.web.core.text import labels
+from saanphaen.web.plans.attachments.publication.labels import publication_facts
+from saanphaen.web.plans.registration.page import trail_facts
+from saanphaen.web.processes.instances.history import HistoryRow, describe_history
+from saanphaen.web.processes.text.expressions.instance_data import known_values_of_bundle
+from saanphaen.workflows.core.form_values import mapping, rows, text
+from saanphaen.workflows.plans.content.publication.decisions import PUBLICATION_KINDS
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.registration.audit import REGISTERED, SUPERSEDED
+from saanphaen.workflows.plans.rules.paper_source import RECORDED_FROM_PAPER
+from saanphaen.workflows.plans.rules.registry_numbers import LETTER_NUMBERED
+from saanphaen.workflows.plans.signing.document_evidence import (
     AUTHORITY,
     EDITION_DECIDED,
     EDITION_PRINTED,
@@ -167,8 +167,8 @@ def _facts(read: Reading, entry: HistoryEntry) -> list[str]:
 
 def _document_facts(entry: HistoryEntry) -> Iterator[str]:
     """Yield who decided on which edition, or which files were added and removed after a decision."""
-    from web.administration.audit.signatures import access_warning, authority_warnings, recent_access_events
-    from workflows.plans.signing.authority_evidence import read_authority_evidence
+    from saanphaen.web.administration.audit.signatures import access_warning, authority_warnings, recent_access_events
+    from saanphaen.workflows.plans.signing.authority_evidence import read_authority_evidence
 
     details = entry.details
     if after := mapping(details.get("after")):

@@ -6,8 +6,8 @@ from collections.abc import Collection, Mapping
 from dataclasses import replace
 from typing import Final
 
-from engine import HistoryEntry, HistoryFilter
-from web.core.composition import Reading
+from saanphaen.engine import HistoryEntry, HistoryFilter
+from saanphaen.web.core.composition import Reading
 
 _PAGE_SIZE: Final = 200
 

@@ -16,17 +16,17 @@ from typing import Final
 
 from sqlalchemy import or_, select
 
-from engine import HistoryEntry
-from web.administration.audit.history_entries import load_entries
-from web.core.composition import Reading
-from workflows.core.form_values import mapping
-from workflows.organization.bodies import SIGNERS, DecisionBody, DecisionOutcome
-from workflows.plans.editions.required_files import SIGN_SUBMISSION_STEP, SIGNING_STEP_IDS
-from workflows.plans.models import Document, PlanStep
-from workflows.plans.queries import LeftOutView, PlanPage
-from workflows.plans.queries.registers import DecisionView, latest_valid_decision
-from workflows.plans.queries.review.circulars import Circular, circulars_to
-from workflows.plans.states import NATIONAL_BODIES, StepState
+from saanphaen.engine import HistoryEntry
+from saanphaen.web.administration.audit.history_entries import load_entries
+from saanphaen.web.core.composition import Reading
+from saanphaen.workflows.core.form_values import mapping
+from saanphaen.workflows.organization.bodies import SIGNERS, DecisionBody, DecisionOutcome
+from saanphaen.workflows.plans.editions.required_files import SIGN_SUBMISSION_STEP, SIGNING_STEP_IDS
+from saanphaen.workflows.plans.models import Document, PlanStep
+from saanphaen.workflows.plans.queries import LeftOutView, PlanPage
+from saanphaen.workflows.plans.queries.registers import DecisionView, latest_valid_decision
+from saanphaen.workflows.plans.queries.review.circulars import Circular, circulars_to
+from saanphaen.workflows.plans.states import NATIONAL_BODIES, StepState
 
 _SUBMITTING_OUTCOMES: Final = (DecisionOutcome.SIGN, DecisionOutcome.SKIPPED)
 

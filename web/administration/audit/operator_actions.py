@@ -11,13 +11,13 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
-from web.administration.audit.forms import AuditCriteria
-from web.administration.audit.search_results import AuditSearchResult, SearchableLog, parse_cursor
-from web.administration.backups.models import OperatorAction, OperatorActionKind
-from web.administration.backups.upload_names import describe_uploads
-from web.core.composition import Reading
-from web.core.display.change_authors import describe_command_line_author
-from web.core.text.formatting import date_time
+from saanphaen.web.administration.audit.forms import AuditCriteria
+from saanphaen.web.administration.audit.search_results import AuditSearchResult, SearchableLog, parse_cursor
+from saanphaen.web.administration.backups.models import OperatorAction, OperatorActionKind
+from saanphaen.web.administration.backups.upload_names import describe_uploads
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.display.change_authors import describe_command_line_author
+from saanphaen.web.core.text.formatting import date_time
 
 _ACTION_LABELS: Final[Mapping[str, LazyString]] = {
     OperatorActionKind.TIME_CONFIRMED: _l("Server time confirmed"),

@@ -11,17 +11,17 @@ from dataclasses import dataclass
 from flask_babel import gettext as _
 from sqlalchemy import select
 
-from web.administration.audit.history_entries import load_entries
-from web.core.composition import Reading, composition
-from web.core.display.provenance import describe_provenance_for_staff
-from web.core.text.translated_names import translated
-from workflows.core.files.integrity import find_damage
-from workflows.core.form_values import mapping, text
-from workflows.organization.approvals.models import ApprovalRequest
-from workflows.plans.models import Document, PaperRecord
-from workflows.plans.queries import PlanPage
-from workflows.plans.queries.provenance import Provenance, provenance_for_plans
-from workflows.plans.rules.paper_source import RECORDED_FROM_PAPER
+from saanphaen.web.administration.audit.history_entries import load_entries
+from saanphaen.web.core.composition import Reading, composition
+from saanphaen.web.core.display.provenance import describe_provenance_for_staff
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.core.files.integrity import find_damage
+from saanphaen.workflows.core.form_values import mapping, text
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.plans.models import Document, PaperRecord
+from saanphaen.workflows.plans.queries import PlanPage
+from saanphaen.workflows.plans.queries.provenance import Provenance, provenance_for_plans
+from saanphaen.workflows.plans.rules.paper_source import RECORDED_FROM_PAPER
 
 
 @dataclass(frozen=True, slots=True)

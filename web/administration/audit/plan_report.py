@@ -19,29 +19,29 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from sqlalchemy import case, func, select
 
-from web.administration.audit.verification_status import load_verification_status
-from web.administration.audit.views import blueprint
-from web.core.composition import Reading, directory, reading
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.plans.plan_page.edition_panel import (
+from saanphaen.web.administration.audit.verification_status import load_verification_status
+from saanphaen.web.administration.audit.views import blueprint
+from saanphaen.web.core.composition import Reading, directory, reading
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.plans.plan_page.edition_panel import (
     committee_skipped,
     edition_sent_without_resolution,
     last_unskipped_resolution,
 )
-from web.plans.plan_page.history import PlanEvent, events_between_decisions
-from web.plans.plan_page.page import PlanView, visible_document
-from web.plans.plan_page.rejections import read_step_answers
-from workflows.organization.authority import AUDITOR
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.access.read_log import editions_containing_files
-from workflows.plans.editions.required_files import SIGN_INVITATION_STEP
-from workflows.plans.models import FileRead, PlanFile
-from workflows.plans.queries import ObservationView, PlanPage
-from workflows.plans.queries.registers import DecisionView
-from workflows.plans.registration.audit import matches_trail
-from workflows.plans.schedule.cycles import plan_key
+from saanphaen.web.plans.plan_page.history import PlanEvent, events_between_decisions
+from saanphaen.web.plans.plan_page.page import PlanView, visible_document
+from saanphaen.web.plans.plan_page.rejections import read_step_answers
+from saanphaen.workflows.organization.authority import AUDITOR
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.access.read_log import editions_containing_files
+from saanphaen.workflows.plans.editions.required_files import SIGN_INVITATION_STEP
+from saanphaen.workflows.plans.models import FileRead, PlanFile
+from saanphaen.workflows.plans.queries import ObservationView, PlanPage
+from saanphaen.workflows.plans.queries.registers import DecisionView
+from saanphaen.workflows.plans.registration.audit import matches_trail
+from saanphaen.workflows.plans.schedule.cycles import plan_key
 
 MAX_READERS: Final = 1_000
 _IS_SAME_FILE: Final = (PlanFile.id == FileRead.file_id) & (PlanFile.sha256 == FileRead.sha256)
@@ -58,7 +58,7 @@ class DecisionSection:
 
 def decision_sections(read: Reading, page: PlanPage) -> list[DecisionSection]:
     """Return the decisions on a plan, oldest first."""
-    from web.administration.audit.national_review import circulars_with_recorders
+    from saanphaen.web.administration.audit.national_review import circulars_with_recorders
 
     events = events_between_decisions(page, circulars_with_recorders(read, page), read_step_answers(read, page))
     sections = []
@@ -80,7 +80,7 @@ def _remarks(page: PlanPage, decision: DecisionView) -> list[tuple[str, Observat
 @describe_route(_l("Audit report of the plan"), expect.PLAN_AUDITORS)
 def report(cycle: str, unit: str) -> str:
     """Show the printable audit report of a plan."""
-    from web.administration.audit.national_review import (
+    from saanphaen.web.administration.audit.national_review import (
         is_accepted,
         last_acceptance,
         last_signature,
@@ -89,9 +89,9 @@ def report(cycle: str, unit: str) -> str:
         still_unsigned,
         unsigned_submissions,
     )
-    from web.administration.audit.paper_records import paper_record_confirmations
-    from web.administration.audit.report_comparison import compare_report_with_history
-    from web.administration.audit.signatures import (
+    from saanphaen.web.administration.audit.paper_records import paper_record_confirmations
+    from saanphaen.web.administration.audit.report_comparison import compare_report_with_history
+    from saanphaen.web.administration.audit.signatures import (
         decided_before,
         files_at_signature,
         find_committee_bypass,

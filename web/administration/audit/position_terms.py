@@ -12,10 +12,10 @@ from collections.abc import Collection, Iterable
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM
-from web.organization.accounts.models import AccountAction
-from workflows.organization.models import ActingOrder, PositionAppointment, RegisterCorrection
-from workflows.organization.positions.term_history import TermChange, import_operators_at
+from saanphaen.engine import SYSTEM
+from saanphaen.web.organization.accounts.models import AccountAction
+from saanphaen.workflows.organization.models import ActingOrder, PositionAppointment, RegisterCorrection
+from saanphaen.workflows.organization.positions.term_history import TermChange, import_operators_at
 
 
 def term_capacity(term: PositionAppointment | ActingOrder) -> str:

@@ -25,28 +25,34 @@ from flask_babel import gettext as _
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, HistoryEntry, HistoryFilter, RepairAct
-from web.administration.audit.histories import describe_entries
-from web.administration.audit.history_entries import load_entries
-from web.administration.audit.paper_records import check_paper_records
-from web.administration.audit.search_results import AuditSearchResult
-from web.administration.audit.signatures import files_at_signature
-from web.core.composition import Reading, composition
-from web.core.display.signers import decision_skipped_by
-from web.core.display.skipped_tasks import repair_authors, skipped_outcome_label
-from web.core.text import labels
-from web.core.text.formatting import date_time
-from workflows.core.files.integrity import Damage, find_damage
-from workflows.core.form_values import day, mapping, rows, text
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.plans.content.storage.images import find_content_or_image_damage
-from workflows.plans.editions.required_files import SIGN_INVITATION_STEP, SIGNING_STEP_IDS
-from workflows.plans.models import Document, PlanStep, SkippedPlanStep
-from workflows.plans.queries import LeftOutView, PlanPage
-from workflows.plans.queries.registers import DecisionView
-from workflows.plans.rules.registry_numbers import LETTER_NUMBERED, with_numbers
-from workflows.plans.signing.document_evidence import EDITION_DECIDED, EDITION_SENT, SUPERSEDED_BY
-from workflows.plans.states import GENERATED_FILE_ROLES, DecisionSubject, DocumentState, EditionState, StepState
+from saanphaen.engine import SYSTEM, HistoryEntry, HistoryFilter, RepairAct
+from saanphaen.web.administration.audit.histories import describe_entries
+from saanphaen.web.administration.audit.history_entries import load_entries
+from saanphaen.web.administration.audit.paper_records import check_paper_records
+from saanphaen.web.administration.audit.search_results import AuditSearchResult
+from saanphaen.web.administration.audit.signatures import files_at_signature
+from saanphaen.web.core.composition import Reading, composition
+from saanphaen.web.core.display.signers import decision_skipped_by
+from saanphaen.web.core.display.skipped_tasks import repair_authors, skipped_outcome_label
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.formatting import date_time
+from saanphaen.workflows.core.files.integrity import Damage, find_damage
+from saanphaen.workflows.core.form_values import day, mapping, rows, text
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.plans.content.storage.images import find_content_or_image_damage
+from saanphaen.workflows.plans.editions.required_files import SIGN_INVITATION_STEP, SIGNING_STEP_IDS
+from saanphaen.workflows.plans.models import Document, PlanStep, SkippedPlanStep
+from saanphaen.workflows.plans.queries import LeftOutView, PlanPage
+from saanphaen.workflows.plans.queries.registers import DecisionView
+from saanphaen.workflows.plans.rules.registry_numbers import LETTER_NUMBERED, with_numbers
+from saanphaen.workflows.plans.signing.document_evidence import EDITION_DECIDED, EDITION_SENT, SUPERSEDED_BY
+from saanphaen.workflows.plans.states import (
+    GENERATED_FILE_ROLES,
+    DecisionSubject,
+    DocumentState,
+    EditionState,
+    StepState,
+)
 
 _SIGN_UNCHANGED_STEP: Final = "sign_unchanged"
 _MOVING_REPAIRS: Final = frozenset({RepairAct.SKIP, RepairAct.MOVE, RepairAct.REPEAT})

@@ -9,9 +9,9 @@ from typing import Final
 
 from flask_babel import LazyString
 
-from web.administration.audit.forms import AuditCriteria
-from web.core.composition import Reading
-from web.processes.text.expressions.instance_data import DescribedData
+from saanphaen.web.administration.audit.forms import AuditCriteria
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.processes.text.expressions.instance_data import DescribedData
 
 _EPOCH: Final = dt.datetime(1970, 1, 1, tzinfo=dt.UTC)
 _TICK: Final = dt.timedelta(microseconds=1)

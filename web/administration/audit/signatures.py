@@ -14,33 +14,33 @@ from typing import TypeAlias
 
 from flask_babel import gettext as _
 
-from engine import SYSTEM, Actor, HistoryEntry
-from web.administration.audit.access_logs import ACCOUNT_ACTION_LABELS, describe_responsible_person
-from web.administration.audit.position_terms import operators_by_time
-from web.core.composition import Reading
-from web.core.display.change_authors import describe_command_line_author
-from web.core.text.formatting import date_time
-from web.core.users.former_names import HistoricalNames
-from web.organization.accounts.account_log import FIRST_ACCESS_ACTIONS
-from web.plans.plan_page.edition_panel import last_resolution
-from workflows.core.form_values import mapping
-from workflows.organization.approvals.authors import staffing_requests_at
-from workflows.organization.bodies import DecisionOutcome
-from workflows.organization.roles import ADMIN
-from workflows.organization.safeguards.account_status import RECENT_ACCESS_PERIOD
-from workflows.plans.editions.required_files import SIGN_SUBMISSION_STEP
-from workflows.plans.queries import PlanPage
-from workflows.plans.queries.registers import DecisionView, FileView, SendingView
-from workflows.plans.queries.skipped_decisions import LeftOutView
-from workflows.plans.rules.steps import CORRECT_PLAN_STEP
-from workflows.plans.signing.account_access import AccountAccessEvent
-from workflows.plans.signing.authority_evidence import (
+from saanphaen.engine import SYSTEM, Actor, HistoryEntry
+from saanphaen.web.administration.audit.access_logs import ACCOUNT_ACTION_LABELS, describe_responsible_person
+from saanphaen.web.administration.audit.position_terms import operators_by_time
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.display.change_authors import describe_command_line_author
+from saanphaen.web.core.text.formatting import date_time
+from saanphaen.web.core.users.former_names import HistoricalNames
+from saanphaen.web.organization.accounts.account_log import FIRST_ACCESS_ACTIONS
+from saanphaen.web.plans.plan_page.edition_panel import last_resolution
+from saanphaen.workflows.core.form_values import mapping
+from saanphaen.workflows.organization.approvals.authors import staffing_requests_at
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.organization.safeguards.account_status import RECENT_ACCESS_PERIOD
+from saanphaen.workflows.plans.editions.required_files import SIGN_SUBMISSION_STEP
+from saanphaen.workflows.plans.queries import PlanPage
+from saanphaen.workflows.plans.queries.registers import DecisionView, FileView, SendingView
+from saanphaen.workflows.plans.queries.skipped_decisions import LeftOutView
+from saanphaen.workflows.plans.rules.steps import CORRECT_PLAN_STEP
+from saanphaen.workflows.plans.signing.account_access import AccountAccessEvent
+from saanphaen.workflows.plans.signing.authority_evidence import (
     AuthorityEvidence,
     GrantOrigin,
     authority_evidence_of,
     read_authority_evidence,
 )
-from workflows.plans.signing.document_evidence import AUTHORITY
+from saanphaen.workflows.plans.signing.document_evidence import AUTHORITY
 
 PersonAction: TypeAlias = tuple[str, str, dt.datetime]
 """An action, identified by the person, their capacity and the time."""

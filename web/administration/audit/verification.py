@@ -19,16 +19,16 @@ from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import AnchorSeries, ProcessEngine, SignedAnchor, UnitOfWork, read_anchors
-from web.administration.audit.anchors.export_folder import is_export_folder_unavailable
-from web.administration.audit.anchors.signing_record import summaries
-from web.administration.audit.anchors.trusted_keys import trusted_keys
-from web.administration.operations.models import AuditRun
-from web.core.config.settings import Settings
-from workflows.core.jobs.leases import Save
-from workflows.core.jobs.models import QueuedJob
-from workflows.core.jobs.queue import Progress, QueueRunner
-from workflows.organization.safeguards.last_administrator import lock_administration
+from saanphaen.engine import AnchorSeries, ProcessEngine, SignedAnchor, UnitOfWork, read_anchors
+from saanphaen.web.administration.audit.anchors.export_folder import is_export_folder_unavailable
+from saanphaen.web.administration.audit.anchors.signing_record import summaries
+from saanphaen.web.administration.audit.anchors.trusted_keys import trusted_keys
+from saanphaen.web.administration.operations.models import AuditRun
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.workflows.core.jobs.leases import Save
+from saanphaen.workflows.core.jobs.models import QueuedJob
+from saanphaen.workflows.core.jobs.queue import Progress, QueueRunner
+from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
 
 CHECK: Final = "check"
 EXPORT: Final = "export"

@@ -9,13 +9,13 @@ import datetime as dt
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from engine import InstanceNotFound
-from web.administration.audit import verification
-from web.administration.audit.anchors.latest import latest_anchor_at
-from web.administration.operations.models import AuditRun
-from web.core.composition import Reading, composition, directory
-from web.core.users.former_names import HistoricalNames
-from workflows.core.jobs.models import QueuedJob
+from saanphaen.engine import InstanceNotFound
+from saanphaen.web.administration.audit import verification
+from saanphaen.web.administration.audit.anchors.latest import latest_anchor_at
+from saanphaen.web.administration.operations.models import AuditRun
+from saanphaen.web.core.composition import Reading, composition, directory
+from saanphaen.web.core.users.former_names import HistoricalNames
+from saanphaen.workflows.core.jobs.models import QueuedJob
 
 
 @dataclass(frozen=True, slots=True)

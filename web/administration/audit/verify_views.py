@@ -16,16 +16,16 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.administration.audit import verification
-from web.administration.audit.verification_status import load_verification_status
-from web.administration.audit.views import blueprint
-from web.core.composition import composition, reading, transact
-from web.core.http.downloads import download
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import background, requires_role
-from web.core.text.formatting import bangkok_date
-from workflows.organization.authority import AUDITOR
+from saanphaen.web.administration.audit import verification
+from saanphaen.web.administration.audit.verification_status import load_verification_status
+from saanphaen.web.administration.audit.views import blueprint
+from saanphaen.web.core.composition import composition, reading, transact
+from saanphaen.web.core.http.downloads import download
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import background, requires_role
+from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.workflows.organization.authority import AUDITOR
 
 WAIT_SECONDS: Final = 2.0  # A verification that finishes within this time needs no progress bar.
 
@@ -71,9 +71,9 @@ def export() -> Response:
 
 def _build_export_archive() -> IO[bytes]:
     """Return the export as a temporary ZIP file, which is deleted when it is closed."""
-    from web.administration.audit.anchors.delivery import write_anchor
-    from web.administration.audit.anchors.exports import write_guide, write_history
-    from web.administration.audit.anchors.trusted_keys import public_keys
+    from saanphaen.web.administration.audit.anchors.delivery import write_anchor
+    from saanphaen.web.administration.audit.anchors.exports import write_guide, write_history
+    from saanphaen.web.administration.audit.anchors.trusted_keys import public_keys
 
     services = composition()
     with tempfile.TemporaryDirectory(prefix="saanphaen-audit-") as name, ExitStack() as cleanup:

@@ -13,27 +13,27 @@ from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.administration.audit.access_logs import ACCOUNT_ACTIVITY_LOG, FILE_ACCESS_LOG
-from web.administration.audit.authority_changes import AUTHORITY_LOG
-from web.administration.audit.budget_ledger import BUDGET_LEDGER_LOG
-from web.administration.audit.data_changes import DATA_CHANGES
-from web.administration.audit.data_releases import OPEN_DATA_LOG
-from web.administration.audit.forms import AuditCriteria, AuditSearchForm
-from web.administration.audit.histories import PROCESS_HISTORY_LOG
-from web.administration.audit.operator_actions import OPERATOR_LOG
-from web.administration.audit.search_results import AuditSearchResult, SearchableLog
-from web.administration.audit.verification_status import load_verification_status
-from web.core.composition import Reading, reading
-from web.core.http.downloads import download_sheet
-from web.core.inputs import Action, Code
-from web.core.pagination import cursor_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import requires_role
-from web.core.text.formatting import bangkok_date, clock_time
-from web.core.text.years import export_years
-from workflows.core.spreadsheets import ExportSheet
-from workflows.organization.authority import AUDITOR
+from saanphaen.web.administration.audit.access_logs import ACCOUNT_ACTIVITY_LOG, FILE_ACCESS_LOG
+from saanphaen.web.administration.audit.authority_changes import AUTHORITY_LOG
+from saanphaen.web.administration.audit.budget_ledger import BUDGET_LEDGER_LOG
+from saanphaen.web.administration.audit.data_changes import DATA_CHANGES
+from saanphaen.web.administration.audit.data_releases import OPEN_DATA_LOG
+from saanphaen.web.administration.audit.forms import AuditCriteria, AuditSearchForm
+from saanphaen.web.administration.audit.histories import PROCESS_HISTORY_LOG
+from saanphaen.web.administration.audit.operator_actions import OPERATOR_LOG
+from saanphaen.web.administration.audit.search_results import AuditSearchResult, SearchableLog
+from saanphaen.web.administration.audit.verification_status import load_verification_status
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.http.downloads import download_sheet
+from saanphaen.web.core.inputs import Action, Code
+from saanphaen.web.core.pagination import cursor_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.core.text.formatting import bangkok_date, clock_time
+from saanphaen.web.core.text.years import export_years
+from saanphaen.workflows.core.spreadsheets import ExportSheet
+from saanphaen.workflows.organization.authority import AUDITOR
 
 PAGE_SIZE: Final = 50
 MAX_SHEET_ROWS: Final = 10_000

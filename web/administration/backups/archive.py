@@ -20,10 +20,16 @@ from dataclasses import replace
 from pathlib import Path
 from typing import IO, Final
 
-from web.administration.backups.errors import BackupRefused, NoBackup
-from web.administration.backups.manifest import FILE_LIST_NAME, MANIFEST_NAME, UPLOADS_PREFIX, Manifest, Member
-from web.administration.backups.postgresql_versions import read_dump_version
-from web.administration.backups.upload_folder import SHA256, sync_directory
+from saanphaen.web.administration.backups.errors import BackupRefused, NoBackup
+from saanphaen.web.administration.backups.manifest import (
+    FILE_LIST_NAME,
+    MANIFEST_NAME,
+    UPLOADS_PREFIX,
+    Manifest,
+    Member,
+)
+from saanphaen.web.administration.backups.postgresql_versions import read_dump_version
+from saanphaen.web.administration.backups.upload_folder import SHA256, sync_directory
 
 ProgressCallback = Callable[[str, int, int], None]
 """A callback that receives the current activity, the amount done and the total.

@@ -10,18 +10,30 @@ from datetime import UTC
 from pathlib import Path
 from typing import Final
 
-from engine import AuditFinding, SystemClock
-from web.administration.backups.archive import DUMPS, BackupWriter, ProgressCallback, open_archive, write_archive
-from web.administration.backups.data_folder import connect, identity_at
-from web.administration.backups.database_kinds import store_at
-from web.administration.backups.disk_space import refuse_if_disk_full
-from web.administration.backups.errors import BackupRefused
-from web.administration.backups.file_store import FileStore, StoreUpdate
-from web.administration.backups.lost_uploads import accepted_losses
-from web.administration.backups.manifest import FILE_LIST_NAME, FORMAT, FORMAT_WITH_FILE_STORE, UPLOADS_PREFIX, Manifest
-from web.administration.backups.stores import Dump
-from web.administration.backups.upload_folder import UploadFolder, sha256_of
-from web.core.config.databases import describe_database, ensure_installed
+from saanphaen.engine import AuditFinding, SystemClock
+from saanphaen.web.administration.backups.archive import (
+    DUMPS,
+    BackupWriter,
+    ProgressCallback,
+    open_archive,
+    write_archive,
+)
+from saanphaen.web.administration.backups.data_folder import connect, identity_at
+from saanphaen.web.administration.backups.database_kinds import store_at
+from saanphaen.web.administration.backups.disk_space import refuse_if_disk_full
+from saanphaen.web.administration.backups.errors import BackupRefused
+from saanphaen.web.administration.backups.file_store import FileStore, StoreUpdate
+from saanphaen.web.administration.backups.lost_uploads import accepted_losses
+from saanphaen.web.administration.backups.manifest import (
+    FILE_LIST_NAME,
+    FORMAT,
+    FORMAT_WITH_FILE_STORE,
+    UPLOADS_PREFIX,
+    Manifest,
+)
+from saanphaen.web.administration.backups.stores import Dump
+from saanphaen.web.administration.backups.upload_folder import UploadFolder, sha256_of
+from saanphaen.web.core.config.databases import describe_database, ensure_installed
 
 _WRITING: Final = "Writing the file"
 # empty in a new database

@@ -6,10 +6,10 @@ from collections.abc import Callable
 
 from sqlalchemy.engine import URL, make_url
 
-from web.administration.backups.errors import BackupRefused
-from web.administration.backups.postgresql import PostgresqlStore
-from web.administration.backups.sqlite import SqliteStore
-from web.administration.backups.stores import Store
+from saanphaen.web.administration.backups.errors import BackupRefused
+from saanphaen.web.administration.backups.postgresql import PostgresqlStore
+from saanphaen.web.administration.backups.sqlite import SqliteStore
+from saanphaen.web.administration.backups.stores import Store
 
 
 def store_at(url: str) -> Store:

@@ -9,8 +9,8 @@ from typing import Final
 
 from sqlalchemy.exc import DBAPIError
 
-from engine import sqlite3
-from web.administration.backups.errors import DiskFull
+from saanphaen.engine import sqlite3
+from saanphaen.web.administration.backups.errors import DiskFull
 
 SERVER_DISK_FULL: Final = (
     "Expected room on the disk of the PostgreSQL server, but it is full. Nothing was changed. Free some space there and"

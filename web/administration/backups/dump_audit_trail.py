@@ -15,8 +15,8 @@ from typing import Final
 from sqlalchemy import Connection, create_engine
 from sqlalchemy.pool import NullPool
 
-from engine import sqlite3
-from web.administration.backups.errors import NoBackup
+from saanphaen.engine import sqlite3
+from saanphaen.web.administration.backups.errors import NoBackup
 
 _TABLES: Final = {
     "bpm_process_instance": ("id", "history_count", "history_head"),

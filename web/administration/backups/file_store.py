@@ -19,10 +19,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from web.administration.backups.archive import ProgressCallback
-from web.administration.backups.disk_space import refuse_if_disk_full
-from web.administration.backups.errors import BackupRefused, FileStoreBusy
-from web.administration.backups.upload_folder import UploadFolder, sync_directory
+from saanphaen.web.administration.backups.archive import ProgressCallback
+from saanphaen.web.administration.backups.disk_space import refuse_if_disk_full
+from saanphaen.web.administration.backups.errors import BackupRefused, FileStoreBusy
+from saanphaen.web.administration.backups.upload_folder import UploadFolder, sync_directory
 
 FOLDER_NAME: Final = "file-store"
 CHECK_CYCLE_DAYS: Final = 32

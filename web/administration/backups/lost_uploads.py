@@ -11,13 +11,13 @@ from pathlib import Path
 
 from sqlalchemy import Connection, inspect, select
 
-from engine import ProcessEngine, UnitOfWork
-from web.administration.backups.archive import ProgressCallback, open_archive
-from web.administration.backups.errors import NoBackup
-from web.administration.backups.file_store import FileStore
-from web.administration.backups.models import OperatorAction, OperatorActionKind
-from web.administration.backups.nightly_folder import list_backups
-from web.administration.backups.upload_folder import UploadFolder
+from saanphaen.engine import ProcessEngine, UnitOfWork
+from saanphaen.web.administration.backups.archive import ProgressCallback, open_archive
+from saanphaen.web.administration.backups.errors import NoBackup
+from saanphaen.web.administration.backups.file_store import FileStore
+from saanphaen.web.administration.backups.models import OperatorAction, OperatorActionKind
+from saanphaen.web.administration.backups.nightly_folder import list_backups
+from saanphaen.web.administration.backups.upload_folder import UploadFolder
 
 
 def accepted_losses(connection: Connection) -> frozenset[str]:

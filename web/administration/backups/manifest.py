@@ -7,8 +7,8 @@ from collections.abc import Mapping
 from dataclasses import asdict, dataclass, field
 from typing import Any, Final
 
-from web.administration.backups.errors import NoBackup
-from web.administration.backups.postgresql_versions import major_version
+from saanphaen.web.administration.backups.errors import NoBackup
+from saanphaen.web.administration.backups.postgresql_versions import major_version
 
 FORMAT: Final = "saanphaen-backup/1"
 FORMAT_WITH_FILE_STORE: Final = "saanphaen-backup/2"  # Earlier releases must refuse it, as they would omit its files.

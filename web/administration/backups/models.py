@@ -6,8 +6,8 @@ from enum import StrEnum
 
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base
-from workflows.core.database.columns import Key, Moment, Txt
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import Key, Moment, Txt
 
 
 class Installation(Base):

@@ -18,14 +18,20 @@ from sqlalchemy import Connection, insert, inspect
 from sqlalchemy.engine import URL
 from sqlalchemy.exc import DBAPIError
 
-from engine import open_database, sqlite3, upgrade_within
-from web.administration.backups.archive import ProgressCallback
-from web.administration.backups.disk_space import SERVER_DISK_FULL
-from web.administration.backups.errors import BackupRefused, DiskFull, NoBackup, TargetNotEmpty, ValueNotMovable
-from web.administration.backups.manifest import Manifest
-from web.administration.backups.sqlite_rows import TableCopy
-from web.administration.backups.stores import AddedSetting, count_rows_by_table, verify_audit_log
-from workflows.core.models import Setting
+from saanphaen.engine import open_database, sqlite3, upgrade_within
+from saanphaen.web.administration.backups.archive import ProgressCallback
+from saanphaen.web.administration.backups.disk_space import SERVER_DISK_FULL
+from saanphaen.web.administration.backups.errors import (
+    BackupRefused,
+    DiskFull,
+    NoBackup,
+    TargetNotEmpty,
+    ValueNotMovable,
+)
+from saanphaen.web.administration.backups.manifest import Manifest
+from saanphaen.web.administration.backups.sqlite_rows import TableCopy
+from saanphaen.web.administration.backups.stores import AddedSetting, count_rows_by_table, verify_audit_log
+from saanphaen.workflows.core.models import Setting
 
 Driver = psycopg.Connection[Any]
 

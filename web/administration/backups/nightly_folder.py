@@ -16,9 +16,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from engine import SystemClock
-from web.administration.backups.errors import NoBackup
-from web.administration.backups.manifest import Manifest
+from saanphaen.engine import SystemClock
+from saanphaen.web.administration.backups.errors import NoBackup
+from saanphaen.web.administration.backups.manifest import Manifest
 
 _BACKUP_PATTERN: Final = "saanphaen-*.backup"
 _ABANDONED_AFTER: Final = dt.timedelta(days=2)
@@ -51,7 +51,7 @@ def list_backups(folder: Path, *, installation: str = "") -> list[StoredBackup]:
     Raises:
         OSError: The folder is not there, or cannot be read.
     """
-    from web.administration.backups.archive import open_archive
+    from saanphaen.web.administration.backups.archive import open_archive
 
     now = SystemClock().now()
     backups = []
@@ -104,7 +104,7 @@ def files_of_kept_backups(folder: Path) -> Iterator[str]:
     Raises:
         NoBackup: A backup cannot be read, so nobody knows which files it needs.
     """
-    from web.administration.backups.archive import open_archive
+    from saanphaen.web.administration.backups.archive import open_archive
 
     for path in [path for path in folder.iterdir() if path.suffix == ".backup"]:
         try:

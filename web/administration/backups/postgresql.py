@@ -15,16 +15,16 @@ from typing import Final
 from sqlalchemy import Connection, inspect, text
 from sqlalchemy.engine import URL
 
-from engine import open_database
-from web.administration.backups.archive import DUMPS, ProgressCallback
-from web.administration.backups.data_folder import connect
-from web.administration.backups.disk_space import SERVER_DISK_FULL
-from web.administration.backups.dump_audit_trail import as_sqlite
-from web.administration.backups.errors import BackupRefused, DiskFull, NoBackup, ProgramMissing, TargetInUse
-from web.administration.backups.manifest import AuditState, Manifest
-from web.administration.backups.postgresql_clients import choose_client, installation_advice
-from web.administration.backups.postgresql_versions import major_version, read_dump_version
-from web.administration.backups.stores import (
+from saanphaen.engine import open_database
+from saanphaen.web.administration.backups.archive import DUMPS, ProgressCallback
+from saanphaen.web.administration.backups.data_folder import connect
+from saanphaen.web.administration.backups.disk_space import SERVER_DISK_FULL
+from saanphaen.web.administration.backups.dump_audit_trail import as_sqlite
+from saanphaen.web.administration.backups.errors import BackupRefused, DiskFull, NoBackup, ProgramMissing, TargetInUse
+from saanphaen.web.administration.backups.manifest import AuditState, Manifest
+from saanphaen.web.administration.backups.postgresql_clients import choose_client, installation_advice
+from saanphaen.web.administration.backups.postgresql_versions import major_version, read_dump_version
+from saanphaen.web.administration.backups.stores import (
     AddedSetting,
     Dump,
     count_rows_by_table,
@@ -199,7 +199,7 @@ class PostgresqlTarget:
         """
         self.ensure_unused()
         if manifest.store == "sqlite":
-            from web.administration.backups.move import move_to_postgresql  # It needs the optional driver.
+            from saanphaen.web.administration.backups.move import move_to_postgresql  # It needs the optional driver.
 
             move_to_postgresql(
                 dump, self._url, manifest, added, drop_script=self._drop_sql, report_progress=report_progress

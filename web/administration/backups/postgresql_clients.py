@@ -16,8 +16,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from web.administration.backups.errors import ProgramMissing
-from web.administration.backups.postgresql_versions import major_version
+from saanphaen.web.administration.backups.errors import ProgramMissing
+from saanphaen.web.administration.backups.postgresql_versions import major_version
 
 _PROGRAMS: Final = ("pg_dump", "pg_restore", "psql")
 _ROOT: Final = Path("/")

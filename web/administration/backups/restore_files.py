@@ -9,14 +9,14 @@ from pathlib import Path
 
 from sqlalchemy.exc import DBAPIError
 
-from engine import open_database
-from web.administration.backups.archive import BackupReader, ProgressCallback
-from web.administration.backups.disk_space import refuse_if_disk_full
-from web.administration.backups.errors import BackupRefused
-from web.administration.backups.lost_uploads import accepted_losses
-from web.administration.backups.stores import referenced_upload_hashes
-from web.administration.backups.upload_folder import UploadFolder
-from web.core.config.databases import ensure_installed
+from saanphaen.engine import open_database
+from saanphaen.web.administration.backups.archive import BackupReader, ProgressCallback
+from saanphaen.web.administration.backups.disk_space import refuse_if_disk_full
+from saanphaen.web.administration.backups.errors import BackupRefused
+from saanphaen.web.administration.backups.lost_uploads import accepted_losses
+from saanphaen.web.administration.backups.stores import referenced_upload_hashes
+from saanphaen.web.administration.backups.upload_folder import UploadFolder
+from saanphaen.web.core.config.databases import ensure_installed
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -13,12 +13,12 @@ from sqlalchemy.engine import URL
 from sqlalchemy.exc import DatabaseError, OperationalError
 from sqlalchemy.pool import NullPool
 
-from engine import SystemClock, open_database, sqlite3
-from web.administration.backups.archive import DUMPS, ProgressCallback
-from web.administration.backups.errors import BackupRefused, NoBackup, TargetInUse
-from web.administration.backups.file_ownership import copy_ownership
-from web.administration.backups.manifest import AuditState, Manifest
-from web.administration.backups.stores import (
+from saanphaen.engine import SystemClock, open_database, sqlite3
+from saanphaen.web.administration.backups.archive import DUMPS, ProgressCallback
+from saanphaen.web.administration.backups.errors import BackupRefused, NoBackup, TargetInUse
+from saanphaen.web.administration.backups.file_ownership import copy_ownership
+from saanphaen.web.administration.backups.manifest import AuditState, Manifest
+from saanphaen.web.administration.backups.stores import (
     AddedSetting,
     Dump,
     count_rows_by_table,
@@ -26,7 +26,7 @@ from web.administration.backups.stores import (
     referenced_upload_hashes,
     verify_audit_log,
 )
-from workflows.core.models import Setting
+from saanphaen.workflows.core.models import Setting
 
 _PAGES_AT_ONCE = 2_000
 _COPYING = "Copying the database"

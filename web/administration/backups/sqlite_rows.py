@@ -16,8 +16,8 @@ import orjson
 import psycopg
 from psycopg import sql
 
-from engine import sqlite3
-from web.administration.backups.errors import BackupRefused, ValueNotMovable
+from saanphaen.engine import sqlite3
+from saanphaen.web.administration.backups.errors import BackupRefused, ValueNotMovable
 
 Row = list[Any]
 

@@ -10,9 +10,9 @@ from typing import Final, Protocol
 
 from sqlalchemy import Connection, inspect, text
 
-from engine import AuditFinding, verify_chains_of
-from web.administration.backups.archive import ProgressCallback
-from web.administration.backups.manifest import AuditState, Manifest
+from saanphaen.engine import AuditFinding, verify_chains_of
+from saanphaen.web.administration.backups.archive import ProgressCallback
+from saanphaen.web.administration.backups.manifest import AuditState, Manifest
 
 VERIFYING: Final = "Verifying the audit trail"
 MAX_FINDINGS: Final = 20

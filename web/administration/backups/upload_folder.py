@@ -13,7 +13,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
-from web.administration.backups.file_ownership import copy_ownership
+from saanphaen.web.administration.backups.file_ownership import copy_ownership
 
 SHA256: Final = re.compile(r"[0-9a-f]{64}\Z")
 _PREFIX: Final = re.compile(r"[0-9a-f]{2}\Z")

@@ -19,43 +19,43 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading, composition, directory, reading
-from web.core.forms.change_commands import register_change_command, submit_change
-from web.core.inputs import Code, Query
-from web.core.outbound.host_resolution import is_local_only_url
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.installation_scope import own_unit, served_area_choices
-from web.core.permissions.route_guards import requires_role
-from web.core.record_forms import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, composition, directory, reading
+from saanphaen.web.core.forms.change_commands import register_change_command, submit_change
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.outbound.host_resolution import is_local_only_url
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.installation_scope import own_unit, served_area_choices
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.core.record_forms import (
     Form,
     Text,
 )
-from web.core.text.areas import area_name
-from web.organization.accounts.account_log import AccountActionKind, log_account_action
-from web.organization.accounts.address_changes import account_settings
-from web.organization.accounts.commands import own_account
-from web.organization.accounts.invites.invitations import IssuedLink, invite
-from web.organization.accounts.invites.invitees import count_invitees, find_invitees
-from web.organization.accounts.invites.link_emails import has_mail
-from web.organization.accounts.invites.views import slips_page
-from web.organization.accounts.models import Account
-from web.organization.accounts.reauthentication import requires_reauthentication
-from web.organization.accounts.security_log import log_security_event
-from web.organization.staffing.forms import staffing_field_error
-from workflows.core.errors import DomainError
-from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
-from workflows.organization.geography import NATION, provinces
-from workflows.organization.models import Person, Unit
-from workflows.organization.positions.appointments import appoint, register_person
-from workflows.organization.positions.start_times import earliest_start_today
-from workflows.organization.staffing.preview import StaffingCommand, register_differences
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.plans.models import Document
-from workflows.plans.queries import any_cycle
-from workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
-from workflows.plans.states import DocumentState
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.organization.accounts.account_log import AccountActionKind, log_account_action
+from saanphaen.web.organization.accounts.address_changes import account_settings
+from saanphaen.web.organization.accounts.commands import own_account
+from saanphaen.web.organization.accounts.invites.invitations import IssuedLink, invite
+from saanphaen.web.organization.accounts.invites.invitees import count_invitees, find_invitees
+from saanphaen.web.organization.accounts.invites.link_emails import has_mail
+from saanphaen.web.organization.accounts.invites.views import slips_page
+from saanphaen.web.organization.accounts.models import Account
+from saanphaen.web.organization.accounts.reauthentication import requires_reauthentication
+from saanphaen.web.organization.accounts.security_log import log_security_event
+from saanphaen.web.organization.staffing.forms import staffing_field_error
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
+from saanphaen.workflows.organization.geography import NATION, provinces
+from saanphaen.workflows.organization.models import Person, Unit
+from saanphaen.workflows.organization.positions.appointments import appoint, register_person
+from saanphaen.workflows.organization.positions.start_times import earliest_start_today
+from saanphaen.workflows.organization.staffing.preview import StaffingCommand, register_differences
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.queries import any_cycle
+from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
+from saanphaen.workflows.plans.states import DocumentState
 
 blueprint = Blueprint("first_steps", __name__)
 set_access_heading(blueprint, "administration")

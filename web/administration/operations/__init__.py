@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from web.administration.operations import (
+from saanphaen.web.administration.operations import (
     approvals,  # noqa: F401  # they add their pages to the blueprint
     health_page,  # noqa: F401
     reassign_task,  # noqa: F401
 )
-from web.administration.operations.views import blueprint
+from saanphaen.web.administration.operations.views import blueprint
 
 __all__ = ["blueprint"]

@@ -21,11 +21,11 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import ConcurrentUpdate, DatabaseUnavailable, EngineError
-from web.administration.operations.views import blueprint
-from web.core.composition import Reading, directory, reading, transact, trying
-from web.core.error_pages.field_errors import describe_form_refusal
-from web.core.forms.change_commands import (
+from saanphaen.engine import ConcurrentUpdate, DatabaseUnavailable, EngineError
+from saanphaen.web.administration.operations.views import blueprint
+from saanphaen.web.core.composition import Reading, directory, reading, transact, trying
+from saanphaen.web.core.error_pages.field_errors import describe_form_refusal
+from saanphaen.web.core.forms.change_commands import (
     RequestOverview,
     RequestSection,
     TranslatedDifference,
@@ -36,30 +36,30 @@ from web.core.forms.change_commands import (
     translate_rows,
     who_is_asked,
 )
-from web.core.forms.repair_fields import reason_problem
-from web.core.inputs import Flag, Parameter, QueryOrAction, RecordId, SearchText
-from web.core.pagination import Page, cursor_page, offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.approvals import may_approve_repair, waiting_proposals, waiting_repairs
-from web.core.permissions.route_guards import opens, requires_admin_or_auditor, signed_in
-from web.core.record_forms import Form, LongText
-from workflows.core.database.ids import is_valid_id
-from workflows.core.errors import DomainError
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.core.thai import tidy
-from workflows.organization.approvals import changes
-from workflows.organization.approvals.change_queries import find_changes, get_change
-from workflows.organization.approvals.changes import approve, close
-from workflows.organization.approvals.commands import ChangeCommand, command_of
-from workflows.organization.approvals.differences import ApprovalDifference, read_differences
-from workflows.organization.approvals.lifecycle import RequestAnswered, RequestOutdated
-from workflows.organization.approvals.models import ChangeRequest, RequestState
-from workflows.organization.authority import administers
-from workflows.organization.positions.capacities import split_capacity
-from workflows.organization.roles import ADMIN
-from workflows.organization.search_index import MAX_QUERY_LENGTH
-from workflows.plans.content.diff.word_diff import DiffSegment, redline
+from saanphaen.web.core.forms.repair_fields import reason_problem
+from saanphaen.web.core.inputs import Flag, Parameter, QueryOrAction, RecordId, SearchText
+from saanphaen.web.core.pagination import Page, cursor_page, offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.approvals import may_approve_repair, waiting_proposals, waiting_repairs
+from saanphaen.web.core.permissions.route_guards import opens, requires_admin_or_auditor, signed_in
+from saanphaen.web.core.record_forms import Form, LongText
+from saanphaen.workflows.core.database.ids import is_valid_id
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.organization.approvals import changes
+from saanphaen.workflows.organization.approvals.change_queries import find_changes, get_change
+from saanphaen.workflows.organization.approvals.changes import approve, close
+from saanphaen.workflows.organization.approvals.commands import ChangeCommand, command_of
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, read_differences
+from saanphaen.workflows.organization.approvals.lifecycle import RequestAnswered, RequestOutdated
+from saanphaen.workflows.organization.approvals.models import ChangeRequest, RequestState
+from saanphaen.workflows.organization.authority import administers
+from saanphaen.workflows.organization.positions.capacities import split_capacity
+from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.organization.search_index import MAX_QUERY_LENGTH
+from saanphaen.workflows.plans.content.diff.word_diff import DiffSegment, redline
 
 ROWS_PER_PAGE: Final = 500
 _MAX_OPEN_ROUTINE_ROWS: Final = 5

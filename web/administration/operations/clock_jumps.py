@@ -17,17 +17,17 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import SystemClock, UnitOfWork
-from web.administration.backups.models import OperatorAction, OperatorActionKind
-from web.administration.operations.errors import WrongDate
-from web.administration.operations.models import SeenTime
-from workflows.core.calendar import day_of
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.organization.approvals.notices import approvers
-from workflows.organization.roles import ADMIN
+from saanphaen.engine import SystemClock, UnitOfWork
+from saanphaen.web.administration.backups.models import OperatorAction, OperatorActionKind
+from saanphaen.web.administration.operations.errors import WrongDate
+from saanphaen.web.administration.operations.models import SeenTime
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.organization.approvals.notices import approvers
+from saanphaen.workflows.organization.roles import ADMIN
 
-log = logging.getLogger("web.clock")
+log = logging.getLogger(__name__)
 MAX_STEP_BACK: Final = dt.timedelta(days=1)
 MAX_STEP_FORWARD: Final = dt.timedelta(days=31)
 

@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from engine import ProcessEngine
-from web.administration.backups.data_folder import DataFolder, read_identity
-from web.administration.operations.clock_jumps import watch_clock
-from web.administration.operations.errors import DeletionPaused
-from workflows.core.calendar import day_of
+from saanphaen.engine import ProcessEngine
+from saanphaen.web.administration.backups.data_folder import DataFolder, read_identity
+from saanphaen.web.administration.operations.clock_jumps import watch_clock
+from saanphaen.web.administration.operations.errors import DeletionPaused
+from saanphaen.workflows.core.calendar import day_of
 
 
 def ensure_may_delete(engine: ProcessEngine, data_dir: Path, *, is_demo: bool) -> None:

@@ -6,17 +6,17 @@ from flask import render_template
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from web.administration.backups.nightly_folder import last_sound_backup_at
-from web.administration.operations.restart_advice import how_to_start_a_worker
-from web.administration.operations.views import blueprint
-from web.administration.operations.worker_status import read_system_health, silent_since
-from web.core.composition import composition, reading
-from web.core.config.nightly_timer import next_backup
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import background, requires_role, requires_role_in_any_position
-from workflows.organization.authority import administers
-from workflows.organization.roles import ADMINISTRATOR
+from saanphaen.web.administration.backups.nightly_folder import last_sound_backup_at
+from saanphaen.web.administration.operations.restart_advice import how_to_start_a_worker
+from saanphaen.web.administration.operations.views import blueprint
+from saanphaen.web.administration.operations.worker_status import read_system_health, silent_since
+from saanphaen.web.core.composition import composition, reading
+from saanphaen.web.core.config.nightly_timer import next_backup
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import background, requires_role, requires_role_in_any_position
+from saanphaen.workflows.organization.authority import administers
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
 
 
 @blueprint.get("/operations/health")

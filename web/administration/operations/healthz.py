@@ -9,15 +9,15 @@ from flask import Blueprint, Response, jsonify
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.exc import DBAPIError
 
-from engine import DatabaseUnavailable
-from web.administration.operations.worker_monitor import monitored_workers
-from web.core.composition import reading
-from web.core.config.databases import is_read_only
-from web.core.error_pages.error_handlers import RETRY_AFTER
-from web.core.inputs import Code, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import public
+from saanphaen.engine import DatabaseUnavailable
+from saanphaen.web.administration.operations.worker_monitor import monitored_workers
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.config.databases import is_read_only
+from saanphaen.web.core.error_pages.error_handlers import RETRY_AFTER
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import public
 
 blueprint = Blueprint("health", __name__)
 set_access_heading(blueprint, "everybody")

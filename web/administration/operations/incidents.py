@@ -13,16 +13,16 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import Incident, Instance, Job, JobState
-from web.administration.operations.stranded_plans import StrandedWork, read_stranded_work
-from web.administration.operations.worker_monitor import monitored_workers
-from web.core.composition import Reading, composition
-from web.core.display.instance_labels import describe_incident, element_names, instance_title
-from web.core.pagination import CursorPage, cursor_page
-from web.core.task_panels.registry import TaskSubject
-from web.core.text.translated_names import translated
-from web.processes.repairs.values import InstanceValues
-from workflows.processes.bindings.missing_steps import missing_step_in
+from saanphaen.engine import Incident, Instance, Job, JobState
+from saanphaen.web.administration.operations.stranded_plans import StrandedWork, read_stranded_work
+from saanphaen.web.administration.operations.worker_monitor import monitored_workers
+from saanphaen.web.core.composition import Reading, composition
+from saanphaen.web.core.display.instance_labels import describe_incident, element_names, instance_title
+from saanphaen.web.core.pagination import CursorPage, cursor_page
+from saanphaen.web.core.task_panels.registry import TaskSubject
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.repairs.values import InstanceValues
+from saanphaen.workflows.processes.bindings.missing_steps import missing_step_in
 
 INCIDENTS_PER_PAGE: Final = 25
 MAX_LISTED_JOBS: Final = 20

@@ -14,14 +14,14 @@ from typing import TYPE_CHECKING, Final
 from flask import Blueprint, Flask, Response, abort, current_app, request
 from flask_babel import lazy_gettext as _l
 
-from web.administration.backups.nightly_folder import last_sound_backup_at
-from web.administration.operations.queue_backlogs import SearchQueueWatch, read_backlogs
-from web.administration.operations.request_counts import BOUNDS, KINDS, RequestCounter
-from web.administration.operations.worker_status import Backlog, SystemHealth, read_system_health
-from web.core.composition import composition, reading
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import public
+from saanphaen.web.administration.backups.nightly_folder import last_sound_backup_at
+from saanphaen.web.administration.operations.queue_backlogs import SearchQueueWatch, read_backlogs
+from saanphaen.web.administration.operations.request_counts import BOUNDS, KINDS, RequestCounter
+from saanphaen.web.administration.operations.worker_status import Backlog, SystemHealth, read_system_health
+from saanphaen.web.core.composition import composition, reading
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import public
 
 if TYPE_CHECKING:
     from prometheus_client import Metric

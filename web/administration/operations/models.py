@@ -7,8 +7,8 @@ import datetime as dt
 from sqlalchemy import Index, String
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base, UtcDateTime
-from workflows.core.database.columns import BIG, Key, Moment, Txt
+from saanphaen.engine import Base, UtcDateTime
+from saanphaen.workflows.core.database.columns import BIG, Key, Moment, Txt
 
 
 class WorkerSign(Base):

@@ -9,18 +9,18 @@ from typing import Any
 from sqlalchemy import ColumnElement, Select, SQLColumnExpression, func, select
 from sqlalchemy.orm import Session
 
-from web.administration.operations.request_counts import shared_numbers
-from web.administration.operations.worker_status import Backlog
-from web.core.config.settings import Settings
-from web.organization.accounts.invites.link_emails import sends_public_links
-from web.organization.accounts.models import PasswordRequest
-from workflows.core.jobs.models import QueuedJob
-from workflows.core.search.models import SearchChange
-from workflows.participation.invitations.models import InviteeContact
-from workflows.participation.opinions.contacts import due_times
-from workflows.plans.content.models import DuplicateSearch
-from workflows.plans.documents.editable_forms import EditableFormRenderer
-from workflows.plans.documents.models import BookPrinting, Printing, PublicBook
+from saanphaen.web.administration.operations.request_counts import shared_numbers
+from saanphaen.web.administration.operations.worker_status import Backlog
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.organization.accounts.invites.link_emails import sends_public_links
+from saanphaen.web.organization.accounts.models import PasswordRequest
+from saanphaen.workflows.core.jobs.models import QueuedJob
+from saanphaen.workflows.core.search.models import SearchChange
+from saanphaen.workflows.participation.invitations.models import InviteeContact
+from saanphaen.workflows.participation.opinions.contacts import due_times
+from saanphaen.workflows.plans.content.models import DuplicateSearch
+from saanphaen.workflows.plans.documents.editable_forms import EditableFormRenderer
+from saanphaen.workflows.plans.documents.models import BookPrinting, Printing, PublicBook
 
 
 def read_backlogs(session: Session, now: dt.datetime, settings: Settings) -> dict[str, Backlog]:

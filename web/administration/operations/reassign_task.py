@@ -10,26 +10,26 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from engine import Instance
-from web.administration.operations.views import blueprint
-from web.core.composition import Reading, composition, directory, reading
-from web.core.forms.page_forms import POSITIONS
-from web.core.forms.people_picker import People, Positions, anybody
-from web.core.forms.repair_fields import reason_problem
-from web.core.inputs import Code, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.core.record_forms import Form, LongText, Search
-from web.organization.accounts.unattended_tasks import UnattendedTask, unattended_in
-from web.processes.repairs.page import instance_title
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.organization.assignees import UNIT_VARIABLE
-from workflows.organization.geography import NATION, cluster_of
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.plans.signing.decision_steps import ReservedDecisionSteps
-from workflows.processes.deploy_rules.required_steps import legally_protected_steps
-from workflows.processes.repairs.task_reassignment import give_task
+from saanphaen.engine import Instance
+from saanphaen.web.administration.operations.views import blueprint
+from saanphaen.web.core.composition import Reading, composition, directory, reading
+from saanphaen.web.core.forms.page_forms import POSITIONS
+from saanphaen.web.core.forms.people_picker import People, Positions, anybody
+from saanphaen.web.core.forms.repair_fields import reason_problem
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.core.record_forms import Form, LongText, Search
+from saanphaen.web.organization.accounts.unattended_tasks import UnattendedTask, unattended_in
+from saanphaen.web.processes.repairs.page import instance_title
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.organization.assignees import UNIT_VARIABLE
+from saanphaen.workflows.organization.geography import NATION, cluster_of
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.plans.signing.decision_steps import ReservedDecisionSteps
+from saanphaen.workflows.processes.deploy_rules.required_steps import legally_protected_steps
+from saanphaen.workflows.processes.repairs.task_reassignment import give_task
 
 
 @dataclass(frozen=True, slots=True)

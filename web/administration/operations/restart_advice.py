@@ -9,8 +9,8 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from web.core.config.service_files import installation_command
-from web.core.config.settings import Settings
+from saanphaen.web.core.config.service_files import installation_command
+from saanphaen.web.core.config.settings import Settings
 
 _START_WORKER: Final = _l(
     "On the server, “systemctl start saanphaen-worker@1” starts one; without systemd,"

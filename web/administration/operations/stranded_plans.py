@@ -13,23 +13,23 @@ from typing import TYPE_CHECKING, Final
 from flask import url_for
 from flask_babel import gettext as _
 
-from web.core.composition import Reading, composition, directory
-from web.core.display.acting_orders import no_signer_message
-from web.core.text.translated_names import translated
-from web.organization.accounts.unattended_tasks import UnattendedTask, find_unattended_tasks
-from web.processes.repairs.page import instance_title
-from web.processes.repairs.values import InstanceValues
-from workflows.notifications.new_tasks.unsignable import excludes_all_candidates, find_unsignable_tasks
-from workflows.organization.directory.vacancies import filter_existing_positions
-from workflows.organization.positions.capacities import filter_filled_positions
-from workflows.organization.roles import split_group
-from workflows.plans.tracking.waiting_for import PendingStep, WaitKind, find_pending_steps
-from workflows.processes.repairs.task_reassignment import missing_assignment_variables
+from saanphaen.web.core.composition import Reading, composition, directory
+from saanphaen.web.core.display.acting_orders import no_signer_message
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.organization.accounts.unattended_tasks import UnattendedTask, find_unattended_tasks
+from saanphaen.web.processes.repairs.page import instance_title
+from saanphaen.web.processes.repairs.values import InstanceValues
+from saanphaen.workflows.notifications.new_tasks.unsignable import excludes_all_candidates, find_unsignable_tasks
+from saanphaen.workflows.organization.directory.vacancies import filter_existing_positions
+from saanphaen.workflows.organization.positions.capacities import filter_filled_positions
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.plans.tracking.waiting_for import PendingStep, WaitKind, find_pending_steps
+from saanphaen.workflows.processes.repairs.task_reassignment import missing_assignment_variables
 
 if TYPE_CHECKING:
     import datetime as dt
 
-    from engine import Task
+    from saanphaen.engine import Task
 
 MAX_SHOWN: Final = 50
 

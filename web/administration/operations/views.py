@@ -16,7 +16,7 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import (
+from saanphaen.engine import (
     DecidedByOthers,
     Incident,
     IncidentState,
@@ -32,32 +32,32 @@ from engine import (
     TaskFilter,
     UnitOfWork,
 )
-from web.core.composition import Reading, directory, reading, transact
-from web.core.display.diagrams import find_instance_position, steps_of
-from web.core.display.incident_links import rescue_url
-from web.core.display.instance_labels import element_names, stuck_elements
-from web.core.error_pages.user_messages import user_message
-from web.core.forms.repair_fields import MAX_NAME_LENGTH, TypedRepair
-from web.core.inputs import Action, Code, Parameter, Query
-from web.core.pagination import int_cursor
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.approvals import request_repair_approval
-from web.core.permissions.route_guards import requires_role
-from web.core.record_forms.versions import digest
-from web.core.task_forms.process_variables import KIND_NAMES, describe_variables, feel_text
-from web.processes.repairs.values import InstanceValues
-from web.processes.tasks.assignees import MAX_NAMED, join_with_remaining_count
-from web.processes.text.expressions.instance_data import instance_data
-from web.processes.text.repairs import describe_repair_obstacle
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.organization.safeguards.two_person_rule import actions_needing_approval
-from workflows.plans.access.masked_variables import masked_variables
-from workflows.processes.repairs import needs_second_approver
-from workflows.processes.repairs.task_reassignment import offer_unassignable_tasks
+from saanphaen.web.core.composition import Reading, directory, reading, transact
+from saanphaen.web.core.display.diagrams import find_instance_position, steps_of
+from saanphaen.web.core.display.incident_links import rescue_url
+from saanphaen.web.core.display.instance_labels import element_names, stuck_elements
+from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.forms.repair_fields import MAX_NAME_LENGTH, TypedRepair
+from saanphaen.web.core.inputs import Action, Code, Parameter, Query
+from saanphaen.web.core.pagination import int_cursor
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.approvals import request_repair_approval
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.core.record_forms.versions import digest
+from saanphaen.web.core.task_forms.process_variables import KIND_NAMES, describe_variables, feel_text
+from saanphaen.web.processes.repairs.values import InstanceValues
+from saanphaen.web.processes.tasks.assignees import MAX_NAMED, join_with_remaining_count
+from saanphaen.web.processes.text.expressions.instance_data import instance_data
+from saanphaen.web.processes.text.repairs import describe_repair_obstacle
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.organization.safeguards.two_person_rule import actions_needing_approval
+from saanphaen.workflows.plans.access.masked_variables import masked_variables
+from saanphaen.workflows.processes.repairs import needs_second_approver
+from saanphaen.workflows.processes.repairs.task_reassignment import offer_unassignable_tasks
 
 if TYPE_CHECKING:
-    from web.administration.operations.incidents import IncidentRow
+    from saanphaen.web.administration.operations.incidents import IncidentRow
 
 _LOOKUP_LIMIT: Final = 50
 blueprint = Blueprint("operations", __name__)
@@ -86,7 +86,7 @@ class ValuesChanged(Exception):
 @describe_route(_l("List incidents"), expect.ADMINS)
 def index() -> str:
     """List the open incidents, and show the state of the workers."""
-    from web.administration.operations.incidents import load_incidents_page
+    from saanphaen.web.administration.operations.incidents import load_incidents_page
 
     with reading() as read:
         page = load_incidents_page(read, after=int_cursor("after", strict=True))
@@ -165,7 +165,7 @@ def repair(incident_id: int) -> str | tuple[str, int] | Response:
 
 def _retry(incident_id: int) -> Response:
     """Retry an incident's job, and show the user the next steps or the remaining problem."""
-    from web.administration.operations.incidents import incident_rows
+    from saanphaen.web.administration.operations.incidents import incident_rows
 
     try:
         incident = transact(lambda uow: uow.incidents.retry(incident_id))
@@ -276,7 +276,7 @@ def _resumption_message(read: Reading, incident: Incident) -> str:
 
 
 def _render(read: Reading, incident_id: int, form: TypedRepair, *, seen: str | None = None) -> str:
-    from web.administration.operations.incidents import incident_rows
+    from saanphaen.web.administration.operations.incidents import incident_rows
 
     incident = read.incidents.get(incident_id)
     (row,) = incident_rows(read, [incident])

@@ -12,11 +12,11 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import delete, or_
 
-from engine import EngineError
-from web.administration.operations.models import WorkerSign
+from saanphaen.engine import EngineError
+from saanphaen.web.administration.operations.models import WorkerSign
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 HEARTBEAT_INTERVAL: Final = dt.timedelta(seconds=10)
 LATE_AFTER: Final = dt.timedelta(seconds=35)  # Pages poll every 15 seconds, so a warning shows within a minute.

@@ -16,8 +16,8 @@ from flask import current_app
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from web.administration.operations.models import WorkerSign
-from web.administration.operations.worker import LATE_AFTER
+from saanphaen.web.administration.operations.models import WorkerSign
+from saanphaen.web.administration.operations.worker import LATE_AFTER
 
 _MAX_WORKERS: Final = 20
 _EXTENSION: Final = "saanphaen.watch"

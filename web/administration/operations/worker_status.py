@@ -10,10 +10,10 @@ from typing import Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from web.administration.operations.worker_monitor import MonitoredWorker, monitored_workers
-from web.core.composition import Reading
-from workflows.deadlines.due_dates.models import HAS_NEXT_ESCALATION, TaskDeadline
-from workflows.notifications.delivery.log import count_abandoned_deliveries, count_overdue_deliveries
+from saanphaen.web.administration.operations.worker_monitor import MonitoredWorker, monitored_workers
+from saanphaen.web.core.composition import Reading
+from saanphaen.workflows.deadlines.due_dates.models import HAS_NEXT_ESCALATION, TaskDeadline
+from saanphaen.workflows.notifications.delivery.log import count_abandoned_deliveries, count_overdue_deliveries
 
 _DEADLINE_COLUMNS: Final = TaskDeadline.__table__.c
 

@@ -12,26 +12,26 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import ColumnElement, Table, UniqueConstraint, delete, func, or_, select, update
 from sqlalchemy.orm import Session
 
-from engine import TaskFilter, distinct_replacement
-from web.administration.privacy import person_rows as rows
-from web.administration.privacy.change_requests import erase_from_requests
-from web.administration.privacy.index_cleanup import compact_sqlite_indexes
-from web.administration.privacy.inventory import BY_TABLE, PERSONAL
-from web.administration.privacy.models import PrivacyAction
-from web.administration.privacy.person import DataSubject, PersonUnknown
-from web.administration.privacy.table_descriptions import ColumnKind, TableDescription, Treatment
-from workflows.core.errors import N_, REASON_FIELDS, DomainError
-from workflows.core.files.erasure import erase_files
-from workflows.core.search.indexing import remove_name_from_index
-from workflows.organization.name_order import name_order
-from workflows.organization.positions.capacities import capacities_of
-from workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX
-from workflows.organization.staffing.undo_record import erase_records
-from workflows.plans.content.storage.change_log import count_entries_showing, note_erasure
-from workflows.plans.documents.public_book_recall import recall_public_books
+from saanphaen.engine import TaskFilter, distinct_replacement
+from saanphaen.web.administration.privacy import person_rows as rows
+from saanphaen.web.administration.privacy.change_requests import erase_from_requests
+from saanphaen.web.administration.privacy.index_cleanup import compact_sqlite_indexes
+from saanphaen.web.administration.privacy.inventory import BY_TABLE, PERSONAL
+from saanphaen.web.administration.privacy.models import PrivacyAction
+from saanphaen.web.administration.privacy.person import DataSubject, PersonUnknown
+from saanphaen.web.administration.privacy.table_descriptions import ColumnKind, TableDescription, Treatment
+from saanphaen.workflows.core.errors import N_, REASON_FIELDS, DomainError
+from saanphaen.workflows.core.files.erasure import erase_files
+from saanphaen.workflows.core.search.indexing import remove_name_from_index
+from saanphaen.workflows.organization.name_order import name_order
+from saanphaen.workflows.organization.positions.capacities import capacities_of
+from saanphaen.workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX
+from saanphaen.workflows.organization.staffing.undo_record import erase_records
+from saanphaen.workflows.plans.content.storage.change_log import count_entries_showing, note_erasure
+from saanphaen.workflows.plans.documents.public_book_recall import recall_public_books
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 Progress = Callable[[int, int], None]
 _MAX_COUNTED_TASKS: Final = 20

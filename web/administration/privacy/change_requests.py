@@ -7,13 +7,13 @@ from typing import Final
 
 from sqlalchemy import or_, select
 
-from engine import UnitOfWork
-from web.administration.privacy.person import DataSubject
-from workflows.organization.approvals.changes import expire
-from workflows.organization.approvals.differences import read_differences
-from workflows.organization.approvals.models import ChangeRequest
-from workflows.organization.models import Person
-from workflows.organization.safeguards.two_person_rule import HEAD_ACTIONS
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.administration.privacy.person import DataSubject
+from saanphaen.workflows.organization.approvals.changes import expire
+from saanphaen.workflows.organization.approvals.differences import read_differences
+from saanphaen.workflows.organization.approvals.models import ChangeRequest
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.organization.safeguards.two_person_rule import HEAD_ACTIONS
 
 _ADDRESS: Final = re.compile(r"(?<!\\)[\w.+%'-]+@[\w-]+(?:\.[\w-]+)+")  # never starts inside a JSON escape
 

@@ -10,9 +10,9 @@ from typing import Final
 from sqlalchemy import or_
 from sqlalchemy.orm import Session
 
-from web.administration.privacy import person_rows
-from web.administration.privacy.person import DataSubject
-from web.administration.privacy.table_descriptions import ColumnKind, TableDescription
+from saanphaen.web.administration.privacy import person_rows
+from saanphaen.web.administration.privacy.person import DataSubject
+from saanphaen.web.administration.privacy.table_descriptions import ColumnKind, TableDescription
 
 EXPORT_FORMAT: Final = "saanphaen-person/1"
 _TABLES_WITH_OWN_DATA: Final = frozenset({"web_task_draft", "note_notification", "bpm_history"})
@@ -41,7 +41,7 @@ def export(
             export, which would otherwise show what others wrote in plans that the person may not see.
         progress: Receives the number of tables exported and their total.
     """
-    from web.administration.privacy.inventory import PERSONAL
+    from saanphaen.web.administration.privacy.inventory import PERSONAL
 
     header = {"form": EXPORT_FORMAT, "made_at": now.isoformat(), "person": subject.id, "name": subject.name}
     # Cut off the header's closing brace, so that the tables can follow in the same object.
@@ -59,7 +59,7 @@ def export(
 
 def counts(session: Session, subject: DataSubject) -> dict[str, int]:
     """Count a person's own rows, table by table; tables without any are left out."""
-    from web.administration.privacy.inventory import PERSONAL
+    from saanphaen.web.administration.privacy.inventory import PERSONAL
 
     row_counts = person_rows.counts(
         session, ((description, person_rows.belongs_to(description, subject)) for description in PERSONAL)

@@ -8,11 +8,11 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from web.administration.privacy.person import DataSubject
-from web.core.composition import Reading
-from web.core.inputs import Code, Flag
-from web.core.record_forms import Form, LongText, Text
-from workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.web.administration.privacy.person import DataSubject
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.inputs import Code, Flag
+from saanphaen.web.core.record_forms import Form, LongText, Text
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 
 MAX_NAMES_LENGTH: Final = 2_000
 

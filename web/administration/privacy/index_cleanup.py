@@ -15,10 +15,10 @@ import structlog
 from sqlalchemy import Connection, Engine, column, func, insert, select, table, text
 from sqlalchemy.exc import DBAPIError
 
-from engine import ConcurrentUpdate, DatabaseUnavailable, ProcessEngine
-from workflows.core.search.models import FTS_TABLE, INDEXED_CATEGORIES, SearchEntry
+from saanphaen.engine import ConcurrentUpdate, DatabaseUnavailable, ProcessEngine
+from saanphaen.workflows.core.search.models import FTS_TABLE, INDEXED_CATEGORIES, SearchEntry
 
-log = structlog.get_logger("web.privacy")
+log = structlog.get_logger(__name__)
 _PAGES_PER_STEP: Final = 500
 _FTS_TABLES: Final = text(
     "SELECT name FROM sqlite_master WHERE name IN ('org_words_index', 'bpm_subject_words', 'search_words')"

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.administration.privacy.inventory import INVENTORY
-from web.administration.privacy.inventory.terms import SAFETY
-from web.administration.privacy.table_descriptions import ColumnKind, Treatment
-from web.core.http.address_log import RETENTION_DAYS
+from saanphaen.web.administration.privacy.inventory import INVENTORY
+from saanphaen.web.administration.privacy.inventory.terms import SAFETY
+from saanphaen.web.administration.privacy.table_descriptions import ColumnKind, Treatment
+from saanphaen.web.core.http.address_log import RETENTION_DAYS
 
 _ADDRESS_LOG: Final = (
     "the files in `address-log/`, if SAANPHAEN_ADDRESS_LOG is `staff` or `everybody`",

@@ -7,7 +7,7 @@ import datetime as dt
 from sqlalchemy import BigInteger, Index, Integer, String, Text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base, UtcDateTime
+from saanphaen.engine import Base, UtcDateTime
 
 BIG = BigInteger().with_variant(Integer(), "sqlite")
 

@@ -10,9 +10,9 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.errors import DomainError
-from workflows.organization.models import Person
-from workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX, corrections_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX, corrections_of
 
 _TITLES: Final = re.compile(
     r"^(?:นางสาว|นาย|นาง|น\.ส\.|ดร\.|ผศ\.|รศ\.|ศ\.|ว่าที่ร้อยตรี|ว่าที่ ร\.ต\.|ร้อยตรี|ร้อยโท|ร้อยเอก"

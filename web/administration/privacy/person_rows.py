@@ -10,9 +10,9 @@ from typing import Any, Final
 from sqlalchemy import ColumnElement, Row, Table, Text, cast, func, literal, or_, select
 from sqlalchemy.orm import Session
 
-from web.administration.privacy.person import DataSubject
-from web.administration.privacy.table_descriptions import ColumnKind, TableDescription
-from web.administration.privacy.tables import table
+from saanphaen.web.administration.privacy.person import DataSubject
+from saanphaen.web.administration.privacy.table_descriptions import ColumnKind, TableDescription
+from saanphaen.web.administration.privacy.tables import table
 
 FREE_TEXT_KINDS: Final = (ColumnKind.NAME, ColumnKind.TEXT, ColumnKind.DATA)
 """The kinds of column that can contain a person's name."""

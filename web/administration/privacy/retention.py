@@ -10,27 +10,27 @@ from typing import Final
 from sqlalchemy import ColumnElement, and_, delete, func, select, tuple_
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, ProcessEngine, SystemClock
-from web.administration.operations.deletion_guard import ensure_may_delete
-from web.administration.operations.errors import DeletionPaused
-from web.administration.privacy.index_cleanup import clean_after_purge
-from web.administration.privacy.models import PrivacyAction
-from web.administration.privacy.tables import table
-from web.administration.privacy.unused_files import count_expired_files, purge_erased_files, purge_files
-from web.core.config.settings import Settings
-from web.core.http import post_redirect_get
-from web.core.http.address_log import expired_address_logs
-from workflows.core.files.erasure import erase_files
-from workflows.core.files.store import DirectoryStore
-from workflows.imports.store import IMPORT_RETENTION
-from workflows.participation.committees.agenda import PACK_RETENTION
-from workflows.participation.invitations.contacts import expired_contacts, expired_walk_ins
-from workflows.participation.opinions.contacts import expired_opinion_contacts
-from workflows.participation.partnerships.offers import expired_offers
-from workflows.participation.stakeholders.queries import has_unused_contact
-from workflows.participation.surveys.replies import TEXT_RETENTION
-from workflows.plans.content.storage.images import UPLOAD_RETENTION
-from workflows.plans.documents.book_jobs import DRAFT_BOOK_RETENTION
+from saanphaen.engine import SYSTEM, ProcessEngine, SystemClock
+from saanphaen.web.administration.operations.deletion_guard import ensure_may_delete
+from saanphaen.web.administration.operations.errors import DeletionPaused
+from saanphaen.web.administration.privacy.index_cleanup import clean_after_purge
+from saanphaen.web.administration.privacy.models import PrivacyAction
+from saanphaen.web.administration.privacy.tables import table
+from saanphaen.web.administration.privacy.unused_files import count_expired_files, purge_erased_files, purge_files
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.http import post_redirect_get
+from saanphaen.web.core.http.address_log import expired_address_logs
+from saanphaen.workflows.core.files.erasure import erase_files
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.imports.store import IMPORT_RETENTION
+from saanphaen.workflows.participation.committees.agenda import PACK_RETENTION
+from saanphaen.workflows.participation.invitations.contacts import expired_contacts, expired_walk_ins
+from saanphaen.workflows.participation.opinions.contacts import expired_opinion_contacts
+from saanphaen.workflows.participation.partnerships.offers import expired_offers
+from saanphaen.workflows.participation.stakeholders.queries import has_unused_contact
+from saanphaen.workflows.participation.surveys.replies import TEXT_RETENTION
+from saanphaen.workflows.plans.content.storage.images import UPLOAD_RETENTION
+from saanphaen.workflows.plans.documents.book_jobs import DRAFT_BOOK_RETENTION
 
 _ROWS_PER_BATCH: Final = 1_000
 _ADDRESS_LOGS: Final = "address_log_files"

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import TypeAlias
 
-from engine import UnitOfWork
+from saanphaen.engine import UnitOfWork
 
 KeptRowIds: TypeAlias = Callable[[UnitOfWork, str], Collection[int]]
 """Takes a person's ID, and returns the IDs of their rows that anonymisation must not delete."""

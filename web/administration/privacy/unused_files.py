@@ -11,16 +11,16 @@ from typing import Final
 from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, ProcessEngine, SystemClock, UnitOfWork
-from web.administration.backups.data_folder import DatabaseIdentity, DataFolder, read_identity
-from workflows.budget.monitoring.visits.queries import unused_by_visits
-from workflows.core.files.models import UnusedFile
-from workflows.core.files.store import DirectoryStore
-from workflows.deadlines.conversation.queries import unused_by_notes
-from workflows.participation.partnerships.queries import unused_by_partnerships
-from workflows.plans.content.publication.queries import unused_as_copies
-from workflows.plans.content.storage.image_uses import unused_images
-from workflows.plans.editions.files import unreferenced_hashes
+from saanphaen.engine import SYSTEM, ProcessEngine, SystemClock, UnitOfWork
+from saanphaen.web.administration.backups.data_folder import DatabaseIdentity, DataFolder, read_identity
+from saanphaen.workflows.budget.monitoring.visits.queries import unused_by_visits
+from saanphaen.workflows.core.files.models import UnusedFile
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.deadlines.conversation.queries import unused_by_notes
+from saanphaen.workflows.participation.partnerships.queries import unused_by_partnerships
+from saanphaen.workflows.plans.content.publication.queries import unused_as_copies
+from saanphaen.workflows.plans.content.storage.image_uses import unused_images
+from saanphaen.workflows.plans.editions.files import unreferenced_hashes
 
 GRACE: Final = dt.timedelta(days=14)
 """How long a file stays after it was first found unused, so that a wrong restore can still be taken back."""

@@ -11,23 +11,23 @@ from flask_login import current_user
 from sqlalchemy import select
 from werkzeug.wrappers import Response as AnyResponse
 
-from web.administration.privacy.exports import counts, export
-from web.administration.privacy.forms import AnonymisationForm, ExportForm
-from web.administration.privacy.index_cleanup import clean_after_erasure
-from web.administration.privacy.labels import RETENTION_LABELS, TABLE_LABELS
-from web.administration.privacy.person import DataSubject, find_subject
-from web.core.composition import Reading, composition, directory, reading, transact
-from web.core.forms.confirm_effects import sent_again
-from web.core.forms.people_picker import whole_register
-from web.core.http.downloads import download
-from web.core.inputs import Action, SearchText
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import requires_role, signed_in
-from web.core.task_forms import Hits, Option
-from web.core.text.formatting import long_date
-from workflows.organization.models import HAS_LEFT, Person
-from workflows.organization.roles import ADMINISTRATOR
+from saanphaen.web.administration.privacy.exports import counts, export
+from saanphaen.web.administration.privacy.forms import AnonymisationForm, ExportForm
+from saanphaen.web.administration.privacy.index_cleanup import clean_after_erasure
+from saanphaen.web.administration.privacy.labels import RETENTION_LABELS, TABLE_LABELS
+from saanphaen.web.administration.privacy.person import DataSubject, find_subject
+from saanphaen.web.core.composition import Reading, composition, directory, reading, transact
+from saanphaen.web.core.forms.confirm_effects import sent_again
+from saanphaen.web.core.forms.people_picker import whole_register
+from saanphaen.web.core.http.downloads import download
+from saanphaen.web.core.inputs import Action, SearchText
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import requires_role, signed_in
+from saanphaen.web.core.task_forms import Hits, Option
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.workflows.organization.models import HAS_LEFT, Person
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
 
 MAX_RESULTS: Final = 50
 blueprint = Blueprint("privacy", __name__)
@@ -62,7 +62,7 @@ def mine() -> str:
 @describe_route(_l("Export your personal data"), expect.ANY_USER, heading="account")
 def my_file() -> Response:
     """Download all data that is stored about the current user."""
-    from web.administration.privacy.anonymisation import record_privacy_action
+    from saanphaen.web.administration.privacy.anonymisation import record_privacy_action
 
     def record_and_export(uow: Reading) -> str:
         subject = find_subject(uow.session, current_user.person_id)
@@ -128,7 +128,7 @@ def person(person_id: str) -> str:
 @describe_route(_l("Export a person's data"), expect.RECORD_ADMINS)
 def file(person_id: str) -> Response | tuple[str, int]:
     """Download all data that is stored about a person. A reason is required and logged."""
-    from web.administration.privacy.anonymisation import record_privacy_action
+    from saanphaen.web.administration.privacy.anonymisation import record_privacy_action
 
     form = ExportForm(instance="export")
 
@@ -147,7 +147,7 @@ def file(person_id: str) -> Response | tuple[str, int]:
 @describe_route(_l("Anonymise a person"), expect.RECORD_ADMINS.checked)
 def take_out(person_id: str) -> AnyResponse | tuple[str, int]:
     """Anonymise a person, after asking for confirmation."""
-    from web.administration.privacy.anonymisation import anonymise, preview
+    from saanphaen.web.administration.privacy.anonymisation import anonymise, preview
 
     with reading() as read:
         form = AnonymisationForm(find_subject(read.session, person_id))
@@ -174,7 +174,7 @@ def take_out(person_id: str) -> AnyResponse | tuple[str, int]:
 def _person_page(
     person_id: str, *, export_form: ExportForm | None = None, anonymisation_form: AnonymisationForm | None = None
 ) -> str:
-    from web.administration.privacy.anonymisation import preview
+    from saanphaen.web.administration.privacy.anonymisation import preview
 
     with reading() as read:
         subject = find_subject(read.session, person_id)

@@ -7,14 +7,14 @@ from typing import Final
 
 import structlog
 
-from engine import DatabaseUnavailable, ProcessEngine
-from web.administration.operations.deletion_guard import may_delete
-from web.administration.operations.errors import DeletionPaused
-from web.administration.privacy.retention import purge_expired
-from web.core.config.settings import Settings
-from workflows.core.files.store import DirectoryStore
+from saanphaen.engine import DatabaseUnavailable, ProcessEngine
+from saanphaen.web.administration.operations.deletion_guard import may_delete
+from saanphaen.web.administration.operations.errors import DeletionPaused
+from saanphaen.web.administration.privacy.retention import purge_expired
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.workflows.core.files.store import DirectoryStore
 
-log = structlog.get_logger("web.privacy")
+log = structlog.get_logger(__name__)
 EVERY: Final = dt.timedelta(days=1)
 _ASK_EVERY: Final = dt.timedelta(minutes=1)
 

@@ -14,15 +14,15 @@ from typing import Final, TypeAlias
 from sqlalchemy import delete, insert, select
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, UnitOfWork
-from web.administration.privacy.person import ERASED_ID
-from web.administration.privacy.tables import table
-from web.administration.restores.decisions import Decisions, Row, moment, read_activity, row_values
-from web.administration.restores.report import Carried
-from web.organization.accounts.models import Account, Identity
-from workflows.organization.models import Absence, ActingOrder, Person, PositionAppointment
-from workflows.organization.positions.corrections import apply_corrections
-from workflows.organization.positions.endings import repeat_end
+from saanphaen.engine import SYSTEM, UnitOfWork
+from saanphaen.web.administration.privacy.person import ERASED_ID
+from saanphaen.web.administration.privacy.tables import table
+from saanphaen.web.administration.restores.decisions import Decisions, Row, moment, read_activity, row_values
+from saanphaen.web.administration.restores.report import Carried
+from saanphaen.web.organization.accounts.models import Account, Identity
+from saanphaen.workflows.organization.models import Absence, ActingOrder, Person, PositionAppointment
+from saanphaen.workflows.organization.positions.corrections import apply_corrections
+from saanphaen.workflows.organization.positions.endings import repeat_end
 
 REASON: Final = "ดำเนินการซ้ำหลังกู้คืนข้อมูลสำรอง"  # "Repeated after a backup was restored"
 _Term: TypeAlias = PositionAppointment | ActingOrder | Absence

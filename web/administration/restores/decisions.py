@@ -10,12 +10,12 @@ import orjson
 from sqlalchemy import ColumnElement, Connection, Select, func, inspect, or_, select
 from sqlalchemy.orm import Session
 
-from engine import UtcDateTime
-from web.administration.privacy.inventory import PERSONAL
-from web.administration.privacy.person_rows import FREE_TEXT_KINDS, contains_text
-from web.administration.privacy.table_descriptions import Treatment
-from web.administration.privacy.tables import table
-from workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX
+from saanphaen.engine import UtcDateTime
+from saanphaen.web.administration.privacy.inventory import PERSONAL
+from saanphaen.web.administration.privacy.person_rows import FREE_TEXT_KINDS, contains_text
+from saanphaen.web.administration.privacy.table_descriptions import Treatment
+from saanphaen.web.administration.privacy.tables import table
+from saanphaen.workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX
 
 Row: TypeAlias = dict[str, Any]
 """A row as JSON, so moments are texts. It lacks the columns that are newer than its database."""

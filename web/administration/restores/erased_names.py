@@ -14,12 +14,12 @@ from typing import Final
 
 from sqlalchemy import Connection
 
-from web.administration.privacy.inventory import BY_TABLE
-from web.administration.privacy.person import ERASED_ID, MIN_NAME_LENGTH
-from web.administration.privacy.person_rows import FREE_TEXT_KINDS
-from web.administration.privacy.table_descriptions import ColumnKind
-from web.administration.privacy.tables import table
-from web.administration.restores.decisions import Decisions, Row, TableReader, row_values
+from saanphaen.web.administration.privacy.inventory import BY_TABLE
+from saanphaen.web.administration.privacy.person import ERASED_ID, MIN_NAME_LENGTH
+from saanphaen.web.administration.privacy.person_rows import FREE_TEXT_KINDS
+from saanphaen.web.administration.privacy.table_descriptions import ColumnKind
+from saanphaen.web.administration.privacy.tables import table
+from saanphaen.web.administration.restores.decisions import Decisions, Row, TableReader, row_values
 
 _REFERENCE: Final = re.compile(rf"({ERASED_ID.pattern})(?: \(\d+\))?")  # [บุคคล 1A2B3C4D] or [บุคคล 1A2B3C4D] (2)
 _CHANGED_BY_ERASURE: Final = frozenset({"revision"})

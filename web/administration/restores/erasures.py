@@ -7,22 +7,22 @@ from collections import Counter, defaultdict
 
 from sqlalchemy import select
 
-from engine import UnitOfWork
-from web.administration.privacy.anonymisation import erase_subject, new_reference
-from web.administration.privacy.models import PrivacyAction
-from web.administration.privacy.person import ERASED_ID, DataSubject, find_subject
-from web.administration.privacy.tables import table
-from web.administration.restores.accounts import REASON
-from web.administration.restores.decisions import Decisions, Row, TableReader, moment, row_values
-from web.administration.restores.erased_names import find_erased_names
-from web.administration.restores.report import Carried
-from workflows.budget.monitoring.visits.models import Photo
-from workflows.organization.models import Person
-from workflows.participation.opinions.intake.public_submission import withdraw
-from workflows.participation.opinions.models import Contact
-from workflows.participation.opinions.rounds import round_of
-from workflows.plans.models import Opinion
-from workflows.plans.states import OpinionState
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.administration.privacy.anonymisation import erase_subject, new_reference
+from saanphaen.web.administration.privacy.models import PrivacyAction
+from saanphaen.web.administration.privacy.person import ERASED_ID, DataSubject, find_subject
+from saanphaen.web.administration.privacy.tables import table
+from saanphaen.web.administration.restores.accounts import REASON
+from saanphaen.web.administration.restores.decisions import Decisions, Row, TableReader, moment, row_values
+from saanphaen.web.administration.restores.erased_names import find_erased_names
+from saanphaen.web.administration.restores.report import Carried
+from saanphaen.workflows.budget.monitoring.visits.models import Photo
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.participation.opinions.intake.public_submission import withdraw
+from saanphaen.workflows.participation.opinions.models import Contact
+from saanphaen.workflows.participation.opinions.rounds import round_of
+from saanphaen.workflows.plans.models import Opinion
+from saanphaen.workflows.plans.states import OpinionState
 
 
 def missing_anonymisations(uow: UnitOfWork, later: Decisions) -> list[Row]:

@@ -7,24 +7,28 @@ from pathlib import Path
 
 from sqlalchemy import delete, select, update
 
-from engine import SYSTEM, ProcessEngine, UnitOfWork
-from web.administration.backups.data_folder import DataFolder, read_identity
-from web.administration.backups.models import Installation
-from web.administration.privacy.index_cleanup import clean_after_erasure, compact_sqlite_indexes
-from web.administration.restores.accounts import carry_accounts, carry_staff, latest_activity, people_ahead
-from web.administration.restores.decisions import read_fingerprints
-from web.administration.restores.erasures import missing_anonymisations, repeat_anonymisations, repeat_withdrawals
-from web.administration.restores.handover import Handover, Predecessor
-from web.administration.restores.report import Carried, RestoreReport
-from web.administration.restores.revocations import carry_revocations
-from web.administration.restores.suspension import suspend_access, suspended_access
-from web.administration.restores.unfinished import IS_UNFINISHED_RESTORE, unfinished_restores
-from web.organization.accounts.credentials.sessions import EndReason
-from web.organization.accounts.models import WebSession, can_sign_in_query
-from workflows.core.files.models import UnusedFile
-from workflows.core.models import Setting
-from workflows.organization.models import PositionAppointment, covers
-from workflows.organization.roles import ADMIN
+from saanphaen.engine import SYSTEM, ProcessEngine, UnitOfWork
+from saanphaen.web.administration.backups.data_folder import DataFolder, read_identity
+from saanphaen.web.administration.backups.models import Installation
+from saanphaen.web.administration.privacy.index_cleanup import clean_after_erasure, compact_sqlite_indexes
+from saanphaen.web.administration.restores.accounts import carry_accounts, carry_staff, latest_activity, people_ahead
+from saanphaen.web.administration.restores.decisions import read_fingerprints
+from saanphaen.web.administration.restores.erasures import (
+    missing_anonymisations,
+    repeat_anonymisations,
+    repeat_withdrawals,
+)
+from saanphaen.web.administration.restores.handover import Handover, Predecessor
+from saanphaen.web.administration.restores.report import Carried, RestoreReport
+from saanphaen.web.administration.restores.revocations import carry_revocations
+from saanphaen.web.administration.restores.suspension import suspend_access, suspended_access
+from saanphaen.web.administration.restores.unfinished import IS_UNFINISHED_RESTORE, unfinished_restores
+from saanphaen.web.organization.accounts.credentials.sessions import EndReason
+from saanphaen.web.organization.accounts.models import WebSession, can_sign_in_query
+from saanphaen.workflows.core.files.models import UnusedFile
+from saanphaen.workflows.core.models import Setting
+from saanphaen.workflows.organization.models import PositionAppointment, covers
+from saanphaen.workflows.organization.roles import ADMIN
 
 
 def finish_restore(engine: ProcessEngine, *, keep_sessions: dt.timedelta) -> RestoreReport:

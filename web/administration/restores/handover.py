@@ -9,11 +9,11 @@ from typing import Any, Final, Self
 import orjson
 from sqlalchemy import Connection, func, select
 
-from web.administration.backups.data_folder import DataFolder, read_identity
-from web.administration.backups.upload_folder import UploadFolder
-from web.administration.privacy.tables import table
-from web.administration.restores.decisions import Decisions, TableReader, read_decisions, read_fingerprints
-from web.administration.restores.unfinished import unfinished_restores
+from saanphaen.web.administration.backups.data_folder import DataFolder, read_identity
+from saanphaen.web.administration.backups.upload_folder import UploadFolder
+from saanphaen.web.administration.privacy.tables import table
+from saanphaen.web.administration.restores.decisions import Decisions, TableReader, read_decisions, read_fingerprints
+from saanphaen.web.administration.restores.unfinished import unfinished_restores
 
 _GROWING_TABLES: Final = (
     "bpm_history",

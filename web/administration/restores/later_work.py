@@ -10,16 +10,16 @@ from typing import Final
 from sqlalchemy import Connection
 from sqlalchemy.exc import DatabaseError, OperationalError
 
-from web.administration.backups.archive import ProgressCallback
-from web.administration.backups.data_folder import DataFolder
-from web.administration.backups.errors import BackupOutdated
-from web.administration.backups.file_ownership import copy_ownership
-from web.administration.backups.manifest import Manifest
-from web.administration.backups.sqlite import connect_to_file
-from web.administration.backups.stores import read_schema_revision
-from web.administration.restores.decisions import read_fingerprints
-from web.administration.restores.handover import Predecessor, read_predecessors
-from web.core.runtime.prebuilt import write_atomically
+from saanphaen.web.administration.backups.archive import ProgressCallback
+from saanphaen.web.administration.backups.data_folder import DataFolder
+from saanphaen.web.administration.backups.errors import BackupOutdated
+from saanphaen.web.administration.backups.file_ownership import copy_ownership
+from saanphaen.web.administration.backups.manifest import Manifest
+from saanphaen.web.administration.backups.sqlite import connect_to_file
+from saanphaen.web.administration.backups.stores import read_schema_revision
+from saanphaen.web.administration.restores.decisions import read_fingerprints
+from saanphaen.web.administration.restores.handover import Predecessor, read_predecessors
+from saanphaen.web.core.runtime.prebuilt import write_atomically
 
 _BOOKKEEPING: Final = frozenset({"web_worker", "web_clock", "unused_file"})
 """Tables that change without anybody's work."""

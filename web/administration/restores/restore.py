@@ -9,24 +9,36 @@ from typing import Final
 
 from sqlalchemy.exc import DBAPIError
 
-from engine import SystemClock, head_revision, knows_revision, open_database
-from web.administration.backups.archive import BackupReader, ProgressCallback, open_archive
-from web.administration.backups.data_folder import DataFolder
-from web.administration.backups.database_kinds import store_at
-from web.administration.backups.disk_space import refuse_if_disk_full
-from web.administration.backups.errors import BackupRefused, NewerBackup, NoBackup, StoredFilesMissing, TargetNotEmpty
-from web.administration.backups.file_store import FileStore
-from web.administration.backups.manifest import Manifest
-from web.administration.backups.postgresql import verify_postgresql_dump
-from web.administration.backups.restore_files import FileRestorer
-from web.administration.backups.sqlite import verify_sqlite_dump
-from web.administration.backups.stores import AddedSetting, RestoreTarget, Store, count_rows_by_table, verify_audit_log
-from web.administration.backups.upload_folder import UploadFolder
-from web.administration.restores.handover import Handover, Predecessor, inspect_folder, read_predecessors
-from web.administration.restores.later_work import check_move, note_move
-from web.administration.restores.unfinished import NAME_PREFIX
-from web.core.config.databases import describe_database
-from workflows.core.models import Setting
+from saanphaen.engine import SystemClock, head_revision, knows_revision, open_database
+from saanphaen.web.administration.backups.archive import BackupReader, ProgressCallback, open_archive
+from saanphaen.web.administration.backups.data_folder import DataFolder
+from saanphaen.web.administration.backups.database_kinds import store_at
+from saanphaen.web.administration.backups.disk_space import refuse_if_disk_full
+from saanphaen.web.administration.backups.errors import (
+    BackupRefused,
+    NewerBackup,
+    NoBackup,
+    StoredFilesMissing,
+    TargetNotEmpty,
+)
+from saanphaen.web.administration.backups.file_store import FileStore
+from saanphaen.web.administration.backups.manifest import Manifest
+from saanphaen.web.administration.backups.postgresql import verify_postgresql_dump
+from saanphaen.web.administration.backups.restore_files import FileRestorer
+from saanphaen.web.administration.backups.sqlite import verify_sqlite_dump
+from saanphaen.web.administration.backups.stores import (
+    AddedSetting,
+    RestoreTarget,
+    Store,
+    count_rows_by_table,
+    verify_audit_log,
+)
+from saanphaen.web.administration.backups.upload_folder import UploadFolder
+from saanphaen.web.administration.restores.handover import Handover, Predecessor, inspect_folder, read_predecessors
+from saanphaen.web.administration.restores.later_work import check_move, note_move
+from saanphaen.web.administration.restores.unfinished import NAME_PREFIX
+from saanphaen.web.core.config.databases import describe_database
+from saanphaen.workflows.core.models import Setting
 
 _DISK_FULL_MESSAGE: Final = (
     "Expected room for the database and the uploaded files, but a disk is full; the database is as it was."

@@ -7,14 +7,14 @@ from collections import Counter
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork
-from web.administration.restores.decisions import Decisions, moment, row_values
-from web.administration.restores.report import Carried
-from web.organization.accounts.models import OneTimeLink
-from workflows.administration.service_accounts.models import ServiceAccount
-from workflows.notifications.models import Address
-from workflows.participation.invitations.models import PersonalLink
-from workflows.plans.seals.models import SealCertificate
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.administration.restores.decisions import Decisions, moment, row_values
+from saanphaen.web.administration.restores.report import Carried
+from saanphaen.web.organization.accounts.models import OneTimeLink
+from saanphaen.workflows.administration.service_accounts.models import ServiceAccount
+from saanphaen.workflows.notifications.models import Address
+from saanphaen.workflows.participation.invitations.models import PersonalLink
+from saanphaen.workflows.plans.seals.models import SealCertificate
 
 
 def carry_revocations(uow: UnitOfWork, later: Decisions, *, is_complete: bool) -> Counter[Carried]:

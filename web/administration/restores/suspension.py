@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from sqlalchemy import ColumnElement, and_, func, select, update
 
-from engine import UnitOfWork
-from web.organization.accounts.models import OneTimeLink
-from workflows.administration.service_accounts.models import ServiceAccount
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.organization.accounts.models import OneTimeLink
+from saanphaen.workflows.administration.service_accounts.models import ServiceAccount
 
 
 def suspend_access(uow: UnitOfWork) -> None:

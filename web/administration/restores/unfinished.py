@@ -6,9 +6,9 @@ from typing import Final
 
 from sqlalchemy import Connection, inspect, select
 
-from engine import DatabaseUnavailable
-from web.administration.backups.data_folder import connect
-from workflows.core.models import Setting
+from saanphaen.engine import DatabaseUnavailable
+from saanphaen.web.administration.backups.data_folder import connect
+from saanphaen.workflows.core.models import Setting
 
 NAME_PREFIX: Final = "unfinished restore "
 """The start of the record's name in the table of settings, which every release has. The restore's time follows."""

@@ -6,9 +6,9 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import Reading
-from web.core.http.preferences import select_locale
-from workflows.organization.models import Unit
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.http.preferences import select_locale
+from saanphaen.workflows.organization.models import Unit
 
 FIELDS: Final = {
     "name": _l("Name of the system"),

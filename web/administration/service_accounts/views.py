@@ -14,18 +14,18 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import StateConflict
-from web.administration.service_accounts import labels
-from web.administration.service_accounts.labels import FIELDS, SCOPES, scope_label
-from web.core.composition import Reading, composition, reading, transact
-from web.core.forms.change_commands import register_change_command, register_value_kind
-from web.core.forms.date_ranges import limit_years_from_today
-from web.core.forms.page_forms import OFFICES
-from web.core.pagination import cursor_page, int_cursor
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
-from web.core.record_forms import (
+from saanphaen.engine import StateConflict
+from saanphaen.web.administration.service_accounts import labels
+from saanphaen.web.administration.service_accounts.labels import FIELDS, SCOPES, scope_label
+from saanphaen.web.core.composition import Reading, composition, reading, transact
+from saanphaen.web.core.forms.change_commands import register_change_command, register_value_kind
+from saanphaen.web.core.forms.date_ranges import limit_years_from_today
+from saanphaen.web.core.forms.page_forms import OFFICES
+from saanphaen.web.core.pagination import cursor_page, int_cursor
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
+from saanphaen.web.core.record_forms import (
     Checklist,
     Choice,
     Day,
@@ -33,21 +33,21 @@ from web.core.record_forms import (
     Search,
     Text,
 )
-from web.core.text.areas import area_name
-from workflows.administration.service_accounts import commands, queries
-from workflows.administration.service_accounts.commands import (
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.workflows.administration.service_accounts import commands, queries
+from saanphaen.workflows.administration.service_accounts.commands import (
     LIST_FIELDS,
     MAX_DAYS,
     MAX_TEXT,
     AddServiceAccount,
     split_names,
 )
-from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
-from workflows.organization.approvals.commands import InvalidChange
-from workflows.organization.geography import NATION, clusters, provinces, regions
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.organization.structure.installation_scope import served_unit_code
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.approvals.commands import InvalidChange
+from saanphaen.workflows.organization.geography import NATION, clusters, provinces, regions
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
 
 PAGE_SIZE: Final = 25
 blueprint = Blueprint("service_accounts", __name__, url_prefix="/service-accounts")

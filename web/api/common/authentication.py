@@ -10,11 +10,11 @@ import structlog
 from flask import Flask, current_app, g, request
 from itsdangerous import BadData, URLSafeSerializer
 
-from engine import NotAuthorized, UnitOfWork
-from web.api.common.limits import count_request
-from web.api.common.problems import ApiProblem
-from web.core.composition import composition, reading, transact
-from workflows.administration.service_accounts.authentication import (
+from saanphaen.engine import NotAuthorized, UnitOfWork
+from saanphaen.web.api.common.limits import count_request
+from saanphaen.web.api.common.problems import ApiProblem
+from saanphaen.web.core.composition import composition, reading, transact
+from saanphaen.workflows.administration.service_accounts.authentication import (
     TOKEN_PREFIX,
     Caller,
     find_caller,

@@ -11,9 +11,9 @@ from typing import Any, Final, NoReturn
 
 from flask import Flask, abort, current_app, request
 
-from web.api.common.problems import ApiProblem
-from web.core.composition import composition
-from web.core.http.request_limits import MAX_ORDINARY_BYTES
+from saanphaen.web.api.common.problems import ApiProblem
+from saanphaen.web.core.composition import composition
+from saanphaen.web.core.http.request_limits import MAX_ORDINARY_BYTES
 
 MAX_BODY: Final = MAX_ORDINARY_BYTES  # the server discards a longer body that comes without a session cookie
 MAX_DEPTH: Final = 64

@@ -7,10 +7,10 @@ from typing import Final
 
 from flask import Blueprint, Response, request
 
-from web.api.common.authentication import access_token, authenticate, public
-from web.api.common.problems import ApiProblem
-from web.core.composition import composition
-from workflows.administration.service_accounts.authentication import hash_service_token
+from saanphaen.web.api.common.authentication import access_token, authenticate, public
+from saanphaen.web.api.common.problems import ApiProblem
+from saanphaen.web.core.composition import composition
+from saanphaen.workflows.administration.service_accounts.authentication import hash_service_token
 
 LIFETIME: Final = dt.timedelta(hours=1)
 blueprint = Blueprint("oauth", __name__)

@@ -13,13 +13,13 @@ from flask import Flask, Response, g, request
 from sqlalchemy.exc import IntegrityError, InterfaceError, OperationalError
 from werkzeug.exceptions import HTTPException
 
-from engine import DatabaseUnavailable, DeploymentRejected, EngineError
-from web.core.composition import has_saved
-from web.core.error_pages.error_handlers import RETRY_AFTER, http_status_for_error
-from workflows.core.errors import DomainError
-from workflows.core.files.errors import ScannerUnavailable, StoreFull
+from saanphaen.engine import DatabaseUnavailable, DeploymentRejected, EngineError
+from saanphaen.web.core.composition import has_saved
+from saanphaen.web.core.error_pages.error_handlers import RETRY_AFTER, http_status_for_error
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.files.errors import ScannerUnavailable, StoreFull
 
-log = structlog.get_logger("web")
+log = structlog.get_logger(__name__)
 _MAX_DETAIL: Final = 4_000  # characters; a message may quote the input
 
 

@@ -2,6 +2,6 @@
 
 from __future__ import annotations
 
-from web.api.v1.openapi import register
+from saanphaen.web.api.v1.openapi import register
 
 __all__ = ["register"]

@@ -7,7 +7,7 @@ import sys
 
 from flask import Flask
 
-from web.api.v1.openapi import register
+from saanphaen.web.api.v1.openapi import register
 
 if __name__ == "__main__":
     sys.stdout.write(json.dumps(register(Flask(__name__)), indent=2) + "\n")

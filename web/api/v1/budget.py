@@ -12,8 +12,8 @@ from marshmallow import validate
 from marshmallow.fields import Boolean, Date, Integer
 from sqlalchemy import select
 
-from web.api.common.authentication import caller
-from web.api.v1.fields import (
+from saanphaen.web.api.common.authentication import caller
+from saanphaen.web.api.v1.fields import (
     Id,
     Json,
     Paging,
@@ -27,24 +27,24 @@ from web.api.v1.fields import (
     page_schema,
     text,
 )
-from web.api.v1.routing import operation
-from web.core.composition import reading
-from workflows.administration.exchange.queries import budget_access
-from workflows.budget.ledger import models
-from workflows.budget.ledger.balances import BudgetPosition, load_year_position, sum_positions
-from workflows.budget.ledger.breakdown import budget_breakdown, project_breakdown
-from workflows.budget.ledger.contracts.values import Contract
-from workflows.budget.ledger.permissions import readable_year
-from workflows.budget.ledger.spans import load_spans
-from workflows.budget.ledger.states import ProjectState
-from workflows.budget.monitoring.national.figures import latest_report
-from workflows.budget.monitoring.overview import money_from_ledger, money_from_national_report
-from workflows.budget.monitoring.project_status import ProjectStatus, determine_project_status
-from workflows.budget.monitoring.reports.queries import spending_dates
-from workflows.budget.monitoring.reports.states import Milestone
-from workflows.budget.monitoring.reports.status import accepts_reports, reported_statuses
-from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import to_buddhist_year, to_common_year
+from saanphaen.web.api.v1.routing import operation
+from saanphaen.web.core.composition import reading
+from saanphaen.workflows.administration.exchange.queries import budget_access
+from saanphaen.workflows.budget.ledger import models
+from saanphaen.workflows.budget.ledger.balances import BudgetPosition, load_year_position, sum_positions
+from saanphaen.workflows.budget.ledger.breakdown import budget_breakdown, project_breakdown
+from saanphaen.workflows.budget.ledger.contracts.values import Contract
+from saanphaen.workflows.budget.ledger.permissions import readable_year
+from saanphaen.workflows.budget.ledger.spans import load_spans
+from saanphaen.workflows.budget.ledger.states import ProjectState
+from saanphaen.workflows.budget.monitoring.national.figures import latest_report
+from saanphaen.workflows.budget.monitoring.overview import money_from_ledger, money_from_national_report
+from saanphaen.workflows.budget.monitoring.project_status import ProjectStatus, determine_project_status
+from saanphaen.workflows.budget.monitoring.reports.queries import spending_dates
+from saanphaen.workflows.budget.monitoring.reports.states import Milestone
+from saanphaen.workflows.budget.monitoring.reports.status import accepts_reports, reported_statuses
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year, to_common_year
 
 
 class Amounts(Schema):

@@ -5,8 +5,8 @@ from __future__ import annotations
 from marshmallow.fields import Boolean, Date, Dict, Integer, String
 from sqlalchemy import select
 
-from web.api.common.authentication import caller
-from web.api.v1.fields import (
+from saanphaen.web.api.common.authentication import caller
+from saanphaen.web.api.v1.fields import (
     Id,
     Json,
     Moment,
@@ -24,12 +24,12 @@ from web.api.v1.fields import (
     page_schema,
     text,
 )
-from web.api.v1.routing import operation
-from web.core.composition import reading
-from workflows.administration.exchange.queries import get_readable_measure, readable_measures_condition
-from workflows.data import models
-from workflows.data.periods import PeriodKind
-from workflows.data.states import AreaLevel, Direction, Status
+from saanphaen.web.api.v1.routing import operation
+from saanphaen.web.core.composition import reading
+from saanphaen.workflows.administration.exchange.queries import get_readable_measure, readable_measures_condition
+from saanphaen.workflows.data import models
+from saanphaen.workflows.data.periods import PeriodKind
+from saanphaen.workflows.data.states import AreaLevel, Direction, Status
 
 
 class Measure(Schema):

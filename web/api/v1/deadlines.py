@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from marshmallow.fields import Boolean, Integer
 
-from web.api.common.authentication import caller
-from web.api.v1.fields import (
+from saanphaen.web.api.common.authentication import caller
+from saanphaen.web.api.v1.fields import (
     Id,
     Json,
     Moment,
@@ -19,12 +19,12 @@ from web.api.v1.fields import (
     page_schema,
     text,
 )
-from web.api.v1.routing import operation
-from web.core.composition import reading
-from web.deadlines.overview.filters import unit_holidays_lookup
-from workflows.administration.exchange.queries import masked_deadline, readable_deadline_units
-from workflows.deadlines.overview.board import Lateness
-from workflows.deadlines.overview.worklist import WorklistFilter, worklist
+from saanphaen.web.api.v1.routing import operation
+from saanphaen.web.core.composition import reading
+from saanphaen.web.deadlines.overview.filters import unit_holidays_lookup
+from saanphaen.workflows.administration.exchange.queries import masked_deadline, readable_deadline_units
+from saanphaen.workflows.deadlines.overview.board import Lateness
+from saanphaen.workflows.deadlines.overview.worklist import WorklistFilter, worklist
 
 
 class Deadline(Schema):

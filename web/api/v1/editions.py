@@ -11,9 +11,9 @@ from typing import Final
 from flask import request
 from marshmallow.fields import Boolean, Integer, String
 
-from web.api.common.authentication import caller, transact_as_caller
-from web.api.common.problems import ApiProblem
-from web.api.v1.fields import (
+from saanphaen.web.api.common.authentication import caller, transact_as_caller
+from saanphaen.web.api.common.problems import ApiProblem
+from saanphaen.web.api.v1.fields import (
     Id,
     Json,
     Moment,
@@ -30,24 +30,28 @@ from web.api.v1.fields import (
     page_schema,
     text,
 )
-from web.api.v1.routing import operation
-from web.core.composition import reading
-from web.plans.attachments.integrity_alerts import report_broken_seal
-from workflows.administration.exchange.queries import get_readable_plan, readable_sealed_editions, searchable_editions
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.plans import models
-from workflows.plans.access.read_log import FileAccessMethod, record_file_read
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.objects import kinds
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Baseline as StoredBaseline
-from workflows.plans.content.objects.values import Part, YearValue
-from workflows.plans.content.projects.budget_totals import omitted_amounts_in_file
-from workflows.plans.content.projects.project_search import ProjectFilter, ProjectSearch
-from workflows.plans.content.storage.sealing import read_content_bytes
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.states import EditionState
+from saanphaen.web.api.v1.routing import operation
+from saanphaen.web.core.composition import reading
+from saanphaen.web.plans.attachments.integrity_alerts import report_broken_seal
+from saanphaen.workflows.administration.exchange.queries import (
+    get_readable_plan,
+    readable_sealed_editions,
+    searchable_editions,
+)
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.plans import models
+from saanphaen.workflows.plans.access.read_log import FileAccessMethod, record_file_read
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.objects import kinds
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Baseline as StoredBaseline
+from saanphaen.workflows.plans.content.objects.values import Part, YearValue
+from saanphaen.workflows.plans.content.projects.budget_totals import omitted_amounts_in_file
+from saanphaen.workflows.plans.content.projects.project_search import ProjectFilter, ProjectSearch
+from saanphaen.workflows.plans.content.storage.sealing import read_content_bytes
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.states import EditionState
 
 _EDITION: Final = "GET /plans/<id:plan_id>/editions/<id:number>"
 _UNREAD: Final = "How many amounts are text instead of numbers, and so are missing from the total."

@@ -12,7 +12,7 @@ import marshmallow
 from marshmallow import fields, validate
 from typing_extensions import override
 
-from web.core.pagination import cursor_page
+from saanphaen.web.core.pagination import cursor_page
 
 ID: Final = "[1-9][0-9]{0,17}"
 Json = dict[str, Any]

@@ -10,11 +10,11 @@ from marshmallow.fields import Integer
 from typing_extensions import override
 from werkzeug.routing import BaseConverter
 
-from web.api.common.authentication import public
-from web.api.v1 import budget, data, deadlines, editions, plans, submissions  # noqa: F401 (they add their routes)
-from web.api.v1.fields import ID, Json, Schema, field, text
-from web.api.v1.routing import blueprint
-from web.core.http.assets import manifest
+from saanphaen.web.api.common.authentication import public
+from saanphaen.web.api.v1 import budget, data, deadlines, editions, plans, submissions  # noqa: F401 (they add their routes)
+from saanphaen.web.api.v1.fields import ID, Json, Schema, field, text
+from saanphaen.web.api.v1.routing import blueprint
+from saanphaen.web.core.http.assets import manifest
 
 _POLICY: Final = "default-src 'none'; style-src 'self'; font-src 'self'; img-src 'self' data:; frame-ancestors 'none'"
 _ABOUT: Final = (

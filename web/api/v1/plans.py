@@ -10,8 +10,8 @@ from collections.abc import Sequence
 from marshmallow.fields import Date, Integer, String
 from sqlalchemy.orm import Session
 
-from web.api.common.authentication import caller
-from web.api.v1.fields import (
+from saanphaen.web.api.common.authentication import caller
+from saanphaen.web.api.v1.fields import (
     Id,
     Json,
     Moment,
@@ -26,15 +26,15 @@ from web.api.v1.fields import (
     page_schema,
     text,
 )
-from web.api.v1.routing import operation
-from web.core.composition import directory, reading
-from workflows.administration.exchange.queries import get_readable_plan, readable_plans_query
-from workflows.core.fiscal_years import to_common_year
-from workflows.plans.models import Cycle, Document
-from workflows.plans.queries.path import StageState
-from workflows.plans.queries.plan import plan_page
-from workflows.plans.states import CycleKind, DocumentState, PlanLevel
-from workflows.plans.tracking.plan_status import plan_statuses
+from saanphaen.web.api.v1.routing import operation
+from saanphaen.web.core.composition import directory, reading
+from saanphaen.workflows.administration.exchange.queries import get_readable_plan, readable_plans_query
+from saanphaen.workflows.core.fiscal_years import to_common_year
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.queries.path import StageState
+from saanphaen.workflows.plans.queries.plan import plan_page
+from saanphaen.workflows.plans.states import CycleKind, DocumentState, PlanLevel
+from saanphaen.workflows.plans.tracking.plan_status import plan_statuses
 
 
 class Plan(Schema):

@@ -11,9 +11,9 @@ from flask_smorest import Blueprint
 from typing_extensions import override
 from webargs.flaskparser import FlaskParser
 
-from web.api.common.authentication import requires
-from web.api.common.limits import json_body
-from web.api.v1.fields import Schema
+from saanphaen.web.api.common.authentication import requires
+from saanphaen.web.api.common.limits import json_body
+from saanphaen.web.api.v1.fields import Schema
 
 View = TypeVar("View", bound=Callable[..., object])
 

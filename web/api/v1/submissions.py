@@ -13,9 +13,9 @@ from marshmallow import ValidationError, pre_load, validate
 from marshmallow.fields import Date, Integer
 from sqlalchemy import select
 
-from web.api.common.authentication import caller, transact_as_caller
-from web.api.common.problems import ApiProblem
-from web.api.v1.fields import (
+from saanphaen.web.api.common.authentication import caller, transact_as_caller
+from saanphaen.web.api.common.problems import ApiProblem
+from saanphaen.web.api.v1.fields import (
     Id,
     Json,
     Moment,
@@ -30,16 +30,16 @@ from web.api.v1.fields import (
     page_schema,
     text,
 )
-from web.api.v1.routing import operation
-from web.core.composition import reading
-from workflows.administration.exchange.data_values import SubmitValues, ValueEntry
-from workflows.administration.exchange.progress_reports import ProgressEntry, SubmitProgress
-from workflows.administration.exchange.submissions import MAX_ENTRIES, get_own_submission, submit
-from workflows.budget.monitoring.reports.form_input import MAX_LENGTH
-from workflows.budget.monitoring.reports.states import Milestone
-from workflows.data.states import Status
-from workflows.organization.approvals import requests
-from workflows.organization.approvals.models import ApprovalRequest, RequestState
+from saanphaen.web.api.v1.routing import operation
+from saanphaen.web.core.composition import reading
+from saanphaen.workflows.administration.exchange.data_values import SubmitValues, ValueEntry
+from saanphaen.workflows.administration.exchange.progress_reports import ProgressEntry, SubmitProgress
+from saanphaen.workflows.administration.exchange.submissions import MAX_ENTRIES, get_own_submission, submit
+from saanphaen.workflows.budget.monitoring.reports.form_input import MAX_LENGTH
+from saanphaen.workflows.budget.monitoring.reports.states import Milestone
+from saanphaen.workflows.data.states import Status
+from saanphaen.workflows.organization.approvals import requests
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest, RequestState
 
 _KEY_PATTERN: Final = "^[!-~]{1,200}$"
 _IDEMPOTENCY_HEADER: Final = {

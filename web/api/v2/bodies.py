@@ -7,8 +7,8 @@ from typing import Any, Final
 
 from flask import request
 
-from engine import InvalidArgument, PreparedVariables
-from web.api.common.limits import json_body
+from saanphaen.engine import InvalidArgument, PreparedVariables
+from saanphaen.web.api.common.limits import json_body
 
 MAX_INTEGER: Final = 2**31 - 1
 MAX_MILLISECONDS: Final = 10 * 365 * 86_400_000

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from flask import Response
 
-from engine import DecisionDefinition, TableRecord
-from web.api.common.authentication import requires
-from web.api.v2.aliases import from_api_id, to_api_id
-from web.api.v2.blueprint import blueprint
-from web.api.v2.bodies import read_body
-from web.api.v2.keys import KeyKind, decode_key, derived_key, encode_key, random_key
-from web.api.v2.responses import json_response, json_text
-from web.api.v2.visibility import checked_tenant
-from web.core.composition import reading
+from saanphaen.engine import DecisionDefinition, TableRecord
+from saanphaen.web.api.common.authentication import requires
+from saanphaen.web.api.v2.aliases import from_api_id, to_api_id
+from saanphaen.web.api.v2.blueprint import blueprint
+from saanphaen.web.api.v2.bodies import read_body
+from saanphaen.web.api.v2.keys import KeyKind, decode_key, derived_key, encode_key, random_key
+from saanphaen.web.api.v2.responses import json_response, json_text
+from saanphaen.web.api.v2.visibility import checked_tenant
+from saanphaen.web.core.composition import reading
 
 
 @blueprint.post("/decision-definitions/evaluation")

@@ -9,17 +9,17 @@ from typing import Final
 
 from flask import Response
 
-from engine import Condition, Hit, ProcessDefinition, Query, UnitOfWork, in_utf_8
-from web.api.common.authentication import caller, requires
-from web.api.v2 import filters
-from web.api.v2.aliases import from_api_id, to_api_id
-from web.api.v2.blueprint import blueprint
-from web.api.v2.keys import KeyKind, decode_key, encode_key, key_not_found
-from web.api.v2.responses import json_response
-from web.api.v2.search import search_response
-from web.core.composition import reading
-from web.core.http.downloads import download
-from workflows.administration.service_accounts.authentication import units_visible_to_caller
+from saanphaen.engine import Condition, Hit, ProcessDefinition, Query, UnitOfWork, in_utf_8
+from saanphaen.web.api.common.authentication import caller, requires
+from saanphaen.web.api.v2 import filters
+from saanphaen.web.api.v2.aliases import from_api_id, to_api_id
+from saanphaen.web.api.v2.blueprint import blueprint
+from saanphaen.web.api.v2.keys import KeyKind, decode_key, encode_key, key_not_found
+from saanphaen.web.api.v2.responses import json_response
+from saanphaen.web.api.v2.search import search_response
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.http.downloads import download
+from saanphaen.workflows.administration.service_accounts.authentication import units_visible_to_caller
 
 _FIELDS: Final = {
     "processDefinitionKey": filters.key("id", KeyKind.DEFINITION),

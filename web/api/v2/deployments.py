@@ -8,17 +8,17 @@ from typing import Final
 
 from flask import Response, request
 
-from engine import DecisionDefinition, Deployment, ProcessDefinition, UnitOfWork
-from web.api.common.authentication import requires, transact_as_caller
-from web.api.v2.aliases import to_api_id
-from web.api.v2.blueprint import blueprint
-from web.api.v2.bodies import MAX_NAME, JsonBody, invalid
-from web.api.v2.decisions import requirements_fields
-from web.api.v2.keys import KeyKind, derived_key, encode_key
-from web.api.v2.responses import json_response
-from web.api.v2.search import definition_fields
-from web.api.v2.visibility import checked_tenant
-from web.core.composition import composition
+from saanphaen.engine import DecisionDefinition, Deployment, ProcessDefinition, UnitOfWork
+from saanphaen.web.api.common.authentication import requires, transact_as_caller
+from saanphaen.web.api.v2.aliases import to_api_id
+from saanphaen.web.api.v2.blueprint import blueprint
+from saanphaen.web.api.v2.bodies import MAX_NAME, JsonBody, invalid
+from saanphaen.web.api.v2.decisions import requirements_fields
+from saanphaen.web.api.v2.keys import KeyKind, derived_key, encode_key
+from saanphaen.web.api.v2.responses import json_response
+from saanphaen.web.api.v2.search import definition_fields
+from saanphaen.web.api.v2.visibility import checked_tenant
+from saanphaen.web.core.composition import composition
 
 _MAX_FILES: Final = 100
 _UNUSED: Final = "No executable process uses {}. Send each form together with its diagram."

@@ -10,15 +10,15 @@ from typing import Final
 
 from flask import Response
 
-from engine import ElementInstance, ElementKind, Hit
-from web.api.common.authentication import requires
-from web.api.v2 import filters
-from web.api.v2.blueprint import blueprint
-from web.api.v2.keys import KeyKind, decode_key, encode_key
-from web.api.v2.responses import json_response
-from web.api.v2.search import definition_fields, instance_fields, search_response
-from web.api.v2.visibility import get_visible_record
-from web.core.composition import reading
+from saanphaen.engine import ElementInstance, ElementKind, Hit
+from saanphaen.web.api.common.authentication import requires
+from saanphaen.web.api.v2 import filters
+from saanphaen.web.api.v2.blueprint import blueprint
+from saanphaen.web.api.v2.keys import KeyKind, decode_key, encode_key
+from saanphaen.web.api.v2.responses import json_response
+from saanphaen.web.api.v2.search import definition_fields, instance_fields, search_response
+from saanphaen.web.api.v2.visibility import get_visible_record
+from saanphaen.web.core.composition import reading
 
 _STATES: Final = {"active": "ACTIVE", "completed": "COMPLETED", "cancelled": "TERMINATED"}
 _TYPES: Final[dict[str, str]] = {

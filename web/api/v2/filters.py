@@ -7,11 +7,11 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final, TypeVar
 
-from engine import Condition
-from web.api.v2.aliases import from_api_id
-from web.api.v2.bodies import JsonBody, invalid
-from web.api.v2.keys import KeyKind, find_id
-from web.api.v2.visibility import unit_code
+from saanphaen.engine import Condition
+from saanphaen.web.api.v2.aliases import from_api_id
+from saanphaen.web.api.v2.bodies import JsonBody, invalid
+from saanphaen.web.api.v2.keys import KeyKind, find_id
+from saanphaen.web.api.v2.visibility import unit_code
 
 T = TypeVar("T")
 _MAX_VALUES: Final = 200

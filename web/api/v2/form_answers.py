@@ -8,19 +8,19 @@ from decimal import Decimal
 from http import HTTPStatus
 from typing import Final
 
-from engine import StateConflict, Task, UnitOfWork
-from web.api.common.problems import ApiProblem
-from web.core.composition import evaluate
-from web.core.forms.form_dates import task_reference_dates
-from web.core.task_forms import Field, FieldType, FormSchemaError, TaskForm, parse_form
-from web.core.task_forms.checks import SURE
-from web.core.task_forms.field_tree import MAX_ROWS, FieldNode, Tree
-from web.core.task_forms.schema import UPLOAD
-from web.core.task_forms.values import MAX_DIGITS, value_to_inputs
-from web.core.text.formatting import bangkok_date
-from web.processes.tasks.page_sections.panel_answers import keys_answered_before
-from web.processes.tasks.uploads import file_options
-from workflows.plans.process.completion import Submission
+from saanphaen.engine import StateConflict, Task, UnitOfWork
+from saanphaen.web.api.common.problems import ApiProblem
+from saanphaen.web.core.composition import evaluate
+from saanphaen.web.core.forms.form_dates import task_reference_dates
+from saanphaen.web.core.task_forms import Field, FieldType, FormSchemaError, TaskForm, parse_form
+from saanphaen.web.core.task_forms.checks import SURE
+from saanphaen.web.core.task_forms.field_tree import MAX_ROWS, FieldNode, Tree
+from saanphaen.web.core.task_forms.schema import UPLOAD
+from saanphaen.web.core.task_forms.values import MAX_DIGITS, value_to_inputs
+from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.web.processes.tasks.page_sections.panel_answers import keys_answered_before
+from saanphaen.web.processes.tasks.uploads import file_options
+from saanphaen.workflows.plans.process.completion import Submission
 
 Inputs = dict[str, list[str]]
 _MAX_ERRORS: Final = 20

@@ -7,16 +7,16 @@ from typing import Final
 
 from flask import Response
 
-from engine import Hit, Incident, IncidentState, UnitOfWork
-from web.api.common.authentication import requires, transact_as_caller
-from web.api.v2 import filters
-from web.api.v2.blueprint import blueprint
-from web.api.v2.bodies import read_body
-from web.api.v2.keys import KeyKind, decode_key, element_key, encode_key
-from web.api.v2.responses import no_content
-from web.api.v2.search import definition_fields, instance_fields, search_response
-from web.api.v2.visibility import get_visible_record, hides_data
-from web.core.composition import reading
+from saanphaen.engine import Hit, Incident, IncidentState, UnitOfWork
+from saanphaen.web.api.common.authentication import requires, transact_as_caller
+from saanphaen.web.api.v2 import filters
+from saanphaen.web.api.v2.blueprint import blueprint
+from saanphaen.web.api.v2.bodies import read_body
+from saanphaen.web.api.v2.keys import KeyKind, decode_key, element_key, encode_key
+from saanphaen.web.api.v2.responses import no_content
+from saanphaen.web.api.v2.search import definition_fields, instance_fields, search_response
+from saanphaen.web.api.v2.visibility import get_visible_record, hides_data
+from saanphaen.web.core.composition import reading
 
 _STATES: Final[dict[str, str]] = {IncidentState.OPEN: "ACTIVE", IncidentState.RESOLVED: "RESOLVED"}
 _TYPES: Final = {

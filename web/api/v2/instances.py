@@ -10,21 +10,21 @@ from typing import Final
 
 from flask import Response
 
-from engine import DatabaseUnavailable, Hit, Instance, InstanceState, StateConflict, UnitOfWork
-from web.api.common.authentication import caller, reauthenticate, requires, transact_as_caller
-from web.api.common.problems import ApiProblem
-from web.api.v2 import filters
-from web.api.v2.aliases import from_api_id, to_api_id
-from web.api.v2.blueprint import blueprint
-from web.api.v2.bodies import MAX_MILLISECONDS, MAX_NAME, JsonBody, invalid, read_body
-from web.api.v2.keys import KeyKind, decode_key, element_key, encode_key
-from web.api.v2.responses import json_response, no_content
-from web.api.v2.search import definition_fields, instance_fields, search_response
-from web.api.v2.visibility import checked_tenant, get_visible_record
-from web.api.v2.waiting import deadline_after, reserve_result_waiter
-from web.core.composition import reading
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.organization import custom_cases
+from saanphaen.engine import DatabaseUnavailable, Hit, Instance, InstanceState, StateConflict, UnitOfWork
+from saanphaen.web.api.common.authentication import caller, reauthenticate, requires, transact_as_caller
+from saanphaen.web.api.common.problems import ApiProblem
+from saanphaen.web.api.v2 import filters
+from saanphaen.web.api.v2.aliases import from_api_id, to_api_id
+from saanphaen.web.api.v2.blueprint import blueprint
+from saanphaen.web.api.v2.bodies import MAX_MILLISECONDS, MAX_NAME, JsonBody, invalid, read_body
+from saanphaen.web.api.v2.keys import KeyKind, decode_key, element_key, encode_key
+from saanphaen.web.api.v2.responses import json_response, no_content
+from saanphaen.web.api.v2.search import definition_fields, instance_fields, search_response
+from saanphaen.web.api.v2.visibility import checked_tenant, get_visible_record
+from saanphaen.web.api.v2.waiting import deadline_after, reserve_result_waiter
+from saanphaen.web.core.composition import reading
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.organization import custom_cases
 
 _LATEST_VERSION: Final = -1
 _STATES: Final[dict[str, str]] = {

@@ -15,7 +15,7 @@ from typing import Final
 
 from flask import Response
 
-from engine import (
+from saanphaen.engine import (
     ConcurrentUpdate,
     Instance,
     Job,
@@ -26,17 +26,17 @@ from engine import (
     NotAuthorized,
     UnitOfWork,
 )
-from web.api.common.authentication import caller, requires, transact_as_caller
-from web.api.v2.aliases import to_api_id
-from web.api.v2.blueprint import blueprint
-from web.api.v2.bodies import MAX_MILLISECONDS, MAX_NAME, JsonBody, invalid, read_body
-from web.api.v2.keys import KeyKind, decode_key, element_key, encode_key, key_not_found
-from web.api.v2.responses import json_response, milliseconds, no_content
-from web.api.v2.visibility import DEFAULT_TENANT
-from web.api.v2.waiting import JobPollFilter, abandonment_check, deadline_after, poll
-from web.core.composition import composition, reading
-from workflows.administration.service_accounts.authentication import can_see_unit, units_visible_to_caller
-from workflows.administration.service_accounts.policy import is_statutory
+from saanphaen.web.api.common.authentication import caller, requires, transact_as_caller
+from saanphaen.web.api.v2.aliases import to_api_id
+from saanphaen.web.api.v2.blueprint import blueprint
+from saanphaen.web.api.v2.bodies import MAX_MILLISECONDS, MAX_NAME, JsonBody, invalid, read_body
+from saanphaen.web.api.v2.keys import KeyKind, decode_key, element_key, encode_key, key_not_found
+from saanphaen.web.api.v2.responses import json_response, milliseconds, no_content
+from saanphaen.web.api.v2.visibility import DEFAULT_TENANT
+from saanphaen.web.api.v2.waiting import JobPollFilter, abandonment_check, deadline_after, poll
+from saanphaen.web.core.composition import composition, reading
+from saanphaen.workflows.administration.service_accounts.authentication import can_see_unit, units_visible_to_caller
+from saanphaen.workflows.administration.service_accounts.policy import is_statutory
 
 MAX_JOBS: Final = 100
 _MAX_RETRIES: Final = 1_000_000

@@ -11,7 +11,7 @@ import secrets
 from enum import IntEnum
 from typing import Final
 
-from engine import InvalidArgument, NotFound, element_instance_id
+from saanphaen.engine import InvalidArgument, NotFound, element_instance_id
 
 _KIND_BITS: Final = 4
 _NAME_BITS: Final = 27  # leaves 32 bits for the owner of a derived key

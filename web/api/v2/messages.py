@@ -14,15 +14,15 @@ from typing import Final
 
 from flask import Response
 
-from engine import DatabaseUnavailable, Message, NotFound, UnitOfWork
-from web.api.common.authentication import requires, transact_as_caller
-from web.api.common.problems import ApiProblem
-from web.api.v2.blueprint import blueprint
-from web.api.v2.bodies import MAX_MILLISECONDS, MAX_NAME, JsonBody, read_body
-from web.api.v2.keys import KeyKind, encode_key, random_key
-from web.api.v2.responses import json_response
-from web.api.v2.visibility import checked_tenant
-from web.core.composition import reading
+from saanphaen.engine import DatabaseUnavailable, Message, NotFound, UnitOfWork
+from saanphaen.web.api.common.authentication import requires, transact_as_caller
+from saanphaen.web.api.common.problems import ApiProblem
+from saanphaen.web.api.v2.blueprint import blueprint
+from saanphaen.web.api.v2.bodies import MAX_MILLISECONDS, MAX_NAME, JsonBody, read_body
+from saanphaen.web.api.v2.keys import KeyKind, encode_key, random_key
+from saanphaen.web.api.v2.responses import json_response
+from saanphaen.web.api.v2.visibility import checked_tenant
+from saanphaen.web.core.composition import reading
 
 _FIELDS: Final = ("name", "correlationKey", "variables", "tenantId")
 

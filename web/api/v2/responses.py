@@ -11,8 +11,8 @@ from typing import Final
 import orjson
 from flask import Response
 
-from engine import as_json
-from workflows.core.numbers import format_plain
+from saanphaen.engine import as_json
+from saanphaen.workflows.core.numbers import format_plain
 
 _MAX_PLAIN_EXPONENT: Final = 30  # Beyond it, writing out the zeros would multiply the size of an answer.
 

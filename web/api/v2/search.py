@@ -11,14 +11,14 @@ from typing import Any, Final, TypeVar
 import orjson
 from flask import Response
 
-from engine import Condition, Hit, ProcessDefinition, Query, QueryResult, UnitOfWork
-from web.api.v2.aliases import to_api_id
-from web.api.v2.bodies import JsonBody, invalid, read_body
-from web.api.v2.filters import SearchableField, read_filter
-from web.api.v2.keys import KeyKind, encode_key
-from web.api.v2.responses import json_response
-from web.api.v2.visibility import DEFAULT_TENANT, visibility_conditions
-from web.core.composition import composition
+from saanphaen.engine import Condition, Hit, ProcessDefinition, Query, QueryResult, UnitOfWork
+from saanphaen.web.api.v2.aliases import to_api_id
+from saanphaen.web.api.v2.bodies import JsonBody, invalid, read_body
+from saanphaen.web.api.v2.filters import SearchableField, read_filter
+from saanphaen.web.api.v2.keys import KeyKind, encode_key
+from saanphaen.web.api.v2.responses import json_response
+from saanphaen.web.api.v2.visibility import DEFAULT_TENANT, visibility_conditions
+from saanphaen.web.core.composition import composition
 
 T = TypeVar("T")
 _MAX_PAGE: Final = 10_000

@@ -8,11 +8,11 @@ from urllib.parse import urlsplit
 
 from flask import Response, request
 
-from web.api.common.authentication import requires
-from web.api.common.problems import ApiProblem
-from web.api.v2.blueprint import blueprint
-from web.api.v2.bodies import invalid
-from web.api.v2.responses import json_response
+from saanphaen.web.api.common.authentication import requires
+from saanphaen.web.api.common.problems import ApiProblem
+from saanphaen.web.api.v2.blueprint import blueprint
+from saanphaen.web.api.v2.bodies import invalid
+from saanphaen.web.api.v2.responses import json_response
 
 _API_VERSION: Final = "8.10.0"
 

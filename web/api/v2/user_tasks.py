@@ -7,18 +7,18 @@ from typing import Final
 
 from flask import Response
 
-from engine import Hit, Task, TaskAlreadyClaimed, TaskState, UnitOfWork
-from web.api.common.authentication import caller, requires, transact_as_caller
-from web.api.v2 import filters
-from web.api.v2.blueprint import blueprint
-from web.api.v2.bodies import MAX_NAME, read_body
-from web.api.v2.form_answers import read_submission
-from web.api.v2.keys import KeyKind, decode_key, derived_key, element_key, encode_key
-from web.api.v2.responses import json_response, no_content
-from web.api.v2.search import definition_fields, instance_fields, search_response
-from web.api.v2.visibility import get_visible_record
-from web.core.composition import reading
-from workflows.plans.process import completion
+from saanphaen.engine import Hit, Task, TaskAlreadyClaimed, TaskState, UnitOfWork
+from saanphaen.web.api.common.authentication import caller, requires, transact_as_caller
+from saanphaen.web.api.v2 import filters
+from saanphaen.web.api.v2.blueprint import blueprint
+from saanphaen.web.api.v2.bodies import MAX_NAME, read_body
+from saanphaen.web.api.v2.form_answers import read_submission
+from saanphaen.web.api.v2.keys import KeyKind, decode_key, derived_key, element_key, encode_key
+from saanphaen.web.api.v2.responses import json_response, no_content
+from saanphaen.web.api.v2.search import definition_fields, instance_fields, search_response
+from saanphaen.web.api.v2.visibility import get_visible_record
+from saanphaen.web.core.composition import reading
+from saanphaen.workflows.plans.process import completion
 
 _STATES: Final[dict[str, str]] = {
     TaskState.CREATED: "CREATED",

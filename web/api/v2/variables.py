@@ -7,17 +7,25 @@ from typing import Any, Final
 
 from flask import Response
 
-from engine import Condition, NotAuthorized, Query, UnitOfWork
-from web.api.common.authentication import caller, requires, transact_as_caller
-from web.api.v2 import filters
-from web.api.v2.blueprint import blueprint
-from web.api.v2.bodies import invalid, read_body
-from web.api.v2.keys import KeyKind, derived_key, element_key, encode_key, find_id, instance_of_element, key_not_found
-from web.api.v2.responses import json_text, no_content
-from web.api.v2.search import instance_fields, page_response, read_query
-from web.api.v2.visibility import get_visible_record, hides_data, visibility_conditions
-from web.core import inputs
-from web.core.composition import reading
+from saanphaen.engine import Condition, NotAuthorized, Query, UnitOfWork
+from saanphaen.web.api.common.authentication import caller, requires, transact_as_caller
+from saanphaen.web.api.v2 import filters
+from saanphaen.web.api.v2.blueprint import blueprint
+from saanphaen.web.api.v2.bodies import invalid, read_body
+from saanphaen.web.api.v2.keys import (
+    KeyKind,
+    derived_key,
+    element_key,
+    encode_key,
+    find_id,
+    instance_of_element,
+    key_not_found,
+)
+from saanphaen.web.api.v2.responses import json_text, no_content
+from saanphaen.web.api.v2.search import instance_fields, page_response, read_query
+from saanphaen.web.api.v2.visibility import get_visible_record, hides_data, visibility_conditions
+from saanphaen.web.core import inputs
+from saanphaen.web.core.composition import reading
 
 _TRUNCATED_LENGTH: Final = 8_191
 _FIELDS: Final = {

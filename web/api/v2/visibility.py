@@ -9,12 +9,12 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, Final, TypeVar
 
-from engine import Condition, Hit, NotAuthorized, Query, QueryResult, UnitOfWork
-from web.api.common.authentication import caller
-from web.api.v2.keys import KeyKind, key_not_found
-from workflows.administration.service_accounts.authentication import can_see_unit, units_visible_to_caller
-from workflows.administration.service_accounts.policy import is_statutory
-from workflows.organization.models import Unit
+from saanphaen.engine import Condition, Hit, NotAuthorized, Query, QueryResult, UnitOfWork
+from saanphaen.web.api.common.authentication import caller
+from saanphaen.web.api.v2.keys import KeyKind, key_not_found
+from saanphaen.workflows.administration.service_accounts.authentication import can_see_unit, units_visible_to_caller
+from saanphaen.workflows.administration.service_accounts.policy import is_statutory
+from saanphaen.workflows.organization.models import Unit
 
 T = TypeVar("T")
 DEFAULT_TENANT: Final = "<default>"

@@ -13,11 +13,11 @@ from typing import Final, TypeVar
 import structlog
 from flask import current_app, request
 
-from engine import ProcessEngine
-from web.api.common.authentication import caller, reauthenticate
-from web.api.common.problems import ApiProblem
-from web.core.composition import composition
-from web.core.runtime.cpu_slots import ABANDONED, WAITING
+from saanphaen.engine import ProcessEngine
+from saanphaen.web.api.common.authentication import caller, reauthenticate
+from saanphaen.web.api.common.problems import ApiProblem
+from saanphaen.web.core.composition import composition
+from saanphaen.web.core.runtime.cpu_slots import ABANDONED, WAITING
 
 T = TypeVar("T")
 DEFAULT_WAIT_MS: Final = 10_000
@@ -28,7 +28,7 @@ SURPLUS_PAUSE: Final = 0.5
 INTERVAL: Final = 0.25
 EXTENSION: Final = "saanphaen_watcher"
 
-log = structlog.get_logger("web.api.v2.waiting")
+log = structlog.get_logger(__name__)
 
 
 @dataclass(frozen=True, eq=False, slots=True)

@@ -6,16 +6,16 @@ from typing import NamedTuple
 
 from flask_babel import gettext as _
 
-from web.core.composition import Reading
-from web.plans.checks.display import FindingView
-from workflows.budget.action_plans.proposals.draft_access import readable_planned_amounts
-from workflows.core.money import format_baht
-from workflows.plans.content.checks.finding_types import Gap
-from workflows.plans.content.checks.findings import all_findings
-from workflows.plans.content.checks.funding_findings import FUNDING_GAPS, funding_findings
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.ownership.office_shares import OfficeShare
-from workflows.plans.references.trees import Trees
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.plans.checks.display import FindingView
+from saanphaen.workflows.budget.action_plans.proposals.draft_access import readable_planned_amounts
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.plans.content.checks.finding_types import Gap
+from saanphaen.workflows.plans.content.checks.findings import all_findings
+from saanphaen.workflows.plans.content.checks.funding_findings import FUNDING_GAPS, funding_findings
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
+from saanphaen.workflows.plans.references.trees import Trees
 
 
 class FundingConflict(NamedTuple):

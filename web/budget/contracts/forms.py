@@ -10,20 +10,20 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.budget.labels import continuation_question
-from web.core.composition import Reading
-from web.core.forms.date_ranges import ISSUED_DATE_LIMITS, limit_years_from_today
-from web.core.record_forms import Checkbox, Choice, Day, EditForm, Form, Group, LongText, Money, Text
-from web.core.text.formatting import long_date
-from web.core.text.years import format_year
-from workflows.budget.contracts.commands import lock_contracts
-from workflows.budget.contracts.errors import ContinuationUnknown
-from workflows.budget.contracts.shares import ProjectContracts
-from workflows.budget.ledger.contracts.values import Contract, ShareKey, Terms
-from workflows.core.errors import DomainError
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.core.money import format_baht
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.budget.labels import continuation_question
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.date_ranges import ISSUED_DATE_LIMITS, limit_years_from_today
+from saanphaen.web.core.record_forms import Checkbox, Choice, Day, EditForm, Form, Group, LongText, Money, Text
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.text.years import format_year
+from saanphaen.workflows.budget.contracts.commands import lock_contracts
+from saanphaen.workflows.budget.contracts.errors import ContinuationUnknown
+from saanphaen.workflows.budget.contracts.shares import ProjectContracts
+from saanphaen.workflows.budget.ledger.contracts.values import Contract, ShareKey, Terms
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.core.money import format_baht
 
 _ANSWERS: Final = {"yes": True, "no": False}
 

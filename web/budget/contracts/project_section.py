@@ -7,18 +7,18 @@ from collections.abc import Iterator
 from flask import url_for
 from flask_babel import gettext as _
 
-from web.budget.layout import YearFrame
-from web.budget.project_sections import HistoryEntry, ProjectLink, ProjectSection
-from web.core.composition import Reading
-from web.core.withdrawals.kinds import take_back_url
-from workflows.budget.contracts.commands import (
+from saanphaen.web.budget.layout import YearFrame
+from saanphaen.web.budget.project_sections import HistoryEntry, ProjectLink, ProjectSection
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.withdrawals.kinds import take_back_url
+from saanphaen.workflows.budget.contracts.commands import (
     why_not_change_contract,
     why_not_record_contract,
     why_not_withdraw_version,
 )
-from workflows.budget.ledger.contracts.values import Contract, Version
-from workflows.budget.ledger.models import YearProject
-from workflows.core.money import format_baht
+from saanphaen.workflows.budget.ledger.contracts.values import Contract, Version
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.core.money import format_baht
 
 
 def load_project_section(read: Reading, frame: YearFrame, project: YearProject) -> ProjectSection:

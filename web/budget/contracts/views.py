@@ -11,27 +11,27 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.budget.contracts.forms import AmendContractForm, CancelContractForm, NewContractForm
-from web.budget.contracts.project_section import load_project_section
-from web.budget.layout import load_readable_year
-from web.budget.project_sections import add_project_section
-from web.core.composition import Reading, current_access, reading
-from web.core.error_pages.refusals import redirect_if_refused
-from web.core.http.downloads import download_sheet
-from web.core.inputs import Query, RecordId, SearchText
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Form
-from workflows.budget.contracts import commands
-from workflows.budget.contracts.shares import ProjectContracts
-from workflows.budget.ledger.contracts.values import Contract
-from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.permissions import BudgetAccess, readable_project
-from workflows.core.money import to_baht
-from workflows.core.spreadsheets import ExportSheet, Value
-from workflows.core.typed_values.numbers import parse_baht
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.budget.contracts.forms import AmendContractForm, CancelContractForm, NewContractForm
+from saanphaen.web.budget.contracts.project_section import load_project_section
+from saanphaen.web.budget.layout import load_readable_year
+from saanphaen.web.budget.project_sections import add_project_section
+from saanphaen.web.core.composition import Reading, current_access, reading
+from saanphaen.web.core.error_pages.refusals import redirect_if_refused
+from saanphaen.web.core.http.downloads import download_sheet
+from saanphaen.web.core.inputs import Query, RecordId, SearchText
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import Form
+from saanphaen.workflows.budget.contracts import commands
+from saanphaen.workflows.budget.contracts.shares import ProjectContracts
+from saanphaen.workflows.budget.ledger.contracts.values import Contract
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, readable_project
+from saanphaen.workflows.core.money import to_baht
+from saanphaen.workflows.core.spreadsheets import ExportSheet, Value
+from saanphaen.workflows.core.typed_values.numbers import parse_baht
 
 blueprint = Blueprint("contracts", __name__, url_prefix="/budget/<int:year_id>")
 set_access_heading(blueprint, "budget")

@@ -13,18 +13,27 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from web.core.composition import Reading, reading
-from web.core.inputs import Many
-from web.core.record_forms import Checklist, Form
-from workflows.budget.evaluation.carried_results import is_contracted_one_off, is_finished_one_off, previous_results
-from workflows.budget.evaluation.figures import OUTCOMES, ProjectResult
-from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.plans.content.new_plan.copying import can_carry_over, carry_projects, previous_content, projects_to_carry
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.working_copy import get_writable_plan
-from workflows.plans.models import Document
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.inputs import Many
+from saanphaen.web.core.record_forms import Checklist, Form
+from saanphaen.workflows.budget.evaluation.carried_results import (
+    is_contracted_one_off,
+    is_finished_one_off,
+    previous_results,
+)
+from saanphaen.workflows.budget.evaluation.figures import OUTCOMES, ProjectResult
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.plans.content.new_plan.copying import (
+    can_carry_over,
+    carry_projects,
+    previous_content,
+    projects_to_carry,
+)
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan
+from saanphaen.workflows.plans.models import Document
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,12 +9,12 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.budget.labels import EXCESSES, PARTS, STATUSES, amount
-from web.budget.monitoring.indicators.labels import STATES
-from web.budget.monitoring.visits.labels import VERDICTS
-from web.core.text.formatting import number, short_date
-from web.core.text.years import format_fiscal_year, format_year
-from workflows.budget.evaluation.figures import (
+from saanphaen.web.budget.labels import EXCESSES, PARTS, STATUSES, amount
+from saanphaen.web.budget.monitoring.indicators.labels import STATES
+from saanphaen.web.budget.monitoring.visits.labels import VERDICTS
+from saanphaen.web.core.text.formatting import number, short_date
+from saanphaen.web.core.text.years import format_fiscal_year, format_year
+from saanphaen.workflows.budget.evaluation.figures import (
     OVERALL,
     DeliveryResult,
     IndicatorResult,
@@ -23,8 +23,8 @@ from workflows.budget.evaluation.figures import (
     YearMeasurement,
     YearResult,
 )
-from workflows.budget.evaluation.models import EvaluationNote
-from workflows.budget.evaluation.scopes import EvaluationScope
+from saanphaen.workflows.budget.evaluation.models import EvaluationNote
+from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope
 
 OUTCOMES: Final[Mapping[str, LazyString]] = {
     **STATUSES,

@@ -11,31 +11,31 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from web.budget.evaluation import labels
-from web.budget.evaluation.page import load_evaluation, scope_url
-from web.core.composition import Reading, current_access, current_or_new_reading, reading, unit_of_work
-from web.core.inputs import Code, Parameter
-from web.core.pagination import int_cursor
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Form, LongText
-from workflows.budget.evaluation.carried_results import previous_results
-from workflows.budget.evaluation.figures import ProjectResult
-from workflows.budget.evaluation.next_plan import answer_lesson, lessons_for
-from workflows.budget.evaluation.scopes import previous_scope
-from workflows.budget.ledger.origins import LedgerEntry, ledger_entries
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.core.calendar import day_of
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.new_plan.previous_results import refresh_results
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.storage.sealing import editions_with_content
-from workflows.plans.content.storage.working_copy import get_writable_plan
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.models import Document
-from workflows.plans.states import FINAL_STATES
+from saanphaen.web.budget.evaluation import labels
+from saanphaen.web.budget.evaluation.page import load_evaluation, scope_url
+from saanphaen.web.core.composition import Reading, current_access, current_or_new_reading, reading, unit_of_work
+from saanphaen.web.core.inputs import Code, Parameter
+from saanphaen.web.core.pagination import int_cursor
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import Form, LongText
+from saanphaen.workflows.budget.evaluation.carried_results import previous_results
+from saanphaen.workflows.budget.evaluation.figures import ProjectResult
+from saanphaen.workflows.budget.evaluation.next_plan import answer_lesson, lessons_for
+from saanphaen.workflows.budget.evaluation.scopes import previous_scope
+from saanphaen.workflows.budget.ledger.origins import LedgerEntry, ledger_entries
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.new_plan.previous_results import refresh_results
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.storage.sealing import editions_with_content
+from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.states import FINAL_STATES
 
 blueprint = Blueprint("previous_plan", __name__, url_prefix="/plans/<cycle>/<unit>/previous")
 set_access_heading(blueprint, "budget")
@@ -94,7 +94,7 @@ def _render_lessons(cycle: str, unit: str, refused: LessonAnswerForm | None = No
 )
 def projects(cycle: str, unit: str) -> ResponseReturnValue:
     """Offer the previous plan's projects with their results, and copy the chosen ones."""
-    from web.budget.evaluation.carried_projects import choose_projects
+    from saanphaen.web.budget.evaluation.carried_projects import choose_projects
 
     with reading() as read:
         plan_key = _own_development_plan(read, cycle, unit).plan_key

@@ -8,15 +8,15 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.budget.evaluation import labels
-from web.budget.evaluation.page import EvaluationView
-from web.core.record_forms import Choice, EditForm, LongText
-from workflows.budget.evaluation import commands
-from workflows.budget.evaluation.figures import OVERALL
-from workflows.budget.evaluation.models import EvaluationNote
-from workflows.budget.ledger.command_support import MAX_TEXT
-from workflows.core.short_names import short_names
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.budget.evaluation import labels
+from saanphaen.web.budget.evaluation.page import EvaluationView
+from saanphaen.web.core.record_forms import Choice, EditForm, LongText
+from saanphaen.workflows.budget.evaluation import commands
+from saanphaen.workflows.budget.evaluation.figures import OVERALL
+from saanphaen.workflows.budget.evaluation.models import EvaluationNote
+from saanphaen.workflows.budget.ledger.command_support import MAX_TEXT
+from saanphaen.workflows.core.short_names import short_names
 
 
 class NoteForm(EditForm[EvaluationNote | None]):

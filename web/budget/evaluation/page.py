@@ -15,24 +15,30 @@ from typing import Any
 from flask import abort, url_for
 from flask_babel import gettext as _
 
-from web.budget.evaluation import labels
-from web.core.composition import Reading, current_access
-from web.core.text.formatting import long_date
-from web.core.text.years import format_year
-from workflows.budget.evaluation.figures import OVERALL, EvaluationFigures, Money, amounts_to_breakdown, sum_money
-from workflows.budget.evaluation.models import Evaluation, EvaluationNote
-from workflows.budget.evaluation.queries import (
+from saanphaen.web.budget.evaluation import labels
+from saanphaen.web.core.composition import Reading, current_access
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.text.years import format_year
+from saanphaen.workflows.budget.evaluation.figures import (
+    OVERALL,
+    EvaluationFigures,
+    Money,
+    amounts_to_breakdown,
+    sum_money,
+)
+from saanphaen.workflows.budget.evaluation.models import Evaluation, EvaluationNote
+from saanphaen.workflows.budget.evaluation.queries import (
     evaluation_figures,
     evaluation_notes,
     find_evaluation,
     judgements_by_issue,
 )
-from workflows.budget.evaluation.scopes import EvaluationScope, evaluation_scopes
-from workflows.budget.ledger.breakdown import EXCESSES, MAIN_PARTS, PARTS, BudgetBreakdown
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.core.calendar import day_of
-from workflows.core.charts.specs import Bar, BarChart
-from workflows.core.fiscal_years import fiscal_year
+from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope, evaluation_scopes
+from saanphaen.workflows.budget.ledger.breakdown import EXCESSES, MAIN_PARTS, PARTS, BudgetBreakdown
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.charts.specs import Bar, BarChart
+from saanphaen.workflows.core.fiscal_years import fiscal_year
 
 
 @dataclass(frozen=True, slots=True)

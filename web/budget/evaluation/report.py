@@ -7,13 +7,20 @@ from collections.abc import Iterator, Sequence
 
 from flask_babel import gettext as _
 
-from web.budget.evaluation import labels
-from web.budget.evaluation.page import EvaluationView
-from web.data.labels import area_label
-from workflows.budget.evaluation.figures import OVERALL, IssueResult, Money, amounts_to_breakdown
-from workflows.budget.ledger.breakdown import EXCESSES, PARTS
-from workflows.core.money import to_fixed_baht
-from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable, Value
+from saanphaen.web.budget.evaluation import labels
+from saanphaen.web.budget.evaluation.page import EvaluationView
+from saanphaen.web.data.labels import area_label
+from saanphaen.workflows.budget.evaluation.figures import OVERALL, IssueResult, Money, amounts_to_breakdown
+from saanphaen.workflows.budget.ledger.breakdown import EXCESSES, PARTS
+from saanphaen.workflows.core.money import to_fixed_baht
+from saanphaen.workflows.plans.documents.reports.model import (
+    Block,
+    Heading,
+    PrintableReport,
+    ReportColumn,
+    ReportTable,
+    Value,
+)
 
 
 def evaluation_report(view: EvaluationView, today: dt.date) -> PrintableReport:

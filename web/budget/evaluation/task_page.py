@@ -6,17 +6,17 @@ from typing import Final
 
 from flask import url_for
 
-from engine import Task
-from web.budget.evaluation.page import load_evaluation
-from web.core.composition import Reading, current_access
-from web.core.task_panels.registry import Panels
-from web.core.task_panels.slots import Contribution
-from web.core.text.years import format_year
-from workflows.budget.evaluation.next_plan import count_open_lessons
-from workflows.budget.evaluation.scopes import EvaluationScope, previous_scope
-from workflows.budget.ledger.follow_up import EVALUATE, requested_step
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.plans.editions.lifecycle import find_document
+from saanphaen.engine import Task
+from saanphaen.web.budget.evaluation.page import load_evaluation
+from saanphaen.web.core.composition import Reading, current_access
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.core.text.years import format_year
+from saanphaen.workflows.budget.evaluation.next_plan import count_open_lessons
+from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope, previous_scope
+from saanphaen.workflows.budget.ledger.follow_up import EVALUATE, requested_step
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.plans.editions.lifecycle import find_document
 
 _FIRST_STEPS: Final = frozenset({"decide_review", "work_plan", "close_gathering", "consolidate"})
 

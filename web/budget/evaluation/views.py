@@ -14,29 +14,29 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.budget.evaluation import labels
-from web.budget.evaluation.note_form import NoteForm
-from web.budget.evaluation.page import load_evaluation, readable_scope, scope_url
-from web.budget.evaluation.report import evaluation_report
-from web.budget.layout import YearFrame, load_readable_year
-from web.budget.monitoring.indicators.listing import load_indicator_list
-from web.core.composition import Reading, current_access, directory, reading, unit_of_work
-from web.core.inputs import Action, Button, Code, Parameter, Query
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.plans.documents.reports import download_report
-from workflows.budget.evaluation import commands
-from workflows.budget.evaluation.figures import OVERALL, DeliveryResult, ProjectResult
-from workflows.budget.evaluation.scopes import EvaluationScope, evaluation_scopes
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.ledger.years import find_year
-from workflows.budget.monitoring.signals.queries import open_signals
-from workflows.budget.monitoring.signals.states import WarningRule
-from workflows.budget.monitoring.year_end.review import has_last_quarter_begun
-from workflows.core.calendar import day_of
+from saanphaen.web.budget.evaluation import labels
+from saanphaen.web.budget.evaluation.note_form import NoteForm
+from saanphaen.web.budget.evaluation.page import load_evaluation, readable_scope, scope_url
+from saanphaen.web.budget.evaluation.report import evaluation_report
+from saanphaen.web.budget.layout import YearFrame, load_readable_year
+from saanphaen.web.budget.monitoring.indicators.listing import load_indicator_list
+from saanphaen.web.core.composition import Reading, current_access, directory, reading, unit_of_work
+from saanphaen.web.core.inputs import Action, Button, Code, Parameter, Query
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.plans.documents.reports import download_report
+from saanphaen.workflows.budget.evaluation import commands
+from saanphaen.workflows.budget.evaluation.figures import OVERALL, DeliveryResult, ProjectResult
+from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope, evaluation_scopes
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.budget.ledger.years import find_year
+from saanphaen.workflows.budget.monitoring.signals.queries import open_signals
+from saanphaen.workflows.budget.monitoring.signals.states import WarningRule
+from saanphaen.workflows.budget.monitoring.year_end.review import has_last_quarter_begun
+from saanphaen.workflows.core.calendar import day_of
 
 blueprint = Blueprint("evaluation", __name__)
 set_access_heading(blueprint, "budget")

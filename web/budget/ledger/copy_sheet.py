@@ -9,23 +9,23 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import Select, select
 from sqlalchemy.orm import undefer
 
-from web.budget.layout import YearFrame, load_readable_year
-from web.core.composition import reading
-from web.core.http.downloads import download
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.permissions import readable_project
-from workflows.budget.ledger.states import ProjectState
-from workflows.core.files.kinds import XLSX
+from saanphaen.web.budget.layout import YearFrame, load_readable_year
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.http.downloads import download
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.ledger.permissions import readable_project
+from saanphaen.workflows.budget.ledger.states import ProjectState
+from saanphaen.workflows.core.files.kinds import XLSX
 
 
 @signed_in
 @describe_route(_l("Copy to e-Budgeting and eMENSCR"), expect.UNIT_READERS)
 def copy_fields(year_id: int, project_id: int) -> str:
     """Show a project's fields, each with a copy button."""
-    from workflows.budget.documents.copy_sheet import build_copy_entries
+    from saanphaen.workflows.budget.documents.copy_sheet import build_copy_entries
 
     with reading() as read:
         frame = load_readable_year(read, year_id, require_full_access=False)
@@ -42,7 +42,7 @@ def copy_fields(year_id: int, project_id: int) -> str:
 @describe_route(_l("Copy to e-Budgeting and eMENSCR"), expect.UNIT_READERS)
 def copy_sheet(year_id: int) -> Response:
     """Download the same fields for all active projects that the user may read."""
-    from workflows.budget.documents.copy_sheet import build_copy_entries, copy_workbook
+    from saanphaen.workflows.budget.documents.copy_sheet import build_copy_entries, copy_workbook
 
     with reading() as read:
         frame = load_readable_year(read, year_id, require_full_access=False)

@@ -15,31 +15,31 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading
-from web.core.forms.confirm_questions import amount_question
-from web.core.inputs import Button, OneOf, Query
-from web.core.record_forms import Checkbox, Day, FieldSet, Form, Hidden, Money, Rows, Text
-from web.core.task_forms import Field
-from web.core.task_forms.bound_form import FormError
-from web.core.text.formatting import long_date
-from web.core.text.value_messages import INVALID_AMOUNT
-from web.core.text.years import format_year
-from workflows.budget.ledger.command_support import MAX_TEXT
-from workflows.budget.ledger.errors import BudgetChanged, TotalMismatch
-from workflows.budget.ledger.follow_up import DOCUMENTS
-from workflows.budget.ledger.funds import last_transfer_id
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.statements import NewLine, NewStatement
-from workflows.budget.ledger.states import StatementKind
-from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
-from workflows.core.money import format_baht
-from workflows.core.typed_values.numbers import parse_baht
-from workflows.imports.readers.values.amounts import is_blank_cell
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.confirm_questions import amount_question
+from saanphaen.web.core.inputs import Button, OneOf, Query
+from saanphaen.web.core.record_forms import Checkbox, Day, FieldSet, Form, Hidden, Money, Rows, Text
+from saanphaen.web.core.task_forms import Field
+from saanphaen.web.core.task_forms.bound_form import FormError
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.text.value_messages import INVALID_AMOUNT
+from saanphaen.web.core.text.years import format_year
+from saanphaen.workflows.budget.ledger.command_support import MAX_TEXT
+from saanphaen.workflows.budget.ledger.errors import BudgetChanged, TotalMismatch
+from saanphaen.workflows.budget.ledger.follow_up import DOCUMENTS
+from saanphaen.workflows.budget.ledger.funds import last_transfer_id
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement
+from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.core.typed_values.numbers import parse_baht
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 
 if TYPE_CHECKING:
-    from workflows.budget.ledger.typed.manual_entry import EntryRow
+    from saanphaen.workflows.budget.ledger.typed.manual_entry import EntryRow
 
 MAX_ROWS: Final = 600
 INCLUDES_TRANSFERS: Final = _l("The allotted amounts already reflect the recorded transfers")
@@ -86,7 +86,7 @@ class EntryForm(Form):
     _entered: NewStatement  # Set by `check`.
 
     def __init__(self, read: Reading, year: BudgetYear) -> None:
-        from workflows.budget.ledger.typed.manual_entry import entry_rows
+        from saanphaen.workflows.budget.ledger.typed.manual_entry import entry_rows
 
         query = EntryQuery()
         self._fiscal_year = year.fiscal_year
@@ -123,7 +123,7 @@ class EntryForm(Form):
 
     @override
     def check(self, read: Reading, /) -> None:
-        from workflows.budget.ledger.typed.manual_entry import statement_to_record, typing_mistakes
+        from saanphaen.workflows.budget.ledger.typed.manual_entry import statement_to_record, typing_mistakes
 
         lines = [row.with_amount(amount) for row in self.rows if (amount := self._amount(row)) is not None]
         self._entered = NewStatement(
@@ -161,14 +161,14 @@ class EntryForm(Form):
 
     def save(self, uow: UnitOfWork) -> tuple[int, bool]:
         """Record the statement, and return its id and whether it is new."""
-        from workflows.budget.ledger.typed.manual_entry import record_typed_statement
+        from saanphaen.workflows.budget.ledger.typed.manual_entry import record_typed_statement
 
         recorded, created = record_typed_statement(uow, self._year_id, self._entered, seen_id=self.previous_id)
         return recorded.id, created
 
     @override
     def questions(self, read: Reading, /) -> list[str]:
-        from workflows.budget.ledger.typed.manual_entry import is_far_from_year, large_amounts
+        from saanphaen.workflows.budget.ledger.typed.manual_entry import is_far_from_year, large_amounts
 
         statement = self._entered
         large = large_amounts(read.session, self._year_id, self.rows, statement.lines, is_additive=self.is_letter)

@@ -8,12 +8,12 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from web.budget.labels import EXCESSES, PARTS, STATUSES
-from web.budget.labels import amount as amount  # noqa: PLC0414
-from workflows.budget.ledger.models import YearEvent
-from workflows.budget.ledger.states import LedgerAction, ProjectState, ScreeningOutcome, StatementKind
-from workflows.budget.monitoring.project_groups import ProjectGroup
-from workflows.budget.monitoring.project_status import ProjectStatus
+from saanphaen.web.budget.labels import EXCESSES, PARTS, STATUSES
+from saanphaen.web.budget.labels import amount as amount  # noqa: PLC0414
+from saanphaen.workflows.budget.ledger.models import YearEvent
+from saanphaen.workflows.budget.ledger.states import LedgerAction, ProjectState, ScreeningOutcome, StatementKind
+from saanphaen.workflows.budget.monitoring.project_groups import ProjectGroup
+from saanphaen.workflows.budget.monitoring.project_status import ProjectStatus
 
 KINDS: Final[Mapping[str, LazyString]] = {
     StatementKind.BILL: _l("Budget bill"),

@@ -9,11 +9,11 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from web.budget.layout import YearFrame
-from web.core.composition import Reading
-from workflows.budget.contracts.commands import why_not_record_contract
-from workflows.budget.ledger.models import YearProject
-from workflows.budget.monitoring.visits.commands import Site
+from saanphaen.web.budget.layout import YearFrame
+from saanphaen.web.core.composition import Reading
+from saanphaen.workflows.budget.contracts.commands import why_not_record_contract
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.monitoring.visits.commands import Site
 
 
 @dataclass(frozen=True, slots=True)

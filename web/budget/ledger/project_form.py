@@ -7,15 +7,15 @@ from collections.abc import Mapping
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading
-from web.core.record_forms import Choice, EditForm, Text
-from web.core.text.plan_content import SCHEMES
-from workflows.budget.ledger.command_support import writable_year
-from workflows.budget.ledger.corrections import ProjectDetails, issue_uids_by_name, possible_districts
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.data.measures import possible_owners
-from workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.record_forms import Choice, EditForm, Text
+from saanphaen.web.core.text.plan_content import SCHEMES
+from saanphaen.workflows.budget.ledger.command_support import writable_year
+from saanphaen.workflows.budget.ledger.corrections import ProjectDetails, issue_uids_by_name, possible_districts
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.data.measures import possible_owners
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 
 
 class ProjectForm(EditForm[YearProject]):

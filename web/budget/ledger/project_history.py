@@ -10,23 +10,23 @@ from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy import select
 
-from web.budget.layout import YearFrame
-from web.budget.ledger.labels import ACTIONS, AMOUNTS, KINDS, STAGES
-from web.budget.project_sections import HistoryEntry, ProjectLink
-from web.core.composition import Reading
-from web.core.permissions.visibility import sight
-from web.core.withdrawals.kinds import take_back_url
-from workflows.budget.ledger.balances import BudgetPosition, YearPosition
-from workflows.budget.ledger.balances.allotments import allotment_changes
-from workflows.budget.ledger.models import LedgerStatement, Movement, YearProject
-from workflows.budget.ledger.origins import ProjectOrigin
-from workflows.budget.ledger.states import MovementKind, StatementKind
-from workflows.budget.monitoring.project_rows import ProjectSummary
-from workflows.budget.monitoring.public_commitments import Promise
-from workflows.core.calendar import day_of
-from workflows.core.money import format_baht
-from workflows.plans.access.visibility import sees_document
-from workflows.plans.models import Document
+from saanphaen.web.budget.layout import YearFrame
+from saanphaen.web.budget.ledger.labels import ACTIONS, AMOUNTS, KINDS, STAGES
+from saanphaen.web.budget.project_sections import HistoryEntry, ProjectLink
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.withdrawals.kinds import take_back_url
+from saanphaen.workflows.budget.ledger.balances import BudgetPosition, YearPosition
+from saanphaen.workflows.budget.ledger.balances.allotments import allotment_changes
+from saanphaen.workflows.budget.ledger.models import LedgerStatement, Movement, YearProject
+from saanphaen.workflows.budget.ledger.origins import ProjectOrigin
+from saanphaen.workflows.budget.ledger.states import MovementKind, StatementKind
+from saanphaen.workflows.budget.monitoring.project_rows import ProjectSummary
+from saanphaen.workflows.budget.monitoring.public_commitments import Promise
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.plans.access.visibility import sees_document
+from saanphaen.workflows.plans.models import Document
 
 
 def ledger_history(

@@ -14,34 +14,34 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from werkzeug.wrappers import Response
 
-from web.budget.layout import YearFrame, load_readable_year, load_writable_year
-from web.budget.ledger.project_form import ProjectForm
-from web.budget.ledger.project_history import ledger_history
-from web.budget.project_sections import project_sections
-from web.core.composition import Reading, reading
-from web.core.inputs import Flag, Query
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.text.plan_content import SCHEMES
-from workflows.budget.ledger.balances import YearPosition
-from workflows.budget.ledger.breakdown import budget_breakdown, project_breakdown, sum_breakdowns
-from workflows.budget.ledger.corrections import correct_project
-from workflows.budget.ledger.models import LedgerStatement, StatementLine, YearActivity, YearProject
-from workflows.budget.ledger.origins import ProjectOrigin, find_project_origin
-from workflows.budget.ledger.permissions import readable_project
-from workflows.budget.ledger.projects_from_plan import load_project_brief
-from workflows.budget.ledger.spans import load_spans
-from workflows.budget.monitoring.project_rows import ProjectSummary
-from workflows.budget.monitoring.public_commitments import promises_of_year
-from workflows.budget.monitoring.reports.recording import may_report
-from workflows.budget.monitoring.reports.status import accepts_reports
-from workflows.budget.monitoring.schedule import suggested_predecessor
-from workflows.budget.monitoring.signals.models import Signal
-from workflows.budget.monitoring.signals.queries import open_signals, project_warnings
-from workflows.core.calendar import day_of
-from workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.web.budget.layout import YearFrame, load_readable_year, load_writable_year
+from saanphaen.web.budget.ledger.project_form import ProjectForm
+from saanphaen.web.budget.ledger.project_history import ledger_history
+from saanphaen.web.budget.project_sections import project_sections
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.inputs import Flag, Query
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.plan_content import SCHEMES
+from saanphaen.workflows.budget.ledger.balances import YearPosition
+from saanphaen.workflows.budget.ledger.breakdown import budget_breakdown, project_breakdown, sum_breakdowns
+from saanphaen.workflows.budget.ledger.corrections import correct_project
+from saanphaen.workflows.budget.ledger.models import LedgerStatement, StatementLine, YearActivity, YearProject
+from saanphaen.workflows.budget.ledger.origins import ProjectOrigin, find_project_origin
+from saanphaen.workflows.budget.ledger.permissions import readable_project
+from saanphaen.workflows.budget.ledger.projects_from_plan import load_project_brief
+from saanphaen.workflows.budget.ledger.spans import load_spans
+from saanphaen.workflows.budget.monitoring.project_rows import ProjectSummary
+from saanphaen.workflows.budget.monitoring.public_commitments import promises_of_year
+from saanphaen.workflows.budget.monitoring.reports.recording import may_report
+from saanphaen.workflows.budget.monitoring.reports.status import accepts_reports
+from saanphaen.workflows.budget.monitoring.schedule import suggested_predecessor
+from saanphaen.workflows.budget.monitoring.signals.models import Signal
+from saanphaen.workflows.budget.monitoring.signals.queries import open_signals, project_warnings
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 
 
 class ProjectQuery(Query):

@@ -8,23 +8,23 @@ from typing import NamedTuple
 from flask import url_for
 from flask_babel import gettext as _
 
-from web.budget.labels import STATUSES
-from web.budget.layout import YearFrame
-from web.budget.ledger.project_actions import PROJECT_ACTIONS
-from web.budget.project_sections import ProjectLink
-from web.core.composition import Reading
-from web.core.inputs import OneOf, Query, SearchText
-from web.core.pagination import Page
-from workflows.budget.ledger.balances import BudgetPosition
-from workflows.budget.ledger.breakdown import BudgetBreakdown, budget_breakdown, sum_breakdowns
-from workflows.budget.monitoring.project_groups import ListedProject, ProjectGroup, in_order_of_urgency
-from workflows.budget.monitoring.project_rows import ProjectSummary, project_rows
-from workflows.budget.monitoring.project_status import ProjectStatus
-from workflows.budget.monitoring.reports.queries import all_progress
-from workflows.budget.monitoring.reports.recording import may_report
-from workflows.budget.monitoring.reports.status import accepts_reports
-from workflows.budget.monitoring.signals.models import Signal
-from workflows.core.calendar import day_of
+from saanphaen.web.budget.labels import STATUSES
+from saanphaen.web.budget.layout import YearFrame
+from saanphaen.web.budget.ledger.project_actions import PROJECT_ACTIONS
+from saanphaen.web.budget.project_sections import ProjectLink
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.inputs import OneOf, Query, SearchText
+from saanphaen.web.core.pagination import Page
+from saanphaen.workflows.budget.ledger.balances import BudgetPosition
+from saanphaen.workflows.budget.ledger.breakdown import BudgetBreakdown, budget_breakdown, sum_breakdowns
+from saanphaen.workflows.budget.monitoring.project_groups import ListedProject, ProjectGroup, in_order_of_urgency
+from saanphaen.workflows.budget.monitoring.project_rows import ProjectSummary, project_rows
+from saanphaen.workflows.budget.monitoring.project_status import ProjectStatus
+from saanphaen.workflows.budget.monitoring.reports.queries import all_progress
+from saanphaen.workflows.budget.monitoring.reports.recording import may_report
+from saanphaen.workflows.budget.monitoring.reports.status import accepts_reports
+from saanphaen.workflows.budget.monitoring.signals.models import Signal
+from saanphaen.workflows.core.calendar import day_of
 
 
 class ProjectFilters(Query):

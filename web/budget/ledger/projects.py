@@ -7,39 +7,39 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.budget.labels import EXCESSES, PARTS, STATUSES
-from web.budget.layout import YearFrame, load_readable_year
-from web.budget.ledger.copy_sheet import copy_fields, copy_sheet
-from web.budget.ledger.labels import AMOUNTS
-from web.budget.ledger.project_actions import PROJECT_ACTIONS
-from web.budget.ledger.project_page import correct, project
-from web.budget.ledger.project_table import ProjectFilters, ProjectTable
-from web.budget.ledger.schedule_page import schedule
-from web.core.composition import Reading, reading
-from web.core.http.downloads import download_sheet
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.text.plan_content import SCHEMES
-from workflows.budget.ledger.balances import BudgetPosition, YearPosition
-from workflows.budget.ledger.breakdown import budget_breakdown
-from workflows.budget.ledger.spans import load_spans
-from workflows.budget.monitoring.national.figures import latest_report
-from workflows.budget.monitoring.national.targets import SpendingTarget, load_spending_targets
-from workflows.budget.monitoring.overview import (
+from saanphaen.web.budget.labels import EXCESSES, PARTS, STATUSES
+from saanphaen.web.budget.layout import YearFrame, load_readable_year
+from saanphaen.web.budget.ledger.copy_sheet import copy_fields, copy_sheet
+from saanphaen.web.budget.ledger.labels import AMOUNTS
+from saanphaen.web.budget.ledger.project_actions import PROJECT_ACTIONS
+from saanphaen.web.budget.ledger.project_page import correct, project
+from saanphaen.web.budget.ledger.project_table import ProjectFilters, ProjectTable
+from saanphaen.web.budget.ledger.schedule_page import schedule
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.http.downloads import download_sheet
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.plan_content import SCHEMES
+from saanphaen.workflows.budget.ledger.balances import BudgetPosition, YearPosition
+from saanphaen.workflows.budget.ledger.breakdown import budget_breakdown
+from saanphaen.workflows.budget.ledger.spans import load_spans
+from saanphaen.workflows.budget.monitoring.national.figures import latest_report
+from saanphaen.workflows.budget.monitoring.national.targets import SpendingTarget, load_spending_targets
+from saanphaen.workflows.budget.monitoring.overview import (
     MonitoringOverview,
     UnitMoney,
     money_from_ledger,
     money_from_national_report,
 )
-from workflows.budget.monitoring.project_rows import ProjectSummary
-from workflows.budget.monitoring.signals.queries import open_signals, project_warnings
-from workflows.budget.project_changes.proposals import why_not_request_change
-from workflows.core.calendar import day_of
-from workflows.core.money import to_baht
-from workflows.core.spreadsheets import ExportSheet, Value
-from workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.budget.monitoring.project_rows import ProjectSummary
+from saanphaen.workflows.budget.monitoring.signals.queries import open_signals, project_warnings
+from saanphaen.workflows.budget.project_changes.proposals import why_not_request_change
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.money import to_baht
+from saanphaen.workflows.core.spreadsheets import ExportSheet, Value
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 
 
 def add_routes(blueprint: Blueprint) -> None:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.core.permissions.access_terms import CLUSTER, NATION, PROVINCE, REGION
-from workflows.organization.permissions import OWNER_ROLES
+from saanphaen.web.core.permissions.access_terms import CLUSTER, NATION, PROVINCE, REGION
+from saanphaen.workflows.organization.permissions import OWNER_ROLES
 
 READERS: Final = PROVINCE | CLUSTER | REGION | NATION
 """A unit's staff and the levels above it, who read its whole ledger."""

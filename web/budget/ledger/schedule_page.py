@@ -8,18 +8,18 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.budget.layout import load_writable_year
-from web.core.composition import reading
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Choice, Day, EditForm, Text
-from web.core.text.years import format_year
-from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.permissions import readable_project
-from workflows.budget.ledger.spans import Spans, load_spans
-from workflows.budget.monitoring.schedule import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.budget.layout import load_writable_year
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import Choice, Day, EditForm, Text
+from saanphaen.web.core.text.years import format_year
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.ledger.permissions import readable_project
+from saanphaen.workflows.budget.ledger.spans import Spans, load_spans
+from saanphaen.workflows.budget.monitoring.schedule import (
     Schedule,
     lock_schedules,
     possible_predecessors,
@@ -27,7 +27,7 @@ from workflows.budget.monitoring.schedule import (
     set_schedule,
     suggested_predecessor,
 )
-from workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 
 
 class ScheduleForm(EditForm[Schedule]):

@@ -12,19 +12,19 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from werkzeug.wrappers import Response
 
-from web.budget.layout import load_readable_year, load_writable_year
-from web.budget.ledger.entry_form import EntryForm
-from web.core.composition import directory, reading
-from web.core.pagination import int_cursor, offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.withdrawals.views import take_back
-from workflows.budget.ledger.follow_up import DOCUMENTS
-from workflows.budget.ledger.lines import load_statement_lines
-from workflows.budget.ledger.models import Withdrawal
-from workflows.budget.ledger.statements import get_ledger_statement, why_not_withdraw_statement
-from workflows.budget.ledger.years import activities_of
+from saanphaen.web.budget.layout import load_readable_year, load_writable_year
+from saanphaen.web.budget.ledger.entry_form import EntryForm
+from saanphaen.web.core.composition import directory, reading
+from saanphaen.web.core.pagination import int_cursor, offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.withdrawals.views import take_back
+from saanphaen.workflows.budget.ledger.follow_up import DOCUMENTS
+from saanphaen.workflows.budget.ledger.lines import load_statement_lines
+from saanphaen.workflows.budget.ledger.models import Withdrawal
+from saanphaen.workflows.budget.ledger.statements import get_ledger_statement, why_not_withdraw_statement
+from saanphaen.workflows.budget.ledger.years import activities_of
 
 
 def add_routes(blueprint: Blueprint) -> None:

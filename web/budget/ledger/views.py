@@ -8,29 +8,29 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import func, select
 from werkzeug.wrappers import Response
 
-from engine import Task
-from web.budget import labels as money_labels
-from web.budget.layout import load_readable_year
-from web.budget.ledger import labels, projects, statements
-from web.budget.ledger.reader_roles import READER_ROLES
-from web.core.composition import Reading, current_access, directory, reading
-from web.core.inputs import Button, Query
-from web.core.pagination import cursor_page, int_cursor, offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import requires_role, signed_in
-from web.core.task_panels.registry import Panels
-from web.core.task_panels.slots import Contribution
-from web.core.text.years import format_year
-from web.data.labels import area_label
-from web.processes.tasks.waiting_block import waiting_block
-from workflows.budget.ledger.balances import load_year_position, load_year_positions
-from workflows.budget.ledger.follow_up import RECORD_DOCUMENT, YEAR, requested_step
-from workflows.budget.ledger.models import BudgetYear, LedgerStatement, Withdrawal, YearEvent
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import fiscal_year
-from workflows.plans.models import Document
+from saanphaen.engine import Task
+from saanphaen.web.budget import labels as money_labels
+from saanphaen.web.budget.layout import load_readable_year
+from saanphaen.web.budget.ledger import labels, projects, statements
+from saanphaen.web.budget.ledger.reader_roles import READER_ROLES
+from saanphaen.web.core.composition import Reading, current_access, directory, reading
+from saanphaen.web.core.inputs import Button, Query
+from saanphaen.web.core.pagination import cursor_page, int_cursor, offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import requires_role, signed_in
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.core.text.years import format_year
+from saanphaen.web.data.labels import area_label
+from saanphaen.web.processes.tasks.waiting_block import waiting_block
+from saanphaen.workflows.budget.ledger.balances import load_year_position, load_year_positions
+from saanphaen.workflows.budget.ledger.follow_up import RECORD_DOCUMENT, YEAR, requested_step
+from saanphaen.workflows.budget.ledger.models import BudgetYear, LedgerStatement, Withdrawal, YearEvent
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.fiscal_years import fiscal_year
+from saanphaen.workflows.plans.models import Document
 
 blueprint = Blueprint("budget", __name__, url_prefix="/budget")
 set_access_heading(blueprint, "budget")

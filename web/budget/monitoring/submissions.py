@@ -6,21 +6,21 @@ from flask import url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.budget.monitoring.reports.labels import MILESTONES, TEXTS
-from web.core.composition import Reading
-from web.core.task_panels.briefing import Concern, Severity
-from web.core.text.formatting import short_date
-from web.core.text.periods import period_label
-from web.data.labels import area_label, number_text, series_label, status_label, with_unit
-from web.organization.approvals.descriptions import CommandDescription, describes
-from workflows.administration.exchange.data_values import SubmitValues
-from workflows.administration.exchange.progress_reports import ProgressEntry, SubmitProgress
-from workflows.budget.ledger.models import YearProject
-from workflows.budget.monitoring.reports.status import ReportedStatus, reported_statuses
-from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
-from workflows.data.models import Measure, Series
-from workflows.data.observations import ObservationChange, RecordingOutcome
+from saanphaen.web.budget.monitoring.reports.labels import MILESTONES, TEXTS
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.task_panels.briefing import Concern, Severity
+from saanphaen.web.core.text.formatting import short_date
+from saanphaen.web.core.text.periods import period_label
+from saanphaen.web.data.labels import area_label, number_text, series_label, status_label, with_unit
+from saanphaen.web.organization.approvals.descriptions import CommandDescription, describes
+from saanphaen.workflows.administration.exchange.data_values import SubmitValues
+from saanphaen.workflows.administration.exchange.progress_reports import ProgressEntry, SubmitProgress
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.monitoring.reports.status import ReportedStatus, reported_statuses
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.data.models import Measure, Series
+from saanphaen.workflows.data.observations import ObservationChange, RecordingOutcome
 
 
 def describe_submissions() -> None:

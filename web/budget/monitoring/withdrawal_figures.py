@@ -10,19 +10,19 @@ from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
-from web.budget.labels import STATUSES, amount
-from web.budget.ledger.labels import AMOUNTS
-from web.budget.monitoring.reports.labels import project_status
-from web.core.text.formatting import long_date
-from web.core.text.years import format_year
-from workflows.budget.ledger.balances import BudgetPosition, load_year_position, load_year_positions
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.spans import LinkedYear
-from workflows.budget.monitoring.national.figures import latest_report
-from workflows.budget.monitoring.releases.queries import current_release
-from workflows.budget.monitoring.reports.queries import all_progress
-from workflows.budget.project_changes.compensation import compensations
-from workflows.organization.geography import NATION
+from saanphaen.web.budget.labels import STATUSES, amount
+from saanphaen.web.budget.ledger.labels import AMOUNTS
+from saanphaen.web.budget.monitoring.reports.labels import project_status
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.text.years import format_year
+from saanphaen.workflows.budget.ledger.balances import BudgetPosition, load_year_position, load_year_positions
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.ledger.spans import LinkedYear
+from saanphaen.workflows.budget.monitoring.national.figures import latest_report
+from saanphaen.workflows.budget.monitoring.releases.queries import current_release
+from saanphaen.workflows.budget.monitoring.reports.queries import all_progress
+from saanphaen.workflows.budget.project_changes.compensation import compensations
+from saanphaen.workflows.organization.geography import NATION
 
 _COMPARED_AMOUNTS: Final = (
     "bill",

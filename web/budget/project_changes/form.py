@@ -16,23 +16,23 @@ from flask_babel import gettext as _
 from sqlalchemy import select
 from typing_extensions import override
 
-from web.budget.project_changes.labels import FIELDS
-from web.core.composition import Reading
-from web.core.inputs import Code, Flag, Parameter, Query
-from web.core.record_forms import Checkbox, Choice, Form, FormField, Group, LongText, Money, Text
-from web.core.text.formatting import short_date
-from web.core.text.years import format_fiscal_year
-from web.organization.approvals.forms import show_refusal
-from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.errors import InsufficientFunds, InvalidEntry
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.ledger.states import ProjectState
-from workflows.budget.ledger.years import activities_of
-from workflows.budget.monitoring.year_end.leftover import missing_money
-from workflows.budget.project_changes.compensation import lapsed_contracts
-from workflows.budget.project_changes.projects import BRIEF_TEXT_FIELDS, take_project_snapshot
-from workflows.budget.project_changes.proposals import (
+from saanphaen.web.budget.project_changes.labels import FIELDS
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.inputs import Code, Flag, Parameter, Query
+from saanphaen.web.core.record_forms import Checkbox, Choice, Form, FormField, Group, LongText, Money, Text
+from saanphaen.web.core.text.formatting import short_date
+from saanphaen.web.core.text.years import format_fiscal_year
+from saanphaen.web.organization.approvals.forms import show_refusal
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.errors import InsufficientFunds, InvalidEntry
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.budget.ledger.states import ProjectState
+from saanphaen.workflows.budget.ledger.years import activities_of
+from saanphaen.workflows.budget.monitoring.year_end.leftover import missing_money
+from saanphaen.workflows.budget.project_changes.compensation import lapsed_contracts
+from saanphaen.workflows.budget.project_changes.projects import BRIEF_TEXT_FIELDS, take_project_snapshot
+from saanphaen.workflows.budget.project_changes.proposals import (
     MAX_BRIEF_TEXT,
     ChangeRequest,
     ProjectEdit,
@@ -40,12 +40,12 @@ from workflows.budget.project_changes.proposals import (
     district_codes,
     possible_owner_offices,
 )
-from workflows.budget.project_changes.queries import standby_projects
-from workflows.budget.project_changes.values import Brief, ProjectChangeProposal, ProjectSnapshot, digest
-from workflows.core.errors import DomainError
-from workflows.core.form_values import MAX_REASON_LENGTH, text
-from workflows.core.money import format_baht
-from workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.budget.project_changes.queries import standby_projects
+from saanphaen.workflows.budget.project_changes.values import Brief, ProjectChangeProposal, ProjectSnapshot, digest
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH, text
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 
 KeyedField = tuple[str, FormField[Any]]
 NEW_PROJECT = "new"

@@ -6,7 +6,7 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from workflows.budget.project_changes.values import Case, ChangeState, ProjectChangeStep
+from saanphaen.workflows.budget.project_changes.values import Case, ChangeState, ProjectChangeStep
 
 CASES: Final = {
     Case.EDIT: _l("Case 1: edit a project"),

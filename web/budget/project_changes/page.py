@@ -12,27 +12,31 @@ from dataclasses import dataclass
 from flask import url_for
 from flask_login import current_user
 
-from engine import Task
-from web.core.composition import Reading, directory
-from web.core.task_panels.registry import Panels, TaskSubject
-from web.core.task_panels.slots import Contribution
-from web.core.text.translated_names import translated
-from web.processes.tasks.waiting_block import WaitingBlock, waiting_block
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
-from workflows.budget.project_changes.approval_routes import position_for_change_step
-from workflows.budget.project_changes.commands import why_not_send_again, why_not_withdraw_change
-from workflows.budget.project_changes.contract import REVISE
-from workflows.budget.project_changes.decisions import CHANGE, change_step_of_task
-from workflows.budget.project_changes.fund_sources import readable_sources
-from workflows.budget.project_changes.models import ProjectChange
-from workflows.budget.project_changes.notifications import SUBJECT
-from workflows.budget.project_changes.projects import find_project
-from workflows.budget.project_changes.queries import change_decisions_by_step, readable_projects, used_reservations
-from workflows.budget.project_changes.values import BODIES, ProjectChangeStep
-from workflows.organization.approvals.queries import may_read, waiting_request_about
-from workflows.organization.custom_cases import parse_case_key
-from workflows.plans.paper_records.recording import task_request_subject
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.task_panels.registry import Panels, TaskSubject
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.tasks.waiting_block import WaitingBlock, waiting_block
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
+from saanphaen.workflows.budget.project_changes.approval_routes import position_for_change_step
+from saanphaen.workflows.budget.project_changes.commands import why_not_send_again, why_not_withdraw_change
+from saanphaen.workflows.budget.project_changes.contract import REVISE
+from saanphaen.workflows.budget.project_changes.decisions import CHANGE, change_step_of_task
+from saanphaen.workflows.budget.project_changes.fund_sources import readable_sources
+from saanphaen.workflows.budget.project_changes.models import ProjectChange
+from saanphaen.workflows.budget.project_changes.notifications import SUBJECT
+from saanphaen.workflows.budget.project_changes.projects import find_project
+from saanphaen.workflows.budget.project_changes.queries import (
+    change_decisions_by_step,
+    readable_projects,
+    used_reservations,
+)
+from saanphaen.workflows.budget.project_changes.values import BODIES, ProjectChangeStep
+from saanphaen.workflows.organization.approvals.queries import may_read, waiting_request_about
+from saanphaen.workflows.organization.custom_cases import parse_case_key
+from saanphaen.workflows.plans.paper_records.recording import task_request_subject
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,15 +6,15 @@ from flask import url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import Task
-from web.core.composition import Reading
-from web.core.task_forms import told
-from web.core.text.translated_names import translated
-from web.organization.approvals.descriptions import CommandDescription, describes
-from web.plans.paper_records import task_letter_form
-from workflows.budget.project_changes.decisions import CHANGE
-from workflows.budget.project_changes.paper_resolution import RecordChangeDecision
-from workflows.core.money import format_baht
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.task_forms import told
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.organization.approvals.descriptions import CommandDescription, describes
+from saanphaen.web.plans.paper_records import task_letter_form
+from saanphaen.workflows.budget.project_changes.decisions import CHANGE
+from saanphaen.workflows.budget.project_changes.paper_resolution import RecordChangeDecision
+from saanphaen.workflows.core.money import format_baht
 
 
 def paper_resolution_form(read: Reading, task: Task) -> task_letter_form.TaskLetterForm:

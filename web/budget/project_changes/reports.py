@@ -13,35 +13,42 @@ from flask import Response, abort
 from flask_babel import force_locale
 from flask_babel import lazy_gettext as _l
 
-from web.budget.layout import YearFrame, load_readable_year
-from web.budget.project_changes.labels import CASES, FIELDS, OUTCOMES, STATES, STEPS
-from web.budget.project_changes.page import ChangePage
-from web.core.composition import Reading, current_access, reading
-from web.core.display.correction_notes import correction_texts
-from web.core.inputs import Code, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.plans.documents.reports import download_report
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.project_changes import queries
-from workflows.budget.project_changes.fund_sources import readable_sources
-from workflows.budget.project_changes.models import ChangeDecision, ProjectChange
-from workflows.budget.project_changes.projects import unit_level
-from workflows.budget.project_changes.values import (
+from saanphaen.web.budget.layout import YearFrame, load_readable_year
+from saanphaen.web.budget.project_changes.labels import CASES, FIELDS, OUTCOMES, STATES, STEPS
+from saanphaen.web.budget.project_changes.page import ChangePage
+from saanphaen.web.core.composition import Reading, current_access, reading
+from saanphaen.web.core.display.correction_notes import correction_texts
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.plans.documents.reports import download_report
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.budget.project_changes import queries
+from saanphaen.workflows.budget.project_changes.fund_sources import readable_sources
+from saanphaen.workflows.budget.project_changes.models import ChangeDecision, ProjectChange
+from saanphaen.workflows.budget.project_changes.projects import unit_level
+from saanphaen.workflows.budget.project_changes.values import (
     ChangeState,
     ProjectChangeProposal,
     ProjectChangeStep,
     ProjectDifference,
 )
-from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import fiscal_quarter, fiscal_year_end, fiscal_year_start, to_buddhist_year
-from workflows.core.money import format_fixed_baht, to_fixed_baht
-from workflows.core.thai import MONTHS
-from workflows.imports.readers.values.areas import thai_area_name
-from workflows.organization.models import Unit
-from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable, Value
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.fiscal_years import fiscal_quarter, fiscal_year_end, fiscal_year_start, to_buddhist_year
+from saanphaen.workflows.core.money import format_fixed_baht, to_fixed_baht
+from saanphaen.workflows.core.thai import MONTHS
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.plans.documents.reports.model import (
+    Block,
+    Heading,
+    PrintableReport,
+    ReportColumn,
+    ReportTable,
+    Value,
+)
 
 _PROJECT_COLUMN: Final = ReportColumn("โครงการ / กิจกรรม", 36)
 # The activity, and its old budget, decrease, increase and new budget.

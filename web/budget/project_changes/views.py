@@ -12,40 +12,40 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from engine import TaskFilter
-from web.budget.layout import YearFrame, load_readable_year
-from web.budget.project_changes import labels, paper_form
-from web.budget.project_changes.page import ChangePage
-from web.budget.project_changes.reports import print_changes, print_request
-from web.budget.project_sections import HistoryEntry, ProjectLink, ProjectSection, add_project_section
-from web.core.composition import Reading, reading, transact
-from web.core.error_pages.refusals import redirect_if_refused
-from web.core.forms.confirm_effects import sent_again
-from web.core.http.request_limits import takes_files, takes_long_form
-from web.core.inputs import Code, Parameter, Query, QueryOrAction
-from web.core.pagination import PAGE_SIZE, cursor_page, int_cursor
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.withdrawals.views import take_back
-from web.organization.approvals.forms import redirect_to_waiting_request, send_for_confirmation
-from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.permissions import budget_access_of, readable_project
-from workflows.budget.project_changes import commands, queries
-from workflows.budget.project_changes.decisions import change_step_of_task
-from workflows.budget.project_changes.errors import ChangeClosed, FormOutdated
-from workflows.budget.project_changes.fund_sources import readable_sources
-from workflows.budget.project_changes.models import ProjectChange
-from workflows.budget.project_changes.proposals import (
+from saanphaen.engine import TaskFilter
+from saanphaen.web.budget.layout import YearFrame, load_readable_year
+from saanphaen.web.budget.project_changes import labels, paper_form
+from saanphaen.web.budget.project_changes.page import ChangePage
+from saanphaen.web.budget.project_changes.reports import print_changes, print_request
+from saanphaen.web.budget.project_sections import HistoryEntry, ProjectLink, ProjectSection, add_project_section
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.error_pages.refusals import redirect_if_refused
+from saanphaen.web.core.forms.confirm_effects import sent_again
+from saanphaen.web.core.http.request_limits import takes_files, takes_long_form
+from saanphaen.web.core.inputs import Code, Parameter, Query, QueryOrAction
+from saanphaen.web.core.pagination import PAGE_SIZE, cursor_page, int_cursor
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.withdrawals.views import take_back
+from saanphaen.web.organization.approvals.forms import redirect_to_waiting_request, send_for_confirmation
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.ledger.permissions import budget_access_of, readable_project
+from saanphaen.workflows.budget.project_changes import commands, queries
+from saanphaen.workflows.budget.project_changes.decisions import change_step_of_task
+from saanphaen.workflows.budget.project_changes.errors import ChangeClosed, FormOutdated
+from saanphaen.workflows.budget.project_changes.fund_sources import readable_sources
+from saanphaen.workflows.budget.project_changes.models import ProjectChange
+from saanphaen.workflows.budget.project_changes.proposals import (
     build_change_proposal,
     why_not_request_change,
 )
-from workflows.budget.project_changes.values import BODIES, ChangeState, digest
-from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
-from workflows.imports.readers.values.areas import thai_area_name
-from workflows.plans.paper_records.recording import task_request_subject
+from saanphaen.workflows.budget.project_changes.values import BODIES, ChangeState, digest
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.plans.paper_records.recording import task_request_subject
 
 blueprint = Blueprint("project_changes", __name__)
 set_access_heading(blueprint, "budget")
@@ -99,7 +99,7 @@ def index(year_id: int) -> str:
 @describe_route(_l("Request a project change"), expect.UNIT_PLANNERS, post=expect.UNIT_PLANNERS.checked)
 def new(year_id: int) -> ResponseReturnValue:
     """Show the form, then a preview of the route and funds, and submit the request once it is confirmed."""
-    from web.budget.project_changes.form import ChangeForm
+    from saanphaen.web.budget.project_changes.form import ChangeForm
 
     with reading() as read:
         frame = load_readable_year(read, year_id, require_full_access=False)

@@ -6,11 +6,11 @@ from collections.abc import Sequence
 
 from flask_babel import gettext as _
 
-from web.budget.statements.labels import CHANGES, KINDS
-from web.core.pagination import offset_page
-from web.core.text.formatting import short_date
-from workflows.budget.ledger.matching.pairing import AnyLine, LineChange, compare_statements
-from workflows.budget.ledger.models import LedgerStatement
+from saanphaen.web.budget.statements.labels import CHANGES, KINDS
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.text.formatting import short_date
+from saanphaen.workflows.budget.ledger.matching.pairing import AnyLine, LineChange, compare_statements
+from saanphaen.workflows.budget.ledger.models import LedgerStatement
 
 
 def statement_label(statement: LedgerStatement) -> str:

@@ -15,30 +15,30 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.budget.layout import load_writable_year
-from web.budget.ledger.entry_form import INCLUDES_TRANSFERS
-from web.budget.monitoring.withdrawal_figures import year_figures, year_undo_warnings
-from web.budget.statements import labels
-from web.budget.statements.comparison import StatementComparison, statement_label
-from web.core.composition import Reading
-from web.core.forms.date_ranges import UNTIL_TODAY
-from web.core.inputs import Parameter, QueryOrAction
-from web.core.record_forms import Checkbox, Day, Form, Text
-from web.core.text.formatting import bangkok_date
-from web.core.text.imports.causes import notices, visible_warnings
-from web.core.text.imports.spreadsheets import describe_import_finding
-from web.imports.flow import ReadingRefused
-from web.imports.importer import ImportPage, TableImporter
-from web.imports.pages import reasons_workbook
-from workflows.budget.ledger import imports
-from workflows.budget.ledger.command_support import writable_year
-from workflows.budget.ledger.funds import last_transfer_id
-from workflows.budget.ledger.lines import current_statements, load_statement_lines
-from workflows.budget.ledger.states import StatementKind
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.readers.findings import Code
-from workflows.imports.store import outcome_of
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.budget.layout import load_writable_year
+from saanphaen.web.budget.ledger.entry_form import INCLUDES_TRANSFERS
+from saanphaen.web.budget.monitoring.withdrawal_figures import year_figures, year_undo_warnings
+from saanphaen.web.budget.statements import labels
+from saanphaen.web.budget.statements.comparison import StatementComparison, statement_label
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.date_ranges import UNTIL_TODAY
+from saanphaen.web.core.inputs import Parameter, QueryOrAction
+from saanphaen.web.core.record_forms import Checkbox, Day, Form, Text
+from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.web.core.text.imports.causes import notices, visible_warnings
+from saanphaen.web.core.text.imports.spreadsheets import describe_import_finding
+from saanphaen.web.imports.flow import ReadingRefused
+from saanphaen.web.imports.importer import ImportPage, TableImporter
+from saanphaen.web.imports.pages import reasons_workbook
+from saanphaen.workflows.budget.ledger import imports
+from saanphaen.workflows.budget.ledger.command_support import writable_year
+from saanphaen.workflows.budget.ledger.funds import last_transfer_id
+from saanphaen.workflows.budget.ledger.lines import current_statements, load_statement_lines
+from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.readers.findings import Code
+from saanphaen.workflows.imports.store import outcome_of
 
 _REJECTED_CODES: Final = (Code.UNREADABLE, Code.ROW_UNUSED)
 

@@ -6,9 +6,9 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.budget.ledger.labels import KINDS
-from workflows.budget.ledger.matching.pairing import LineChange
-from workflows.budget.ledger.matching.suggestions import LineKind
+from saanphaen.web.budget.ledger.labels import KINDS
+from saanphaen.workflows.budget.ledger.matching.pairing import LineChange
+from saanphaen.workflows.budget.ledger.matching.suggestions import LineKind
 
 __all__ = ["CHANGES", "KINDS", "LINE_KINDS", "REASONS"]
 

@@ -12,17 +12,17 @@ from typing import Final
 
 from flask import render_template, request
 
-from web.budget.layout import load_readable_year
-from web.budget.statements import labels
-from web.budget.statements.importer import BudgetImporter
-from web.core.composition import reading
-from web.core.inputs import Action, Code, Many, Parameter, QueryOrAction
-from web.core.pagination import offset_page
-from workflows.budget.ledger.imports import STAGES
-from workflows.budget.ledger.lines import current_statements
-from workflows.budget.ledger.matching.commands import lines_to_match
-from workflows.budget.ledger.matching.suggestions import load_match_targets
-from workflows.budget.ledger.states import ProjectState, StatementKind
+from saanphaen.web.budget.layout import load_readable_year
+from saanphaen.web.budget.statements import labels
+from saanphaen.web.budget.statements.importer import BudgetImporter
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.inputs import Action, Code, Many, Parameter, QueryOrAction
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.workflows.budget.ledger.imports import STAGES
+from saanphaen.workflows.budget.ledger.lines import current_statements
+from saanphaen.workflows.budget.ledger.matching.commands import lines_to_match
+from saanphaen.workflows.budget.ledger.matching.suggestions import load_match_targets
+from saanphaen.workflows.budget.ledger.states import ProjectState, StatementKind
 
 MATCHED_KINDS: Final = (*STAGES, StatementKind.REGISTERED, StatementKind.SPENDING)
 _MATCH: Final = re.compile(r"([0-9]{1,18}(?:,[0-9]{1,18})*):([0-9]{1,18})")
@@ -61,7 +61,7 @@ def sent_versions() -> dict[int, int]:
 
 def matching_page(year_id: int) -> str:
     """Render the matching page. After a rejected save, the planner's selection is kept."""
-    from workflows.budget.ledger.matching.groups import alternative_targets, group_lines
+    from saanphaen.workflows.budget.ledger.matching.groups import alternative_targets, group_lines
 
     query = MatchingQuery()
     with reading() as read:

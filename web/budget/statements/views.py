@@ -14,36 +14,46 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.budget.layout import load_readable_year, load_writable_year
-from web.budget.statements import labels
-from web.budget.statements.comparison import StatementComparison, statement_label
-from web.budget.statements.importer import BudgetImporter
-from web.budget.statements.matching_page import MATCHED_KINDS, MatchingQuery, matching_page, sent_matches, sent_versions
-from web.core.composition import Reading, reading, transact
-from web.core.error_pages.error_handlers import http_status_for_error
-from web.core.error_pages.field_errors import describe_form_refusal
-from web.core.http.request_limits import takes_files
-from web.core.inputs import Action, Code, RecordId
-from web.core.pagination import int_cursor
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Form, Text
-from web.core.text.value_messages import INVALID_AMOUNT
-from web.imports import flow, pages
-from workflows.budget.ledger.command_support import MAX_TEXT
-from workflows.budget.ledger.errors import BudgetChanged
-from workflows.budget.ledger.imports import stage_of, stage_statements
-from workflows.budget.ledger.lines import AssignedLine, Portion, current_statements, load_statement_lines
-from workflows.budget.ledger.matching.commands import add_project_for_line, confirm_matches, statement_containing_line
-from workflows.budget.ledger.matching.suggestions import ActivityMatcher, MatchTarget, load_match_targets
-from workflows.budget.ledger.shares import confirm_shares
-from workflows.budget.ledger.states import StatementKind
-from workflows.core.errors import DomainError
-from workflows.core.money import format_baht
-from workflows.core.typed_values.numbers import parse_baht
-from workflows.imports.readers.budget_names import folded
-from workflows.imports.readers.values.amounts import is_blank_cell
+from saanphaen.web.budget.layout import load_readable_year, load_writable_year
+from saanphaen.web.budget.statements import labels
+from saanphaen.web.budget.statements.comparison import StatementComparison, statement_label
+from saanphaen.web.budget.statements.importer import BudgetImporter
+from saanphaen.web.budget.statements.matching_page import (
+    MATCHED_KINDS,
+    MatchingQuery,
+    matching_page,
+    sent_matches,
+    sent_versions,
+)
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.error_pages.error_handlers import http_status_for_error
+from saanphaen.web.core.error_pages.field_errors import describe_form_refusal
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.inputs import Action, Code, RecordId
+from saanphaen.web.core.pagination import int_cursor
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import Form, Text
+from saanphaen.web.core.text.value_messages import INVALID_AMOUNT
+from saanphaen.web.imports import flow, pages
+from saanphaen.workflows.budget.ledger.command_support import MAX_TEXT
+from saanphaen.workflows.budget.ledger.errors import BudgetChanged
+from saanphaen.workflows.budget.ledger.imports import stage_of, stage_statements
+from saanphaen.workflows.budget.ledger.lines import AssignedLine, Portion, current_statements, load_statement_lines
+from saanphaen.workflows.budget.ledger.matching.commands import (
+    add_project_for_line,
+    confirm_matches,
+    statement_containing_line,
+)
+from saanphaen.workflows.budget.ledger.matching.suggestions import ActivityMatcher, MatchTarget, load_match_targets
+from saanphaen.workflows.budget.ledger.shares import confirm_shares
+from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.core.typed_values.numbers import parse_baht
+from saanphaen.workflows.imports.readers.budget_names import folded
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 
 _MAX_OTHER_ACTIVITIES: Final = 30
 
@@ -74,7 +84,7 @@ class SplitForm:
         targets: Sequence[MatchTarget],
         form_data: Mapping[str, str] | None,
     ) -> None:
-        from workflows.budget.ledger.matching.groups import proposed_shares
+        from saanphaen.workflows.budget.ledger.matching.groups import proposed_shares
 
         self.assigned = assigned
         self._targets = {target.activity.id: target for target in targets}

@@ -9,23 +9,28 @@ from flask import abort, url_for
 from flask_babel import gettext as _
 from sqlalchemy import select
 
-from web.budget.layout import load_readable_year, load_writable_year
-from web.budget.ledger.labels import KINDS
-from web.budget.monitoring.withdrawal_figures import linked_figures, project_figures, release_reminder, year_figures
-from web.core.composition import Reading, current_access
-from web.core.text.formatting import long_date
-from web.core.text.years import format_year
-from web.core.withdrawals.kinds import Entry, Withdrawable
-from workflows.budget.contracts.commands import withdraw_contract_version
-from workflows.budget.ledger.models import ContractVersion, LedgerStatement, Withdrawal, YearProject
-from workflows.budget.ledger.permissions import BudgetAccess, readable_project
-from workflows.budget.ledger.spans import load_spans
-from workflows.budget.ledger.statements import withdraw_statement
-from workflows.budget.monitoring.year_end.commands import reverse_year_end, withdraw_leftover
-from workflows.budget.project_changes.commands import withdraw_change
-from workflows.budget.project_changes.queries import readable_change
-from workflows.core.calendar import day_of
-from workflows.core.money import format_baht
+from saanphaen.web.budget.layout import load_readable_year, load_writable_year
+from saanphaen.web.budget.ledger.labels import KINDS
+from saanphaen.web.budget.monitoring.withdrawal_figures import (
+    linked_figures,
+    project_figures,
+    release_reminder,
+    year_figures,
+)
+from saanphaen.web.core.composition import Reading, current_access
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.text.years import format_year
+from saanphaen.web.core.withdrawals.kinds import Entry, Withdrawable
+from saanphaen.workflows.budget.contracts.commands import withdraw_contract_version
+from saanphaen.workflows.budget.ledger.models import ContractVersion, LedgerStatement, Withdrawal, YearProject
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, readable_project
+from saanphaen.workflows.budget.ledger.spans import load_spans
+from saanphaen.workflows.budget.ledger.statements import withdraw_statement
+from saanphaen.workflows.budget.monitoring.year_end.commands import reverse_year_end, withdraw_leftover
+from saanphaen.workflows.budget.project_changes.commands import withdraw_change
+from saanphaen.workflows.budget.project_changes.queries import readable_change
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.money import format_baht
 
 
 def _statement(read: Reading, statement_id: int) -> Entry:

@@ -8,28 +8,28 @@ from typing import Final
 from flask import abort, url_for
 from flask_babel import gettext as _
 
-from web.budget.evaluation.labels import title
-from web.budget.evaluation.page import readable_scope, scope_url
-from web.budget.layout import load_readable_year, load_writable_year
-from web.budget.monitoring.signals.labels import headline
-from web.budget.monitoring.withdrawal_figures import project_figures, release_reminder
-from web.core.composition import Reading, current_access
-from web.core.text.formatting import long_date
-from web.core.text.years import format_year
-from web.core.withdrawals.kinds import Entry, Withdrawable
-from workflows.budget.evaluation.commands import reopen_evaluation
-from workflows.budget.evaluation.models import Evaluation
-from workflows.budget.evaluation.scopes import EvaluationScope
-from workflows.budget.ledger.permissions import BudgetAccess, readable_project
-from workflows.budget.monitoring.releases.commands import unpublish_year_progress
-from workflows.budget.monitoring.releases.queries import current_release
-from workflows.budget.monitoring.reports.models import ProgressReport
-from workflows.budget.monitoring.signals.models import Signal, SignalDecision
-from workflows.budget.monitoring.signals.withdrawal import withdraw_decision
-from workflows.budget.monitoring.visits.commands import readable_visit, withdraw_visit
-from workflows.budget.monitoring.visits.models import Visit
-from workflows.budget.report_withdrawal import is_report_in_force, withdraw_report
-from workflows.core.calendar import day_of
+from saanphaen.web.budget.evaluation.labels import title
+from saanphaen.web.budget.evaluation.page import readable_scope, scope_url
+from saanphaen.web.budget.layout import load_readable_year, load_writable_year
+from saanphaen.web.budget.monitoring.signals.labels import headline
+from saanphaen.web.budget.monitoring.withdrawal_figures import project_figures, release_reminder
+from saanphaen.web.core.composition import Reading, current_access
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.text.years import format_year
+from saanphaen.web.core.withdrawals.kinds import Entry, Withdrawable
+from saanphaen.workflows.budget.evaluation.commands import reopen_evaluation
+from saanphaen.workflows.budget.evaluation.models import Evaluation
+from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, readable_project
+from saanphaen.workflows.budget.monitoring.releases.commands import unpublish_year_progress
+from saanphaen.workflows.budget.monitoring.releases.queries import current_release
+from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
+from saanphaen.workflows.budget.monitoring.signals.models import Signal, SignalDecision
+from saanphaen.workflows.budget.monitoring.signals.withdrawal import withdraw_decision
+from saanphaen.workflows.budget.monitoring.visits.commands import readable_visit, withdraw_visit
+from saanphaen.workflows.budget.monitoring.visits.models import Visit
+from saanphaen.workflows.budget.report_withdrawal import is_report_in_force, withdraw_report
+from saanphaen.workflows.core.calendar import day_of
 
 
 def _report(read: Reading, report_id: int) -> Entry:

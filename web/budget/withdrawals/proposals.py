@@ -7,16 +7,16 @@ from typing import Final
 from flask import url_for
 from flask_babel import gettext as _
 
-from web.budget.action_plans.proposals.list_forms import TickedProjectsForm
-from web.budget.action_plans.proposals.loading import accessible_plan, load_proposal_workspace
-from web.budget.labels import amount
-from web.core.composition import Reading
-from web.core.text.translated_names import translated
-from web.core.withdrawals.kinds import Entry, Withdrawable
-from workflows.budget.action_plans.proposals.editing import withdraw_proposals
-from workflows.budget.action_plans.proposals.submissions import withdraw_submission
-from workflows.plans.content.annual.requests import requested_amount
-from workflows.plans.content.objects.kinds import Project
+from saanphaen.web.budget.action_plans.proposals.list_forms import TickedProjectsForm
+from saanphaen.web.budget.action_plans.proposals.loading import accessible_plan, load_proposal_workspace
+from saanphaen.web.budget.labels import amount
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.withdrawals.kinds import Entry, Withdrawable
+from saanphaen.workflows.budget.action_plans.proposals.editing import withdraw_proposals
+from saanphaen.workflows.budget.action_plans.proposals.submissions import withdraw_submission
+from saanphaen.workflows.plans.content.annual.requests import requested_amount
+from saanphaen.workflows.plans.content.objects.kinds import Project
 
 
 def _ticked_proposals(read: Reading, document_id: int) -> Entry:

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 
 import click
 
-from web.cli.output import print_line, stage_progress
+from saanphaen.web.cli.output import print_line, stage_progress
 
 
 @click.command("accept-loss", short_help="Accept that missing uploads are lost.")
@@ -20,18 +20,18 @@ def command(*, reason: str, yes: bool) -> None:
 
     A later loss makes backups fail again. If a file is put back or uploaded again, it is used and backed up as before.
     """
-    from web.administration.backups.lost_uploads import (
+    from saanphaen.web.administration.backups.lost_uploads import (
         accept_losses,
         accepted_losses,
         find_lost_uploads,
         recover_from_backups,
     )
-    from web.administration.backups.stores import referenced_upload_hashes
-    from web.administration.backups.upload_folder import UploadFolder
-    from web.administration.backups.upload_names import describe_uploads
-    from web.administration.operations.deletion_guard import ensure_own_data_folder
-    from web.cli.context import open_installation, read_settings
-    from web.organization.accounts.account_log import operator_name
+    from saanphaen.web.administration.backups.stores import referenced_upload_hashes
+    from saanphaen.web.administration.backups.upload_folder import UploadFolder
+    from saanphaen.web.administration.backups.upload_names import describe_uploads
+    from saanphaen.web.administration.operations.deletion_guard import ensure_own_data_folder
+    from saanphaen.web.cli.context import open_installation, read_settings
+    from saanphaen.web.organization.accounts.account_log import operator_name
 
     if not reason.strip():
         raise click.BadParameter("Expected a few words on how the files were lost.", param_hint="--reason")

@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING
 
 import click
 
-from web.cli.output import print_as_json, print_line, progress
+from saanphaen.web.cli.output import print_as_json, print_line, progress
 
 if TYPE_CHECKING:
-    from engine import AuditReport
+    from saanphaen.engine import AuditReport
 
 
 @click.group("audit")
@@ -70,10 +70,10 @@ def verify(ctx: click.Context, *, anchors: Path | None, public_keys: list[tuple[
 
     Like the Audit page, it trusts an earlier key only up to that key's last valid anchor.
     """
-    from engine import PublicKey, SigningKey, read_anchors
-    from web.administration.audit.anchors.signing_record import SigningRecord, summaries
-    from web.administration.audit.anchors.trusted_keys import trusted_keys
-    from web.cli.context import open_installation, read_settings
+    from saanphaen.engine import PublicKey, SigningKey, read_anchors
+    from saanphaen.web.administration.audit.anchors.signing_record import SigningRecord, summaries
+    from saanphaen.web.administration.audit.anchors.trusted_keys import trusted_keys
+    from saanphaen.web.cli.context import open_installation, read_settings
 
     settings = read_settings()
     named = [(PublicKey.read(path), last_hash) for path, last_hash in public_keys]
@@ -112,8 +112,8 @@ def keygen(file: Path | None) -> None:
     database, and store a copy in a safe place. The public key is written to FILE.pub; give it to anyone who verifies
     the audit log. Existing files are never overwritten. If root runs the command, the service account owns both files.
     """
-    from engine import SigningKey
-    from web.cli.context import read_settings
+    from saanphaen.engine import SigningKey
+    from saanphaen.web.cli.context import read_settings
 
     path = file or read_settings().audit_key
     if path is None:
@@ -136,9 +136,9 @@ def anchor() -> None:
     The new anchor covers the hash chains that changed since the last anchor. `saanphaen worker` also does this at
     regular intervals.
     """
-    from engine import SigningKey
-    from web.administration.audit.anchors.signing_record import SigningRecord
-    from web.cli.context import open_installation, read_settings
+    from saanphaen.engine import SigningKey
+    from saanphaen.web.administration.audit.anchors.signing_record import SigningRecord
+    from saanphaen.web.cli.context import open_installation, read_settings
 
     settings = read_settings()
     path = settings.audit_key
@@ -175,10 +175,10 @@ def export(*, folder: Path, history: bool) -> None:
     With --history it also writes `history.txt` (all audit entries) and `people.csv` (the names of the people in them).
     Both contain personal data.
     """
-    from web.administration.audit.anchors.delivery import write_anchor
-    from web.administration.audit.anchors.exports import write_guide, write_history
-    from web.administration.audit.anchors.trusted_keys import public_keys
-    from web.cli.context import open_installation, read_settings
+    from saanphaen.web.administration.audit.anchors.delivery import write_anchor
+    from saanphaen.web.administration.audit.anchors.exports import write_guide, write_history
+    from saanphaen.web.administration.audit.anchors.trusted_keys import public_keys
+    from saanphaen.web.cli.context import open_installation, read_settings
 
     settings = read_settings()
     with open_installation() as engine:
@@ -194,10 +194,10 @@ def export(*, folder: Path, history: bool) -> None:
 
 def _give_to_service_account(*files: Path) -> None:
     """Let the worker read new key files. Without valid settings, the account is unknown and root keeps them."""
-    from web.cli.context import read_settings
-    from web.core.config.settings import SettingsError
-    from web.core.config.settings_file import SettingsFileError
-    from web.core.config.system_user import owner_of_first
+    from saanphaen.web.cli.context import read_settings
+    from saanphaen.web.core.config.settings import SettingsError
+    from saanphaen.web.core.config.settings_file import SettingsFileError
+    from saanphaen.web.core.config.system_user import owner_of_first
 
     try:
         settings = read_settings()

@@ -10,16 +10,16 @@ from typing import TYPE_CHECKING
 
 import click
 
-from web.cli.administration.backup_upkeep import note_returned_files, prune_backups
-from web.cli.exit_process import unwind_when_terminated
-from web.cli.output import print_as_json, print_line, stage_progress
+from saanphaen.web.cli.administration.backup_upkeep import note_returned_files, prune_backups
+from saanphaen.web.cli.exit_process import unwind_when_terminated
+from saanphaen.web.cli.output import print_as_json, print_line, stage_progress
 
 if TYPE_CHECKING:
     from sqlalchemy import Connection
 
-    from web.administration.backups.create import BackupResult
-    from web.administration.backups.file_store import StoreUpdate
-    from web.core.config.settings import Settings
+    from saanphaen.web.administration.backups.create import BackupResult
+    from saanphaen.web.administration.backups.file_store import StoreUpdate
+    from saanphaen.web.core.config.settings import Settings
 
 
 @click.command("backup", short_help="Back up the database and uploads to one file.")
@@ -44,12 +44,12 @@ def command(ctx: click.Context, *, file: Path | None, as_json: bool, files_only:
     With SAANPHAEN_BACKUP_FILE_STORE=1, nightly backups share one copy of each upload in the folder `file-store` beside
     them, and drop the files there that nothing needs. FILE always contains its uploads.
     """
-    from engine import SystemClock
-    from web.administration.backups.create import make_backup
-    from web.administration.backups.file_store import FileStore
-    from web.administration.backups.nightly_folder import new_backup_path
-    from web.cli.context import read_settings, report_database, switch_to_service_account
-    from web.core.config.databases import url_without_pooler
+    from saanphaen.engine import SystemClock
+    from saanphaen.web.administration.backups.create import make_backup
+    from saanphaen.web.administration.backups.file_store import FileStore
+    from saanphaen.web.administration.backups.nightly_folder import new_backup_path
+    from saanphaen.web.cli.context import read_settings, report_database, switch_to_service_account
+    from saanphaen.web.core.config.databases import url_without_pooler
 
     if files_only and (file is not None or as_json):
         raise click.UsageError("Expected --files-only without FILE and --json, because it writes no backup.")
@@ -89,9 +89,9 @@ def command(ctx: click.Context, *, file: Path | None, as_json: bool, files_only:
 
 def _update_file_store(folder: Path, settings: Settings) -> bool:
     """Copy new uploads to the file store, and return whether all is well. Only a damaged one needs the database."""
-    from web.administration.backups.errors import FileStoreBusy
-    from web.administration.backups.file_store import FileStore
-    from web.administration.backups.upload_folder import UploadFolder
+    from saanphaen.web.administration.backups.errors import FileStoreBusy
+    from saanphaen.web.administration.backups.file_store import FileStore
+    from saanphaen.web.administration.backups.upload_folder import UploadFolder
 
     if not settings.backup_file_store:
         raise click.UsageError("Expected a file store for --files-only: set SAANPHAEN_BACKUP_FILE_STORE=1.")
@@ -137,8 +137,8 @@ def _print_update(update: StoreUpdate) -> None:
 
 
 def _problems_of(backup: BackupResult, settings: Settings) -> Iterator[str]:
-    from web.administration.backups.postgresql_clients import installation_advice
-    from web.administration.backups.postgresql_versions import major_version
+    from saanphaen.web.administration.backups.postgresql_clients import installation_advice
+    from saanphaen.web.administration.backups.postgresql_versions import major_version
 
     manifest = backup.manifest
     update = backup.store_update
@@ -169,8 +169,8 @@ def _problems_of(backup: BackupResult, settings: Settings) -> Iterator[str]:
 
 def _connect(settings: Settings) -> AbstractContextManager[Connection]:
     """Connect to the database, whichever release it is of."""
-    from web.administration.backups.data_folder import connect
-    from web.core.config.databases import ensure_installed, url_without_pooler
+    from saanphaen.web.administration.backups.data_folder import connect
+    from saanphaen.web.core.config.databases import ensure_installed, url_without_pooler
 
     url = url_without_pooler(settings.database_url, settings.database_server)
     ensure_installed(url)
@@ -178,14 +178,14 @@ def _connect(settings: Settings) -> AbstractContextManager[Connection]:
 
 
 def _read_accepted_losses(settings: Settings) -> frozenset[str]:
-    from web.administration.backups.lost_uploads import accepted_losses
+    from saanphaen.web.administration.backups.lost_uploads import accepted_losses
 
     with _connect(settings) as connection:
         return accepted_losses(connection)
 
 
 def _describe_lost_uploads(settings: Settings, *, altered: Collection[str], missing: Collection[str] = ()) -> list[str]:
-    from web.administration.backups.upload_names import describe_uploads
+    from saanphaen.web.administration.backups.upload_names import describe_uploads
 
     if not missing and not altered:
         return []

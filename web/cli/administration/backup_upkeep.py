@@ -10,15 +10,15 @@ from typing import TYPE_CHECKING
 import click
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
-    from web.administration.backups.create import BackupResult
-    from web.core.config.settings import Settings
+    from saanphaen.engine import ProcessEngine
+    from saanphaen.web.administration.backups.create import BackupResult
+    from saanphaen.web.core.config.settings import Settings
 
 
 def note_returned_files(settings: Settings) -> None:
     """End the acceptance of each loss whose file is back, so that losing it again is reported."""
-    from web.administration.backups.lost_uploads import record_returned_files
-    from web.administration.backups.upload_folder import UploadFolder
+    from saanphaen.web.administration.backups.lost_uploads import record_returned_files
+    from saanphaen.web.administration.backups.upload_folder import UploadFolder
 
     with _open_if_upgraded(settings) as engine:
         if engine is not None:
@@ -31,7 +31,7 @@ def prune_backups(just_made: Path, backup: BackupResult, settings: Settings) -> 
     Raises:
         DeletionPaused: Nothing was deleted, because it could have been by mistake.
     """
-    from web.administration.operations.deletion_guard import ensure_may_delete
+    from saanphaen.web.administration.operations.deletion_guard import ensure_may_delete
 
     with _open_if_upgraded(settings) as engine:
         if engine is None:
@@ -45,8 +45,8 @@ def prune_backups(just_made: Path, backup: BackupResult, settings: Settings) -> 
 @contextmanager
 def _open_if_upgraded(settings: Settings) -> Iterator[ProcessEngine | None]:
     """Open the engine, or yield None for the database of another release, which can be backed up but not changed."""
-    from engine import ProcessEngine, head_revision
-    from web.core.config.databases import read_schema_revision, url_without_pooler
+    from saanphaen.engine import ProcessEngine, head_revision
+    from saanphaen.web.core.config.databases import read_schema_revision, url_without_pooler
 
     url = url_without_pooler(settings.database_url, settings.database_server)
     if read_schema_revision(url) != head_revision():
@@ -58,14 +58,14 @@ def _open_if_upgraded(settings: Settings) -> Iterator[ProcessEngine | None]:
 
 def _delete_what_expired(just_made: Path, backup: BackupResult, settings: Settings) -> None:
     """Delete old backups, and prune the file store. Erasure must reach it even after it was turned off."""
-    from engine import SystemClock
-    from web.administration.backups.file_store import FileStore
-    from web.administration.backups.nightly_folder import (
+    from saanphaen.engine import SystemClock
+    from saanphaen.web.administration.backups.file_store import FileStore
+    from saanphaen.web.administration.backups.nightly_folder import (
         delete_abandoned_work,
         delete_old_backups,
         files_of_kept_backups,
     )
-    from web.administration.backups.upload_folder import UploadFolder
+    from saanphaen.web.administration.backups.upload_folder import UploadFolder
 
     folder = just_made.parent
     delete_abandoned_work(folder, SystemClock().now())

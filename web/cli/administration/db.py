@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING
 
 import click
 
-from web.cli.output import print_line
+from saanphaen.web.cli.output import print_line
 
 if TYPE_CHECKING:
     from sqlalchemy import Engine
 
-    from web.core.config.settings import Settings
+    from saanphaen.web.core.config.settings import Settings
 
 
 @click.group("db")
@@ -29,10 +29,10 @@ def upgrade(revision: str) -> None:
     In an empty database, create the tables. If the command is interrupted, run it again, and it continues. It also
     finishes the restore of an older backup, or one that was interrupted.
     """
-    from engine import current_revision, has_only_engine_tables, head_revision
-    from engine import upgrade as upgrade_schema
-    from web.cli.context import adopt_data_folder, read_settings
-    from web.core.config.databases import create_sqlite_folder
+    from saanphaen.engine import current_revision, has_only_engine_tables, head_revision
+    from saanphaen.engine import upgrade as upgrade_schema
+    from saanphaen.web.cli.context import adopt_data_folder, read_settings
+    from saanphaen.web.core.config.databases import create_sqlite_folder
 
     url = _database_url()
     create_sqlite_folder(url)
@@ -46,9 +46,9 @@ def upgrade(revision: str) -> None:
         print_line(f"Upgraded: {before or without_revision} → {after}.")
     converted = []
     if before is not None and after == head_revision():
-        from web.cli.administration.restore_report import finish_and_report
-        from web.cli.data_upgrade import upgrade_data
-        from web.cli.sign_in_upgrade import upgrade_sign_in
+        from saanphaen.web.cli.administration.restore_report import finish_and_report
+        from saanphaen.web.cli.data_upgrade import upgrade_data
+        from saanphaen.web.cli.sign_in_upgrade import upgrade_sign_in
 
         settings = read_settings()
         upgrade_sign_in(settings, from_revision=before)
@@ -73,9 +73,9 @@ def downgrade(revision: str) -> None:
 
     This deletes the data in tables and columns that later revisions added. The revision `base` removes all tables.
     """
-    from engine import current_revision
-    from engine import downgrade as downgrade_schema
-    from web.core.config.databases import ensure_installed
+    from saanphaen.engine import current_revision
+    from saanphaen.engine import downgrade as downgrade_schema
+    from saanphaen.web.core.config.databases import ensure_installed
 
     url = _database_url()
     ensure_installed(url)
@@ -93,9 +93,9 @@ def current(ctx: click.Context) -> None:
 
     Exit with status 1 if they differ, or if a conversion of old data is pending.
     """
-    from engine import head_revision
-    from web.conversions.pending import read_pending_conversions
-    from web.core.config.databases import read_schema_revision
+    from saanphaen.engine import head_revision
+    from saanphaen.web.conversions.pending import read_pending_conversions
+    from saanphaen.web.core.config.databases import read_schema_revision
 
     url = _database_url()
     installed = read_schema_revision(url)
@@ -110,7 +110,7 @@ def current(ctx: click.Context) -> None:
 
 
 def _database_url() -> str:
-    from web.cli.context import read_settings, report_database
+    from saanphaen.web.cli.context import read_settings, report_database
 
     url = read_settings().database_url
     report_database(url)
@@ -119,7 +119,7 @@ def _database_url() -> str:
 
 @contextmanager
 def _connect(url: str) -> Iterator[Engine]:
-    from engine import open_database
+    from saanphaen.engine import open_database
 
     database = open_database(url)
     try:
@@ -130,12 +130,12 @@ def _connect(url: str) -> Iterator[Engine]:
 
 def _check_published_files(settings: Settings) -> None:
     """Search the books that are already public, and name the plans whose files stay private."""
-    from engine import ProcessEngine
-    from web.cli.context import open_installation
-    from web.cli.output import progress
-    from web.core.composition import file_store
-    from workflows.install import is_prepared
-    from workflows.plans.content.publication.upgrade import check_published_files
+    from saanphaen.engine import ProcessEngine
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.cli.output import progress
+    from saanphaen.web.core.composition import file_store
+    from saanphaen.workflows.install import is_prepared
+    from saanphaen.workflows.plans.content.publication.upgrade import check_published_files
 
     with ProcessEngine.open(settings.database_url) as engine:
         if not settings.public_site or not is_prepared(engine):

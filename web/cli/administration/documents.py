@@ -12,12 +12,12 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web.cli.administration.office_key import certificate_facts, key
-from web.cli.output import print_as_json, print_line
+from saanphaen.web.cli.administration.office_key import certificate_facts, key
+from saanphaen.web.cli.output import print_as_json, print_line
 
 if TYPE_CHECKING:
-    from workflows.plans.seals.errors import SealRefused
-    from workflows.plans.seals.verification import SealedDocument
+    from saanphaen.workflows.plans.seals.errors import SealRefused
+    from saanphaen.workflows.plans.seals.verification import SealedDocument
 
 _LATER_CHANGE_LABELS: Final = {
     "none": "none",
@@ -48,8 +48,8 @@ def verify(*, file: Path, as_json: bool, sealed_copy: Path | None) -> None:
 
     The exit status is 1 unless the file is intact and sealed with one of them.
     """
-    from web.cli.context import read_installation
-    from workflows.plans.seals.verification import MAX_PDF_BYTES, check_file
+    from saanphaen.web.cli.context import read_installation
+    from saanphaen.workflows.plans.seals.verification import MAX_PDF_BYTES, check_file
 
     with file.open("rb") as stream:
         pdf = stream.read(MAX_PDF_BYTES + 1)

@@ -13,12 +13,12 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web.cli.output import print_as_json, print_line, print_table
+from saanphaen.web.cli.output import print_as_json, print_line, print_table
 
 if TYPE_CHECKING:
-    from workflows.plans.seals.models import SealCertificate
-    from workflows.plans.seals.office_key import OfficeKey
-    from workflows.plans.seals.sealing import OfficeSeal
+    from saanphaen.workflows.plans.seals.models import SealCertificate
+    from saanphaen.workflows.plans.seals.office_key import OfficeKey
+    from saanphaen.workflows.plans.seals.sealing import OfficeSeal
 
 _MAX_FILE_BYTES: Final = 1024**2
 _replace_option = click.option("--replace", is_flag=True, help="Delete the present key. Its documents stay valid.")
@@ -34,7 +34,7 @@ def key() -> None:
 @_replace_option
 def create(*, name: str, replace: bool) -> None:
     """Create an office key with a self-signed certificate that is valid for ten years."""
-    from web.organization.accounts.account_log import operator_name
+    from saanphaen.web.organization.accounts.account_log import operator_name
 
     with _seal_to_change(replace=replace) as seal:
         _print_new_key(seal, seal.create(name.strip(), operator=operator_name()))
@@ -46,8 +46,8 @@ def create(*, name: str, replace: bool) -> None:
 @_replace_option
 def import_key(*, files: tuple[Path, ...], ask_password: bool, replace: bool) -> None:
     """Use the key, its certificate and its issuers in FILES, in any mix of PEM, DER, PKCS #7 and PKCS #12."""
-    from web.organization.accounts.account_log import operator_name
-    from workflows.plans.seals.office_key import OfficeKey
+    from saanphaen.web.organization.accounts.account_log import operator_name
+    from saanphaen.workflows.plans.seals.office_key import OfficeKey
 
     if any(path.stat().st_size > _MAX_FILE_BYTES for path in files):
         raise click.ClickException("Expected key and certificate files, but one is larger than 1 MB.")
@@ -63,8 +63,8 @@ def import_key(*, files: tuple[Path, ...], ask_password: bool, replace: bool) ->
 @click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 def list_certificates(*, as_json: bool) -> None:
     """List our own certificates and those of other offices, with their states."""
-    from web.cli.context import open_installation
-    from workflows.plans.seals.register import certificates
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.workflows.plans.seals.register import certificates
 
     with open_installation() as engine, engine.reading() as read:
         rows = [certificate_facts(row, read.now) for row in certificates(read.session)]
@@ -80,9 +80,9 @@ def list_certificates(*, as_json: bool) -> None:
 @click.option("--yes", is_flag=True, help="Do not ask for confirmation.")
 def withdraw(*, fingerprint: str, yes: bool) -> None:
     """Withdraw our own or another office's certificate for all its units. This cannot be undone."""
-    from web.cli.context import open_installation
-    from web.organization.accounts.account_log import operator_name
-    from workflows.plans.seals.register import normalize_fingerprint, withdraw_everywhere
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.organization.accounts.account_log import operator_name
+    from saanphaen.workflows.plans.seals.register import normalize_fingerprint, withdraw_everywhere
 
     with open_installation() as engine:
         if not yes:
@@ -108,8 +108,8 @@ def certificate_facts(certificate: SealCertificate, now: dt.datetime) -> dict[st
 @contextmanager
 def _seal_to_change(*, replace: bool) -> Iterator[OfficeSeal]:
     """Yield the office seal as the service account. Fail if a key exists and `replace` is not set."""
-    from web.cli.context import open_installation, read_settings, switch_to_service_account
-    from web.plans.seals.office_seal import office_seal
+    from saanphaen.web.cli.context import open_installation, read_settings, switch_to_service_account
+    from saanphaen.web.plans.seals.office_seal import office_seal
 
     settings = read_settings()
     switch_to_service_account(settings)
@@ -122,8 +122,8 @@ def _seal_to_change(*, replace: bool) -> Iterator[OfficeSeal]:
 
 
 def _print_new_key(seal: OfficeSeal, office_key: OfficeKey) -> None:
-    from workflows.plans.seals.certificates import subject_name
-    from workflows.plans.seals.register import format_fingerprint
+    from saanphaen.workflows.plans.seals.certificates import subject_name
+    from saanphaen.workflows.plans.seals.register import format_fingerprint
 
     print_line(f"Office key: {seal.key_file}")
     print_line(f"Fingerprint: {format_fingerprint(office_key.fingerprint)}")

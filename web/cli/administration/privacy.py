@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from web.cli.output import print_line, print_table, progress
+from saanphaen.web.cli.output import print_line, print_table, progress
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
 
-    from web.administration.privacy.person import DataSubject
+    from saanphaen.web.administration.privacy.person import DataSubject
 
 _also_option = click.option(
     "--also", multiple=True, metavar="NAME", help="Another spelling of the person's name. May be repeated."
@@ -45,10 +45,10 @@ def export(*, person: str, named: bool, also: tuple[str, ...], out: Path, reason
     """
     import os
 
-    from web.administration.privacy.anonymisation import record_privacy_action
-    from web.administration.privacy.exports import counts
-    from web.administration.privacy.exports import export as export_chunks
-    from web.cli.context import open_installation
+    from saanphaen.web.administration.privacy.anonymisation import record_privacy_action
+    from saanphaen.web.administration.privacy.exports import counts
+    from saanphaen.web.administration.privacy.exports import export as export_chunks
+    from saanphaen.web.cli.context import open_installation
 
     find = _subject_finder(person, also, named=named)
     with open_installation() as engine, progress("Exporting") as report_progress:
@@ -83,10 +83,10 @@ def anonymise(*, person: str, named: bool, also: tuple[str, ...], reason: str, y
     The command first shows what it will remove and what the law requires it to keep. The audit log still verifies
     afterwards. A person who holds a position or has open tasks cannot be anonymised.
     """
-    from web.administration.privacy.anonymisation import anonymise as anonymise_subject
-    from web.administration.privacy.anonymisation import preview
-    from web.administration.privacy.index_cleanup import clean_after_erasure
-    from web.cli.context import open_installation
+    from saanphaen.web.administration.privacy.anonymisation import anonymise as anonymise_subject
+    from saanphaen.web.administration.privacy.anonymisation import preview
+    from saanphaen.web.administration.privacy.index_cleanup import clean_after_erasure
+    from saanphaen.web.cli.context import open_installation
 
     find = _subject_finder(person, also, named=named)
     with open_installation() as engine:
@@ -110,10 +110,10 @@ def sweep(*, apply: bool) -> None:
 
     While deleting is paused, as after a jump of the clock, the command deletes nothing and exits with status 1.
     """
-    from web.administration.operations.deletion_guard import ensure_may_delete
-    from web.administration.privacy import retention
-    from web.cli.context import open_installation, read_settings
-    from web.core.composition import file_store
+    from saanphaen.web.administration.operations.deletion_guard import ensure_may_delete
+    from saanphaen.web.administration.privacy import retention
+    from saanphaen.web.cli.context import open_installation, read_settings
+    from saanphaen.web.core.composition import file_store
 
     settings = read_settings()
     store = file_store(settings)
@@ -142,14 +142,14 @@ def inventory() -> None:
 
     The output is a Markdown table with the purpose and retention period of each kind.
     """
-    from web.administration.privacy.inventory_page import as_markdown
+    from saanphaen.web.administration.privacy.inventory_page import as_markdown
 
     print_line(as_markdown())
 
 
 def _subject_finder(person: str, also: tuple[str, ...], *, named: bool) -> Callable[[Session], DataSubject]:
     """Return a function that finds the data subject, by name if `named` is set and otherwise by ID."""
-    from web.administration.privacy.person import find_subject, named_subject
+    from saanphaen.web.administration.privacy.person import find_subject, named_subject
 
     if named:
         return lambda _session: named_subject(person, other_names=also)

@@ -9,12 +9,12 @@ from typing import TYPE_CHECKING
 
 import click
 
-from web.cli.exit_process import unwind_when_terminated
-from web.cli.output import print_line, stage_progress
+from saanphaen.web.cli.exit_process import unwind_when_terminated
+from saanphaen.web.cli.output import print_line, stage_progress
 
 if TYPE_CHECKING:
-    from web.administration.restores.restore import RestoreResult
-    from web.core.config.settings import Settings
+    from saanphaen.web.administration.restores.restore import RestoreResult
+    from saanphaen.web.core.config.settings import Settings
 
 
 @click.command("restore", short_help="Restore a backup.")
@@ -66,12 +66,12 @@ def command(
     With --files-only and no FILE, the database stays as it is, and the services may run. The command copies missing and
     damaged uploads from the file store, and exits with status 1 if it cannot find one.
     """
-    from web.administration.restores.restore import restore_backup
-    from web.cli.administration.restore_report import finish_and_report
-    from web.cli.context import read_settings, report_database, settings_file
-    from web.core.config.databases import sqlite_file, url_without_pooler
-    from web.core.config.running_processes import find_running_processes
-    from web.core.config.settings_file import MACHINE
+    from saanphaen.web.administration.restores.restore import restore_backup
+    from saanphaen.web.cli.administration.restore_report import finish_and_report
+    from saanphaen.web.cli.context import read_settings, report_database, settings_file
+    from saanphaen.web.core.config.databases import sqlite_file, url_without_pooler
+    from saanphaen.web.core.config.running_processes import find_running_processes
+    from saanphaen.web.core.config.settings_file import MACHINE
 
     needs_file = force or despite_audit or despite_missing_files or despite_later_work or planned_move
     if files_only and (file is not None or needs_file or resume_access):
@@ -124,8 +124,8 @@ def command(
 
 def _configured_sqlite_file() -> Path | None:
     """Return the SQLite file that the settings file names. For a move, the environment names PostgreSQL instead."""
-    from web.cli.context import settings_file
-    from web.core.config.databases import sqlite_file
+    from saanphaen.web.cli.context import settings_file
+    from saanphaen.web.core.config.databases import sqlite_file
 
     file = settings_file()
     setting = None if file is None else file.settings.get("SAANPHAEN_DATABASE_URL")
@@ -133,9 +133,9 @@ def _configured_sqlite_file() -> Path | None:
 
 
 def _resume_access() -> None:
-    from web.administration.restores.suspension import resume_access
-    from web.cli.administration.restore_report import describe_access
-    from web.cli.context import open_installation
+    from saanphaen.web.administration.restores.suspension import resume_access
+    from saanphaen.web.cli.administration.restore_report import describe_access
+    from saanphaen.web.cli.context import open_installation
 
     with open_installation() as engine, engine.unit_of_work() as uow:
         resumed = resume_access(uow)
@@ -143,10 +143,10 @@ def _resume_access() -> None:
 
 
 def _restore_files(file_store: Path | None, settings: Settings) -> None:
-    from web.administration.backups.file_store import FileStore
-    from web.administration.backups.restore_files import restore_referenced_files
-    from web.administration.backups.upload_folder import UploadFolder
-    from web.cli.context import report_database
+    from saanphaen.web.administration.backups.file_store import FileStore
+    from saanphaen.web.administration.backups.restore_files import restore_referenced_files
+    from saanphaen.web.administration.backups.upload_folder import UploadFolder
+    from saanphaen.web.cli.context import report_database
 
     if file_store is not None:
         store = UploadFolder(file_store)

@@ -5,15 +5,15 @@ from __future__ import annotations
 from contextlib import closing
 from typing import Final
 
-from engine import ProcessEngine
-from web.administration.backups.data_folder import connect, identity_at
-from web.administration.restores.finish import finish_restore
-from web.administration.restores.report import RestoreReport
-from web.administration.restores.unfinished import unfinished_restores
-from web.cli.doctor.data_folder import describe_mismatch
-from web.cli.output import print_line
-from web.core.config.settings import Settings
-from workflows.install import is_prepared, open_engine
+from saanphaen.engine import ProcessEngine
+from saanphaen.web.administration.backups.data_folder import connect, identity_at
+from saanphaen.web.administration.restores.finish import finish_restore
+from saanphaen.web.administration.restores.report import RestoreReport
+from saanphaen.web.administration.restores.unfinished import unfinished_restores
+from saanphaen.web.cli.doctor.data_folder import describe_mismatch
+from saanphaen.web.cli.output import print_line
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.workflows.install import is_prepared, open_engine
 
 _NEVER_CARRIED: Final = (
     "Accounts, tokens, positions and links that were created after the backup are gone. Create them again.",

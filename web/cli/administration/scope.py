@@ -6,11 +6,11 @@ from typing import TYPE_CHECKING
 
 import click
 
-from web.cli.language import language_option, use_language
-from web.cli.output import print_as_json, print_line
+from saanphaen.web.cli.language import language_option, use_language
+from saanphaen.web.cli.output import print_as_json, print_line
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 
 @click.command("scope", short_help="Show or change the area the installation serves.")
@@ -26,7 +26,7 @@ def command(*, serves: str | None, as_json: bool, language: str | None) -> None:
 
     A change does not affect open tasks. Auditors can see each change and the name of the operator who made it.
     """
-    from web.cli.context import open_installation
+    from saanphaen.web.cli.context import open_installation
 
     with use_language(language):
         try:
@@ -45,8 +45,8 @@ def read_scope(text: str) -> str:
     """Return the code of the unit with this code or name. Raises `ValueError` if no installation can serve it."""
     from flask_babel import gettext as _
 
-    from web.core.text.areas import find_area
-    from workflows.organization.geography import regions
+    from saanphaen.web.core.text.areas import find_area
+    from saanphaen.workflows.organization.geography import regions
 
     unit = find_area(text)
     if unit is None or unit in regions():
@@ -56,9 +56,9 @@ def read_scope(text: str) -> str:
 
 def apply_scope(engine: ProcessEngine, unit: str | None) -> str:
     """Change the scope as the operator if a unit is given, and return the unit that is now served."""
-    from engine import SYSTEM, Actor
-    from web.organization.accounts.account_log import operator_name
-    from workflows.organization.structure.installation_scope import served_unit_code, set_served_unit
+    from saanphaen.engine import SYSTEM, Actor
+    from saanphaen.web.organization.accounts.account_log import operator_name
+    from saanphaen.workflows.organization.structure.installation_scope import served_unit_code, set_served_unit
 
     with engine.unit_of_work() as uow:
         if unit is not None:
@@ -70,6 +70,6 @@ def describe_scope(unit: str) -> str:
     """Return a line of text that names the unit that the installation serves."""
     from flask_babel import gettext as _
 
-    from web.core.text.areas import area_name
+    from saanphaen.web.core.text.areas import area_name
 
     return f"{_('Unit that this installation serves')}: {area_name(unit)} ({unit})"

@@ -6,7 +6,7 @@ import secrets
 
 import click
 
-from web.cli.output import print_line
+from saanphaen.web.cli.output import print_line
 
 
 @click.command("secret", short_help="Generate a secret key.")

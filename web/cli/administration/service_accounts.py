@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from web.cli.output import print_as_json, print_line, print_table
+from saanphaen.web.cli.output import print_as_json, print_line, print_table
 
 if TYPE_CHECKING:
-    from workflows.administration.service_accounts.models import ServiceAccount
+    from saanphaen.workflows.administration.service_accounts.models import ServiceAccount
 
 _json_option = click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 
@@ -39,11 +39,15 @@ def command() -> None:
 @_json_option
 def add(*, name: str, unit: str, responsible: str, days: int, as_json: bool, **lists: str) -> None:
     """Create an account and print its token once."""
-    from web.cli.context import open_installation, read_settings
-    from web.organization.accounts.account_log import operator_name
-    from workflows.administration.service_accounts.commands import AddServiceAccount, add_as_operator, split_names
-    from workflows.core.calendar import day_of
-    from workflows.organization.geography import NATION
+    from saanphaen.web.cli.context import open_installation, read_settings
+    from saanphaen.web.organization.accounts.account_log import operator_name
+    from saanphaen.workflows.administration.service_accounts.commands import (
+        AddServiceAccount,
+        add_as_operator,
+        split_names,
+    )
+    from saanphaen.workflows.core.calendar import day_of
+    from saanphaen.workflows.organization.geography import NATION
 
     with open_installation() as engine, engine.unit_of_work() as uow:
         new_account = AddServiceAccount(
@@ -74,8 +78,8 @@ def add(*, name: str, unit: str, responsible: str, days: int, as_json: bool, **l
 @_json_option
 def list_all(*, as_json: bool) -> None:
     """List all accounts, newest first."""
-    from web.cli.context import open_installation
-    from workflows.administration.service_accounts.queries import list_accounts
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.workflows.administration.service_accounts.queries import list_accounts
 
     accounts: list[dict[str, Any]] = []
     with open_installation() as engine, engine.reading() as read:
@@ -93,9 +97,9 @@ def list_all(*, as_json: bool) -> None:
 @_json_option
 def revoke(*, name: str, as_json: bool) -> None:
     """Revoke the account NAME at once."""
-    from web.cli.context import open_installation
-    from web.organization.accounts.account_log import operator_name
-    from workflows.administration.service_accounts import commands, queries
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.organization.accounts.account_log import operator_name
+    from saanphaen.workflows.administration.service_accounts import commands, queries
 
     with open_installation() as engine, engine.unit_of_work() as uow:
         account = queries.find_active_account(uow.session, name.strip(), uow.now)
@@ -110,8 +114,8 @@ def revoke(*, name: str, as_json: bool) -> None:
 
 
 def _describe_account(account: ServiceAccount, now: dt.datetime) -> dict[str, Any]:
-    from workflows.administration.service_accounts.commands import LIST_FIELDS
-    from workflows.administration.service_accounts.queries import last_valid_day, service_account_state
+    from saanphaen.workflows.administration.service_accounts.commands import LIST_FIELDS
+    from saanphaen.workflows.administration.service_accounts.queries import last_valid_day, service_account_state
 
     return {
         **{name: getattr(account, name) for name in ("id", "name", "unit", "responsible", "created_by", "revoked_by")},

@@ -6,8 +6,8 @@ import datetime as dt
 
 import click
 
-from web.cli.day_options import DateParamType
-from web.cli.output import print_line
+from saanphaen.web.cli.day_options import DateParamType
+from saanphaen.web.cli.output import print_line
 
 
 @click.group("time")
@@ -25,8 +25,8 @@ def check() -> None:
 
     Run it before a script of your own that deletes backups by their age.
     """
-    from web.administration.operations.deletion_guard import ensure_may_delete
-    from web.cli.context import open_installation, read_settings
+    from saanphaen.web.administration.operations.deletion_guard import ensure_may_delete
+    from saanphaen.web.cli.context import open_installation, read_settings
 
     settings = read_settings()
     with open_installation() as engine:
@@ -47,9 +47,9 @@ def confirm(today: dt.date) -> None:
     The command refuses if the clock shows another date than you state. Auditors can see each confirmation and the name
     of the operator who made it.
     """
-    from web.administration.operations.clock_jumps import confirm_time
-    from web.cli.context import open_installation
-    from web.organization.accounts.account_log import operator_name
+    from saanphaen.web.administration.operations.clock_jumps import confirm_time
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.organization.accounts.account_log import operator_name
 
     with open_installation() as engine, engine.unit_of_work() as uow:
         jump = confirm_time(uow, today, operator=operator_name())

@@ -8,15 +8,15 @@ from typing import TYPE_CHECKING
 
 import click
 
-from web.cli.administration.users_invite import invite, send_link
-from web.cli.output import print_line, print_table
+from saanphaen.web.cli.administration.users_invite import invite, send_link
+from saanphaen.web.cli.output import print_line, print_table
 
 if TYPE_CHECKING:
     import datetime as dt
 
     from sqlalchemy.orm import Session
 
-    from web.organization.accounts.models import Account
+    from saanphaen.web.organization.accounts.models import Account
 
 _MAX_ACCOUNTS = 1_000
 _MAX_ENDED_SESSIONS = 20
@@ -48,9 +48,9 @@ def list_accounts(after: str) -> None:
 
     The list includes the positions that each person holds today.
     """
-    from web.cli.context import open_installation
-    from web.core.display.people_directory import OrganizationDirectory
-    from web.organization.accounts import service
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.core.display.people_directory import OrganizationDirectory
+    from saanphaen.web.organization.accounts import service
 
     people = OrganizationDirectory()
     with open_installation() as engine, engine.reading() as read:
@@ -82,12 +82,12 @@ def add(*, login: str, person_id: str, from_stdin: bool) -> None:
 
     The command prompts for the password.
     """
-    from web.cli.context import open_installation
-    from web.core.display.people_directory import OrganizationDirectory
-    from web.organization.accounts import service
-    from web.organization.accounts.account_log import AccountActionKind, log_account_action
-    from web.organization.accounts.credentials.password_hashing import hash_password
-    from workflows.organization.positions.capacities import is_active
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.core.display.people_directory import OrganizationDirectory
+    from saanphaen.web.organization.accounts import service
+    from saanphaen.web.organization.accounts.account_log import AccountActionKind, log_account_action
+    from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
+    from saanphaen.workflows.organization.positions.capacities import is_active
 
     with open_installation() as engine:
         with engine.reading() as read:
@@ -125,11 +125,11 @@ def set_password(*, login: str, from_stdin: bool, reason: str) -> None:
 
     All of the account's sessions end. A disabled account stays disabled.
     """
-    from web.cli.context import open_installation
-    from web.organization.accounts import service
-    from web.organization.accounts.credentials.password_hashing import hash_password
-    from web.organization.accounts.owner_notifications import report_account_action
-    from workflows.notifications.kinds import AccountChangeKind
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.organization.accounts import service
+    from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
+    from saanphaen.web.organization.accounts.owner_notifications import report_account_action
+    from saanphaen.workflows.notifications.kinds import AccountChangeKind
 
     with open_installation() as engine:
         with engine.reading() as read:
@@ -148,8 +148,8 @@ def set_password(*, login: str, from_stdin: bool, reason: str) -> None:
 @_reason_option
 def disable(login: str, reason: str) -> None:
     """Disable LOGIN and end its sessions."""
-    from web.cli.context import open_installation, read_settings
-    from web.organization.accounts.owner_notifications import set_closed
+    from saanphaen.web.cli.context import open_installation, read_settings
+    from saanphaen.web.organization.accounts.owner_notifications import set_closed
 
     demo = read_settings().demo
     with open_installation() as engine, engine.unit_of_work() as uow:
@@ -162,8 +162,8 @@ def disable(login: str, reason: str) -> None:
 @_reason_option
 def enable(login: str, reason: str) -> None:
     """Allow a disabled account to sign in again."""
-    from web.cli.context import open_installation
-    from web.organization.accounts.owner_notifications import set_closed
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.organization.accounts.owner_notifications import set_closed
 
     with open_installation() as engine, engine.unit_of_work() as uow:
         account = _require_account(uow.session, login)
@@ -183,13 +183,13 @@ def make_administrator(login: str, reason: str) -> None:
 
     If the account is disabled, it is enabled.
     """
-    from web.cli.context import open_installation
-    from web.organization.accounts.account_log import AccountActionKind, log_account_action
-    from web.organization.accounts.owner_notifications import set_closed
-    from workflows.organization.positions.appointments import appoint
-    from workflows.organization.positions.capacities import holders_of
-    from workflows.organization.positions.start_times import earliest_start_today
-    from workflows.organization.roles import ADMIN
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.organization.accounts.account_log import AccountActionKind, log_account_action
+    from saanphaen.web.organization.accounts.owner_notifications import set_closed
+    from saanphaen.workflows.organization.positions.appointments import appoint
+    from saanphaen.workflows.organization.positions.capacities import holders_of
+    from saanphaen.workflows.organization.positions.start_times import earliest_start_today
+    from saanphaen.workflows.organization.roles import ADMIN
 
     with open_installation() as engine, engine.unit_of_work() as uow:
         account = _require_account(uow.session, login)
@@ -210,8 +210,8 @@ def make_administrator(login: str, reason: str) -> None:
 @click.argument("login")
 def list_sessions(login: str) -> None:
     """List the active and recent sessions of LOGIN."""
-    from web.cli.context import open_installation, read_settings
-    from web.organization.accounts.credentials import sessions
+    from saanphaen.web.cli.context import open_installation, read_settings
+    from saanphaen.web.organization.accounts.credentials import sessions
 
     settings = read_settings()
     with open_installation() as engine, engine.reading() as read:
@@ -238,9 +238,9 @@ def list_sessions(login: str) -> None:
 @click.argument("login")
 def end_sessions(login: str) -> None:
     """Sign LOGIN out on all devices."""
-    from web.cli.context import open_installation
-    from web.organization.accounts.account_log import AccountActionKind, log_account_action
-    from web.organization.accounts.credentials import sessions
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.organization.accounts.account_log import AccountActionKind, log_account_action
+    from saanphaen.web.organization.accounts.credentials import sessions
 
     with open_installation() as engine, engine.unit_of_work() as uow:
         account = _require_account(uow.session, login)
@@ -257,10 +257,10 @@ def reset_totp(login: str, reason: str) -> None:
 
     This also deletes the recovery codes and ends all sessions. Confirm the identity of the person who asks first.
     """
-    from web.cli.context import open_installation
-    from web.organization.accounts import service
-    from web.organization.accounts.owner_notifications import log_and_notify_owners
-    from workflows.notifications.kinds import AccountChangeKind
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.organization.accounts import service
+    from saanphaen.web.organization.accounts.owner_notifications import log_and_notify_owners
+    from saanphaen.workflows.notifications.kinds import AccountChangeKind
 
     with open_installation() as engine, engine.unit_of_work() as uow:
         account = _require_account(uow.session, login)
@@ -277,8 +277,8 @@ def list_waiting() -> None:
 
     A delay applies to an account name, an IP address or an account's two-factor code.
     """
-    from web.cli.context import open_installation
-    from web.organization.accounts.credentials import lockout
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.organization.accounts.credentials import lockout
 
     with open_installation() as engine, engine.reading() as read:
         rows = [
@@ -298,8 +298,8 @@ def list_waiting() -> None:
 @click.option("--address", help="Clear the delay for an IP address instead of an account.")
 def clear_waiting(*, login: str | None, address: str | None) -> None:
     """Clear the sign-in delay of LOGIN or an IP address."""
-    from web.cli.context import open_installation
-    from web.organization.accounts.credentials import lockout
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.organization.accounts.credentials import lockout
 
     if (login is None) == (address is None):
         raise click.UsageError("Expected either an account name or --address.")
@@ -314,8 +314,8 @@ def clear_waiting(*, login: str | None, address: str | None) -> None:
 
 
 def _require_account(session: Session, login: str) -> Account:
-    from engine import SystemClock
-    from web.organization.accounts.sign_in_names import find_account
+    from saanphaen.engine import SystemClock
+    from saanphaen.web.organization.accounts.sign_in_names import find_account
 
     account = find_account(session, login, now=SystemClock().now())
     if account is None:
@@ -324,7 +324,7 @@ def _require_account(session: Session, login: str) -> Account:
 
 
 def _describe_state(account: Account, now: dt.datetime) -> str:
-    from workflows.core.calendar import day_of
+    from saanphaen.workflows.core.calendar import day_of
 
     if account.left_at is not None and account.left_at <= now:
         return f"left {day_of(account.left_at).isoformat()}"

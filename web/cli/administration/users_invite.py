@@ -11,17 +11,17 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web.cli.output import print_line, print_table, progress
+from saanphaen.web.cli.output import print_line, print_table, progress
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
     from sqlalchemy.orm import Session
 
-    from engine import ProcessEngine, UnitOfWork
-    from web.core.config.settings import Settings
-    from web.organization.accounts.invites.invitations import IssuedLink
-    from web.organization.accounts.invites.invitees import Invitee
+    from saanphaen.engine import ProcessEngine, UnitOfWork
+    from saanphaen.web.core.config.settings import Settings
+    from saanphaen.web.organization.accounts.invites.invitations import IssuedLink
+    from saanphaen.web.organization.accounts.invites.invitees import Invitee
 
 _BATCH_SIZE: Final = 100
 _CSV_HEADINGS: Final = ("name", "position", "account", "address", "until")
@@ -54,7 +54,7 @@ def invite(
     Each person gets a link for setting a password. PEOPLE are ids, email addresses or full names from the staff
     register. If anyone cannot be invited, the command prints the reason and exits with status 1.
     """
-    from web.cli.context import open_installation, read_settings
+    from saanphaen.web.cli.context import open_installation, read_settings
 
     if bool(people) == (area is not None):
         raise click.UsageError("Expected either people or --area.")
@@ -89,14 +89,14 @@ def send_link(*, login: str, form: str | None) -> None:
 
     The current password stays valid until the link is used.
     """
-    from web.cli.context import open_installation, read_settings
-    from web.organization.accounts.account_log import AccountActionKind, log_account_action
-    from web.organization.accounts.identities import purpose_of_link
-    from web.organization.accounts.invites.invitations import issue_links
-    from web.organization.accounts.invites.link_emails import queue_link_emails
-    from web.organization.accounts.owner_notifications import report_account_action
-    from web.organization.accounts.sign_in_names import find_account
-    from workflows.notifications.kinds import AccountChangeKind
+    from saanphaen.web.cli.context import open_installation, read_settings
+    from saanphaen.web.organization.accounts.account_log import AccountActionKind, log_account_action
+    from saanphaen.web.organization.accounts.identities import purpose_of_link
+    from saanphaen.web.organization.accounts.invites.invitations import issue_links
+    from saanphaen.web.organization.accounts.invites.link_emails import queue_link_emails
+    from saanphaen.web.organization.accounts.owner_notifications import report_account_action
+    from saanphaen.web.organization.accounts.sign_in_names import find_account
+    from saanphaen.workflows.notifications.kinds import AccountChangeKind
 
     settings = read_settings(needs_secret_key=form is None)
     _check_delivery_settings(settings, form)
@@ -121,8 +121,8 @@ def send_link(*, login: str, form: str | None) -> None:
 
 def _check_delivery_settings(settings: Settings, link_format: str | None) -> None:
     """Check that links have a site URL, and that email is configured unless they are printed."""
-    from web.core.outbound.host_resolution import is_local_only_url
-    from web.organization.accounts.invites.link_emails import has_mail
+    from saanphaen.web.core.outbound.host_resolution import is_local_only_url
+    from saanphaen.web.organization.accounts.invites.link_emails import has_mail
 
     if not settings.site_url:
         raise click.ClickException("Expected SAANPHAEN_SITE_URL, the base URL of links, but it is not set.")
@@ -142,8 +142,8 @@ def _select_invitees(read: UnitOfWork, people: Sequence[str], area: str | None, 
     Raises:
         ClickException: One of the named people can already sign in.
     """
-    from web.organization.accounts.invites.invitees import find_invitees
-    from workflows.organization.units import get_unit
+    from saanphaen.web.organization.accounts.invites.invitees import find_invitees
+    from saanphaen.workflows.organization.units import get_unit
 
     if area is not None:
         get_unit(read.session, area)
@@ -164,7 +164,7 @@ def _find_person_id(session: Session, identifier: str) -> str:
     """Return the ID of the only person with this ID, email address or name."""
     from sqlalchemy import or_, select
 
-    from workflows.organization.models import Person
+    from saanphaen.workflows.organization.models import Person
 
     condition = or_(
         Person.id == identifier, Person.email == identifier.strip().lower(), Person.name == identifier.strip()
@@ -178,10 +178,10 @@ def _find_person_id(session: Session, identifier: str) -> str:
 
 def _invite(engine: ProcessEngine, people: Sequence[Invitee], settings: Settings, *, by_mail: bool) -> list[IssuedLink]:
     """Invite people in batches of one transaction each, so that an interrupted command can be run again."""
-    from web.organization.accounts.account_log import AccountActionKind, log_account_action
-    from web.organization.accounts.credentials.one_time_links import Purpose
-    from web.organization.accounts.invites.invitations import invite as invite_people
-    from web.organization.accounts.invites.link_emails import queue_link_emails
+    from saanphaen.web.organization.accounts.account_log import AccountActionKind, log_account_action
+    from saanphaen.web.organization.accounts.credentials.one_time_links import Purpose
+    from saanphaen.web.organization.accounts.invites.invitations import invite as invite_people
+    from saanphaen.web.organization.accounts.invites.link_emails import queue_link_emails
 
     admitted: list[IssuedLink] = []
     with progress("Inviting") as report_progress:
@@ -205,7 +205,7 @@ def _print_links(
         return
     rows = list(_link_rows(engine, admitted, settings))
     if link_format == "csv":
-        from workflows.core.spreadsheets import csv_lines
+        from saanphaen.workflows.core.spreadsheets import csv_lines
 
         sys.stdout.writelines(csv_lines([_CSV_HEADINGS, *rows]))
         return
@@ -214,10 +214,10 @@ def _print_links(
 
 
 def _link_rows(engine: ProcessEngine, admitted: Sequence[IssuedLink], settings: Settings) -> Iterable[tuple[str, ...]]:
-    from web.organization.accounts.credentials.one_time_links import one_time_link_url
-    from web.organization.accounts.invites.invitees import positions_of
-    from workflows.core.calendar import day_of
-    from workflows.organization.positions.titles import position_titles
+    from saanphaen.web.organization.accounts.credentials.one_time_links import one_time_link_url
+    from saanphaen.web.organization.accounts.invites.invitees import positions_of
+    from saanphaen.workflows.core.calendar import day_of
+    from saanphaen.workflows.organization.positions.titles import position_titles
 
     with engine.reading() as read:
         positions_by_person = positions_of(read.session, [admission.person_id for admission in admitted], read.now)
@@ -237,7 +237,7 @@ def _link_rows(engine: ProcessEngine, admitted: Sequence[IssuedLink], settings: 
 
 
 def _skip_reason(invitee: Invitee) -> str:
-    from web.organization.accounts.invites.invitees import Hindrance
+    from saanphaen.web.organization.accounts.invites.invitees import Hindrance
 
     if invitee.hindrance is Hindrance.NO_ADDRESS:
         return "no e-mail address: see --links"

@@ -11,9 +11,9 @@ from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 
-from web.cli.doctor.findings import DoctorFinding, warning
-from workflows.budget.ledger.typed.repeated_letters import Amounts, RepeatedLetter, repeated_letters
-from workflows.core.money import format_baht
+from saanphaen.web.cli.doctor.findings import DoctorFinding, warning
+from saanphaen.workflows.budget.ledger.typed.repeated_letters import Amounts, RepeatedLetter, repeated_letters
+from saanphaen.workflows.core.money import format_baht
 
 
 def allotment_letters(session: Session) -> Iterator[DoctorFinding]:

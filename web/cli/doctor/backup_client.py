@@ -7,13 +7,13 @@ from collections.abc import Iterator
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import Connection
 
-from web.administration.backups.errors import ProgramMissing
-from web.administration.backups.postgresql import read_server_version
-from web.administration.backups.postgresql_clients import choose_client
-from web.administration.backups.postgresql_versions import major_version
-from web.cli.doctor.findings import DoctorFinding, warning
-from web.core.config.service_files import runs_only_workers
-from web.core.config.settings import Settings
+from saanphaen.web.administration.backups.errors import ProgramMissing
+from saanphaen.web.administration.backups.postgresql import read_server_version
+from saanphaen.web.administration.backups.postgresql_clients import choose_client
+from saanphaen.web.administration.backups.postgresql_versions import major_version
+from saanphaen.web.cli.doctor.findings import DoctorFinding, warning
+from saanphaen.web.core.config.service_files import runs_only_workers
+from saanphaen.web.core.config.settings import Settings
 
 
 def backup_client(connection: Connection, settings: Settings) -> Iterator[DoctorFinding]:

@@ -9,10 +9,10 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 
-from web.cli.doctor.findings import DoctorFinding, good, warning
-from workflows.core.calendar import day_of
-from workflows.core.calendar.gaps import holidays_known_until, new_shipped_holidays
-from workflows.organization.structure.installation_scope import served_holiday_areas
+from saanphaen.web.cli.doctor.findings import DoctorFinding, good, warning
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.gaps import holidays_known_until, new_shipped_holidays
+from saanphaen.workflows.organization.structure.installation_scope import served_holiday_areas
 
 _NOTICE: Final = dt.timedelta(days=60)
 

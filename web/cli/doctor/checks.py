@@ -13,7 +13,7 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from web.cli.doctor import (
+from saanphaen.web.cli.doctor import (
     database,
     line,
     loaded_settings,
@@ -25,13 +25,13 @@ from web.cli.doctor import (
     sqlite,
     website,
 )
-from web.cli.doctor.findings import DoctorFinding, failing
-from web.cli.doctor.nginx import nginx_logs
-from web.cli.doctor.permissions import certificates
-from web.core.config.service_files import installation_command, runs_in_image
-from web.core.config.settings import Settings
-from web.core.config.settings_file import SettingsFile
-from web.core.config.system_user import effective_user_name, unreadable_program
+from saanphaen.web.cli.doctor.findings import DoctorFinding, failing
+from saanphaen.web.cli.doctor.nginx import nginx_logs
+from saanphaen.web.cli.doctor.permissions import certificates
+from saanphaen.web.core.config.service_files import installation_command, runs_in_image
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.config.settings_file import SettingsFile
+from saanphaen.web.core.config.system_user import effective_user_name, unreadable_program
 
 _COMMAND: Final = re.compile(r"(?<=`)saanphaen(?= )")
 _MACHINE_CHECKS: Final[tuple[Callable[[Settings], DoctorFinding], ...]] = (

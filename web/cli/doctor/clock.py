@@ -10,12 +10,12 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import func, select, text
 from sqlalchemy.orm import Session
 
-from engine import SystemClock
-from web.administration.operations.clock_jumps import find_clock_jump
-from web.administration.operations.models import WorkerSign
-from web.cli.doctor.findings import DoctorFinding, failing, good, warning
-from web.core.config.settings import Settings
-from web.core.text.notifications import describe_clock_jump
+from saanphaen.engine import SystemClock
+from saanphaen.web.administration.operations.clock_jumps import find_clock_jump
+from saanphaen.web.administration.operations.models import WorkerSign
+from saanphaen.web.cli.doctor.findings import DoctorFinding, failing, good, warning
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.text.notifications import describe_clock_jump
 
 SKEW: Final = dt.timedelta(seconds=5)
 _SKEW_HARMFUL: Final = dt.timedelta(minutes=1)

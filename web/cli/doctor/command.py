@@ -8,14 +8,14 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web.cli.language import language_option, use_language
-from web.cli.output import print_as_json, print_line
+from saanphaen.web.cli.language import language_option, use_language
+from saanphaen.web.cli.output import print_as_json, print_line
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from web.cli.doctor.findings import DoctorFinding
-    from web.core.config.settings import Settings
+    from saanphaen.web.cli.doctor.findings import DoctorFinding
+    from saanphaen.web.core.config.settings import Settings
 
 _STATUS_SYMBOLS: Final = {"good": "✓", "warning": "!", "failing": "✗"}
 _EXIT_CODES: Final = {"good": 0, "failing": 1, "warning": 3}
@@ -50,10 +50,10 @@ def command(
 
     Exit status: 0 if all checks pass, 3 if there are only warnings, 1 if a check fails.
     """
-    from web.cli.context import read_settings, report_database, settings_file
-    from web.cli.doctor.checks import check_installation
-    from web.cli.doctor.findings import worst_status
-    from web.core.config.system_user import acting_as, effective_user_name, owner_of_first
+    from saanphaen.web.cli.context import read_settings, report_database, settings_file
+    from saanphaen.web.cli.doctor.checks import check_installation
+    from saanphaen.web.cli.doctor.findings import worst_status
+    from saanphaen.web.core.config.system_user import acting_as, effective_user_name, owner_of_first
 
     settings = read_settings()
     file = settings_file()
@@ -91,13 +91,13 @@ def _email_findings(settings: Settings, findings: Sequence[DoctorFinding], *, al
     """Email the administrators if there are problems or `always` is set. If that fails, print the reason."""
     from sqlalchemy.exc import SQLAlchemyError
 
-    from engine import DatabaseUnavailable, InvalidArgument
-    from web.administration.operations.restart_advice import NO_ADMINISTRATOR_EMAIL
-    from web.cli.doctor.report_email import read_receivers, send_findings
-    from web.core.outbound.certificates import CERTIFICATE_REJECTED
-    from web.core.outbound.smtp import MailUnavailable
-    from web.core.text.certificates import describe_certificate_problem
-    from web.core.text.notifications import DELIVERY_TROUBLES
+    from saanphaen.engine import DatabaseUnavailable, InvalidArgument
+    from saanphaen.web.administration.operations.restart_advice import NO_ADMINISTRATOR_EMAIL
+    from saanphaen.web.cli.doctor.report_email import read_receivers, send_findings
+    from saanphaen.web.core.outbound.certificates import CERTIFICATE_REJECTED
+    from saanphaen.web.core.outbound.smtp import MailUnavailable
+    from saanphaen.web.core.text.certificates import describe_certificate_problem
+    from saanphaen.web.core.text.notifications import DELIVERY_TROUBLES
 
     problems = [
         f"{_STATUS_SYMBOLS[str(finding.status)]} {finding.message}" for finding in findings if finding.status != "good"
@@ -131,7 +131,7 @@ def _email_findings(settings: Settings, findings: Sequence[DoctorFinding], *, al
 
 def _resolve_account(name: str) -> struct_passwd:
     """Return the system account named by `--as`. Only root may choose another account than its own."""
-    from web.core.config.system_user import account_named, effective_user_name
+    from saanphaen.web.core.config.system_user import account_named, effective_user_name
 
     account = account_named(name)
     if account is None:

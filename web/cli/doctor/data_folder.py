@@ -8,11 +8,11 @@ from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import Connection
 
-from web.administration.backups.data_folder import DatabaseIdentity, DataFolder
-from web.administration.restores.unfinished import unfinished_restores
-from web.cli.doctor.findings import DoctorFinding, failing
-from web.core.config.databases import describe_database
-from web.core.config.settings import Settings
+from saanphaen.web.administration.backups.data_folder import DatabaseIdentity, DataFolder
+from saanphaen.web.administration.restores.unfinished import unfinished_restores
+from saanphaen.web.cli.doctor.findings import DoctorFinding, failing
+from saanphaen.web.core.config.databases import describe_database
+from saanphaen.web.core.config.settings import Settings
 
 
 def installation_identity(database: DatabaseIdentity, settings: Settings) -> Iterator[DoctorFinding]:

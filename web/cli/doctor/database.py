@@ -17,7 +17,7 @@ from sqlalchemy import Connection, Engine, Function, quoted_name, select, text
 from sqlalchemy.exc import DBAPIError, SQLAlchemyError
 from sqlalchemy.orm import Session
 
-from engine import (
+from saanphaen.engine import (
     DatabaseUnavailable,
     ProcessEngine,
     UnitOfWork,
@@ -28,40 +28,40 @@ from engine import (
     open_database,
     words_are_indexed,
 )
-from web.administration.backups.data_folder import DatabaseIdentity, read_identity
-from web.administration.operations.models import WorkerSign
-from web.administration.operations.restart_advice import NO_ADMINISTRATOR_EMAIL, how_to_start_a_worker
-from web.administration.operations.worker import LATE_AFTER
-from web.cli.doctor.allotments import allotment_letters
-from web.cli.doctor.backup_client import backup_client
-from web.cli.doctor.calendar import holiday_calendar
-from web.cli.doctor.clock import SKEW, clock
-from web.cli.doctor.data_folder import installation_identity, unfinished_restore
-from web.cli.doctor.database_access import diagnose_access_error
-from web.cli.doctor.findings import DoctorFinding, Status, failing, good, warning
-from web.cli.doctor.office_key import office_key
-from web.cli.doctor.providers import emergency_account, single_sign_on
-from web.cli.doctor.queues import check_queues
-from web.cli.doctor.recovery import recovery
-from web.cli.doctor.report_email import addresses_of_administrators
-from web.cli.doctor.stored_data.anchors import anchors
-from web.cli.doctor.stored_data.encrypted_secrets import stored_secrets
-from web.cli.doctor.stored_data.uploads import uploads
-from web.conversions.pending import pending_conversions
-from web.core.config.databases import is_read_only, read_schema_revision
-from web.core.config.settings import Settings
-from web.core.text.notifications import describe_delivery_failure
-from web.organization.accounts.unattended_tasks import find_unattended_tasks
-from workflows.notifications.delivery.log import (
+from saanphaen.web.administration.backups.data_folder import DatabaseIdentity, read_identity
+from saanphaen.web.administration.operations.models import WorkerSign
+from saanphaen.web.administration.operations.restart_advice import NO_ADMINISTRATOR_EMAIL, how_to_start_a_worker
+from saanphaen.web.administration.operations.worker import LATE_AFTER
+from saanphaen.web.cli.doctor.allotments import allotment_letters
+from saanphaen.web.cli.doctor.backup_client import backup_client
+from saanphaen.web.cli.doctor.calendar import holiday_calendar
+from saanphaen.web.cli.doctor.clock import SKEW, clock
+from saanphaen.web.cli.doctor.data_folder import installation_identity, unfinished_restore
+from saanphaen.web.cli.doctor.database_access import diagnose_access_error
+from saanphaen.web.cli.doctor.findings import DoctorFinding, Status, failing, good, warning
+from saanphaen.web.cli.doctor.office_key import office_key
+from saanphaen.web.cli.doctor.providers import emergency_account, single_sign_on
+from saanphaen.web.cli.doctor.queues import check_queues
+from saanphaen.web.cli.doctor.recovery import recovery
+from saanphaen.web.cli.doctor.report_email import addresses_of_administrators
+from saanphaen.web.cli.doctor.stored_data.anchors import anchors
+from saanphaen.web.cli.doctor.stored_data.encrypted_secrets import stored_secrets
+from saanphaen.web.cli.doctor.stored_data.uploads import uploads
+from saanphaen.web.conversions.pending import pending_conversions
+from saanphaen.web.core.config.databases import is_read_only, read_schema_revision
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.text.notifications import describe_delivery_failure
+from saanphaen.web.organization.accounts.unattended_tasks import find_unattended_tasks
+from saanphaen.workflows.notifications.delivery.log import (
     count_abandoned_deliveries,
     count_refused_deliveries,
     oldest_overdue_due_at,
 )
-from workflows.notifications.new_tasks.unsignable import find_unsignable_tasks
-from workflows.organization.positions.capacities import filter_filled_positions
-from workflows.organization.safeguards.last_administrator import administrators
-from workflows.organization.safeguards.two_person_rule import relaxed_actions
-from workflows.plans.tracking.waiting_for import find_pending_steps
+from saanphaen.workflows.notifications.new_tasks.unsignable import find_unsignable_tasks
+from saanphaen.workflows.organization.positions.capacities import filter_filled_positions
+from saanphaen.workflows.organization.safeguards.last_administrator import administrators
+from saanphaen.workflows.organization.safeguards.two_person_rule import relaxed_actions
+from saanphaen.workflows.plans.tracking.waiting_for import find_pending_steps
 
 _SHOW_SECONDS_BELOW: Final = 120
 _SLOW_SECONDS: Final = 0.5  # for `SELECT 1`

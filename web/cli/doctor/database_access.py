@@ -8,11 +8,11 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from engine import DatabaseUnavailable
-from web.cli.doctor.findings import DoctorFinding, failing
-from web.core.config.databases import sqlite_file
-from web.core.config.settings import Settings
-from web.core.config.system_user import effective_user_name
+from saanphaen.engine import DatabaseUnavailable
+from saanphaen.web.cli.doctor.findings import DoctorFinding, failing
+from saanphaen.web.core.config.databases import sqlite_file
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.config.system_user import effective_user_name
 
 _TIMEOUT_MARKERS: Final = ("timeout", "Expected an answer")  # from the driver or server, and from the engine
 _SERVER_ERROR_PREFIX: Final = "FATAL:"

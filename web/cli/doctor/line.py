@@ -7,11 +7,11 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from web.cli.doctor.findings import DoctorFinding, failing, good, warning
-from web.core.config.settings import Settings
-from web.core.text.notifications import LINE_QUOTA_ADVICE, describe_delivery_failure
-from web.notifications.delivery.line_api import LineApi, LineError
-from workflows.notifications.delivery.log import encode_failure
+from saanphaen.web.cli.doctor.findings import DoctorFinding, failing, good, warning
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.text.notifications import LINE_QUOTA_ADVICE, describe_delivery_failure
+from saanphaen.web.notifications.delivery.line_api import LineApi, LineError
+from saanphaen.workflows.notifications.delivery.log import encode_failure
 
 _WARN_AT: Final = 0.8  # of the monthly quota
 

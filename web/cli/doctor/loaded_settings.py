@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from flask_babel import lazy_gettext as _l
 
-from engine import SystemClock
-from web.cli.doctor.findings import DoctorFinding, good, warning
-from web.core.config.nightly_timer import DOCTOR, ScheduleState, find_job_schedule
-from web.core.config.running_processes import find_running_processes
-from web.core.config.service_files import SYSTEMD_RUNTIME_DIR
-from web.core.config.settings import Settings
+from saanphaen.engine import SystemClock
+from saanphaen.web.cli.doctor.findings import DoctorFinding, good, warning
+from saanphaen.web.core.config.nightly_timer import DOCTOR, ScheduleState, find_job_schedule
+from saanphaen.web.core.config.running_processes import find_running_processes
+from saanphaen.web.core.config.service_files import SYSTEMD_RUNTIME_DIR
+from saanphaen.web.core.config.settings import Settings
 
 
 def settings_in_force(settings: Settings) -> DoctorFinding:

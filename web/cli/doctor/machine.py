@@ -16,20 +16,20 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from engine import InvalidArgument, SigningKey, SystemClock
-from web.administration.backups.data_folder import DataFolder
-from web.administration.backups.nightly_folder import StoredBackup, list_backups
-from web.cli.doctor.findings import DoctorFinding, Status, failing, good, warning
-from web.cli.doctor.permissions import check_access
-from web.core.config.databases import sqlite_file
-from web.core.config.service_files import runs_only_workers
-from web.core.config.setting_parsers import MIN_SECRET_LENGTH
-from web.core.config.settings import Settings
-from web.core.config.settings_file import SettingsFile
-from web.core.config.system_user import can_access, effective_user_name, permission_fix_command
-from web.core.http.assets import AssetsMissing, manifest
-from web.notifications.delivery.web_push import PushNotInstalled, PushNotReady, signer
-from workflows.organization.roles import ADMIN, ADMINISTRATOR
+from saanphaen.engine import InvalidArgument, SigningKey, SystemClock
+from saanphaen.web.administration.backups.data_folder import DataFolder
+from saanphaen.web.administration.backups.nightly_folder import StoredBackup, list_backups
+from saanphaen.web.cli.doctor.findings import DoctorFinding, Status, failing, good, warning
+from saanphaen.web.cli.doctor.permissions import check_access
+from saanphaen.web.core.config.databases import sqlite_file
+from saanphaen.web.core.config.service_files import runs_only_workers
+from saanphaen.web.core.config.setting_parsers import MIN_SECRET_LENGTH
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.config.settings_file import SettingsFile
+from saanphaen.web.core.config.system_user import can_access, effective_user_name, permission_fix_command
+from saanphaen.web.core.http.assets import AssetsMissing, manifest
+from saanphaen.web.notifications.delivery.web_push import PushNotInstalled, PushNotReady, signer
+from saanphaen.workflows.organization.roles import ADMIN, ADMINISTRATOR
 
 _MEGABYTE: Final = 1_000_000
 _LOW_DISK_SHARE: Final = 0.10

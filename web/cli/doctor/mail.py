@@ -7,15 +7,15 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from web.cli.doctor.findings import DoctorFinding, Status, failing, good, warning
-from web.cli.doctor.report_email import read_receivers
-from web.core.config.settings import Settings
-from web.core.outbound.certificates import CERTIFICATE_REJECTED
-from web.core.outbound.smtp import MailUnavailable, check
-from web.core.outbound.smtp.connection import invalid_addresses
-from web.core.outbound.smtp.starttls import TLS_NOT_OFFERED
-from web.core.text.notifications import describe_delivery_failure
-from workflows.notifications.delivery.log import encode_failure
+from saanphaen.web.cli.doctor.findings import DoctorFinding, Status, failing, good, warning
+from saanphaen.web.cli.doctor.report_email import read_receivers
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.outbound.certificates import CERTIFICATE_REJECTED
+from saanphaen.web.core.outbound.smtp import MailUnavailable, check
+from saanphaen.web.core.outbound.smtp.connection import invalid_addresses
+from saanphaen.web.core.outbound.smtp.starttls import TLS_NOT_OFFERED
+from saanphaen.web.core.text.notifications import describe_delivery_failure
+from saanphaen.workflows.notifications.delivery.log import encode_failure
 
 _INVALID: Final = "invalid_address"
 

@@ -9,8 +9,8 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.cli.doctor.findings import DoctorFinding, good, warning
-from web.core.config.settings import Settings
+from saanphaen.web.cli.doctor.findings import DoctorFinding, good, warning
+from saanphaen.web.core.config.settings import Settings
 
 FOLDER: Final = Path("/etc/nginx")
 _SITE: Final = "conf.d/saanphaen.conf"

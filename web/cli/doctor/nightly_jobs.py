@@ -5,11 +5,11 @@ from __future__ import annotations
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from engine import SystemClock
-from web.cli.doctor.findings import DoctorFinding, good, warning
-from web.core.config.nightly_timer import DOCTOR, ScheduleState, find_job_schedule, next_backup
-from web.core.config.settings import Settings
-from web.core.text.formatting import date_time
+from saanphaen.engine import SystemClock
+from saanphaen.web.cli.doctor.findings import DoctorFinding, good, warning
+from saanphaen.web.core.config.nightly_timer import DOCTOR, ScheduleState, find_job_schedule, next_backup
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.text.formatting import date_time
 
 
 def nightly(settings: Settings) -> DoctorFinding:

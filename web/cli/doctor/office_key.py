@@ -9,13 +9,13 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 
-from web.cli.doctor.findings import DoctorFinding, good, warning
-from web.cli.doctor.permissions import check_secret_mode
-from web.core.config.settings import Settings
-from workflows.plans.seals.certificates import certificate_row
-from workflows.plans.seals.errors import KeyRefused
-from workflows.plans.seals.models import OWN_INSTALLATION, KeyState, SealCertificate
-from workflows.plans.seals.office_key import OfficeKey
+from saanphaen.web.cli.doctor.findings import DoctorFinding, good, warning
+from saanphaen.web.cli.doctor.permissions import check_secret_mode
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.workflows.plans.seals.certificates import certificate_row
+from saanphaen.workflows.plans.seals.errors import KeyRefused
+from saanphaen.workflows.plans.seals.models import OWN_INSTALLATION, KeyState, SealCertificate
+from saanphaen.workflows.plans.seals.office_key import OfficeKey
 
 _CHECK: Final = "office_key"
 _NOTICE: Final = dt.timedelta(days=60)

@@ -10,8 +10,8 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.cli.doctor.findings import DoctorFinding, failing, good
-from web.core.config.system_user import effective_user_name, permission_fix_command
+from saanphaen.web.cli.doctor.findings import DoctorFinding, failing, good
+from saanphaen.web.core.config.system_user import effective_user_name, permission_fix_command
 
 _CERTIFICATE_VARIABLES: Final = ("REQUESTS_CA_BUNDLE", "SSL_CERT_FILE", "PGSSLROOTCERT", "PGSSLCERT", "PGSSLKEY")
 """The environment variables that point libraries to certificate and key files."""

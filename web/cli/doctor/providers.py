@@ -11,14 +11,18 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from web.cli.doctor.findings import DoctorFinding, failing, good, warning
-from web.cli.doctor.permissions import check_access, check_secret_mode
-from web.core.config.providers import Provider
-from web.core.config.settings import Settings
-from web.core.text.certificates import describe_certificate_problem
-from web.organization.accounts.authentication.provider_client import CALLBACK_PATH, ProviderSilent, discovery_document
-from web.organization.accounts.credentials import auth_time, subject_hashes
-from web.organization.accounts.models import Account
+from saanphaen.web.cli.doctor.findings import DoctorFinding, failing, good, warning
+from saanphaen.web.cli.doctor.permissions import check_access, check_secret_mode
+from saanphaen.web.core.config.providers import Provider
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.text.certificates import describe_certificate_problem
+from saanphaen.web.organization.accounts.authentication.provider_client import (
+    CALLBACK_PATH,
+    ProviderSilent,
+    discovery_document,
+)
+from saanphaen.web.organization.accounts.credentials import auth_time, subject_hashes
+from saanphaen.web.organization.accounts.models import Account
 
 
 def check_providers(settings: Settings) -> Iterator[DoctorFinding]:

@@ -14,18 +14,18 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import Select, func, or_, select
 from sqlalchemy.orm import Session
 
-from web.cli.doctor.findings import DoctorFinding, good, warning
-from web.core.config.settings import Settings
-from web.organization.accounts.invites.link_emails import sends_public_links
-from web.organization.accounts.models import PasswordRequest
-from workflows.core.jobs.models import QueuedJob
-from workflows.core.search import failures as search_failures
-from workflows.data.subscriptions.job import SubscriptionRefresher
-from workflows.data.subscriptions.models import Subscription
-from workflows.participation.invitations import contacts as invitation_contacts
-from workflows.participation.opinions import contacts as opinion_contacts
-from workflows.plans.content.models import DuplicateSearch
-from workflows.plans.documents.models import BookPrinting, Printing, PublicBook
+from saanphaen.web.cli.doctor.findings import DoctorFinding, good, warning
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.organization.accounts.invites.link_emails import sends_public_links
+from saanphaen.web.organization.accounts.models import PasswordRequest
+from saanphaen.workflows.core.jobs.models import QueuedJob
+from saanphaen.workflows.core.search import failures as search_failures
+from saanphaen.workflows.data.subscriptions.job import SubscriptionRefresher
+from saanphaen.workflows.data.subscriptions.models import Subscription
+from saanphaen.workflows.participation.invitations import contacts as invitation_contacts
+from saanphaen.workflows.participation.opinions import contacts as opinion_contacts
+from saanphaen.workflows.plans.content.models import DuplicateSearch
+from saanphaen.workflows.plans.documents.models import BookPrinting, Printing, PublicBook
 
 _MAX_DELAY: Final = dt.timedelta(hours=1)
 _REPORT_PERIOD: Final = dt.timedelta(days=7)  # for an item that is no longer retried

@@ -9,11 +9,11 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import Connection, text
 
-from engine import SystemClock
-from web.administration.backups.file_store import FileStore
-from web.cli.doctor.findings import DoctorFinding, warning
-from web.core.config.service_files import runs_only_workers
-from web.core.config.settings import Settings
+from saanphaen.engine import SystemClock
+from saanphaen.web.administration.backups.file_store import FileStore
+from saanphaen.web.cli.doctor.findings import DoctorFinding, warning
+from saanphaen.web.core.config.service_files import runs_only_workers
+from saanphaen.web.core.config.settings import Settings
 
 _MAX_LAG: Final = dt.timedelta(hours=1)
 _ARCHIVER: Final = text(

@@ -11,12 +11,12 @@ from flask_babel import ngettext
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import ProcessEngine
-from web.core.config.settings import Settings
-from web.core.outbound.smtp import MailRefused, send
-from web.organization.accounts.models import Account, are_open
-from workflows.organization.models import Person, PositionAppointment, covers
-from workflows.organization.roles import ADMIN
+from saanphaen.engine import ProcessEngine
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.outbound.smtp import MailRefused, send
+from saanphaen.web.organization.accounts.models import Account, are_open
+from saanphaen.workflows.organization.models import Person, PositionAppointment, covers
+from saanphaen.workflows.organization.roles import ADMIN
 
 
 def addresses_of_administrators(session: Session, now: dt.datetime) -> list[str]:

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from flask_babel import lazy_gettext as _l
 
-from web.cli.doctor.findings import DoctorFinding, failing, good, warning
-from web.core.config.settings import Settings
-from workflows.core.files.errors import ScannerUnavailable
-from workflows.core.files.virus_scan import ClamAv
-from workflows.core.files.virus_scan_check import ScannerVerdict, probe_depth_limit, probe_size_limit
+from saanphaen.web.cli.doctor.findings import DoctorFinding, failing, good, warning
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.workflows.core.files.errors import ScannerUnavailable
+from saanphaen.workflows.core.files.virus_scan import ClamAv
+from saanphaen.workflows.core.files.virus_scan_check import ScannerVerdict, probe_depth_limit, probe_size_limit
 
 _MEGABYTE = 1024 * 1024
 _SMALL_FILE_BYTES = 1024  # a scanner that misses the test signature at this size lacks virus definitions

@@ -6,11 +6,11 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from engine import sqlite3
-from web.cli.doctor.findings import DoctorFinding, failing, good, warning
-from web.core.config.databases import sqlite_file
-from web.core.config.disks import is_on_shared_disk, kind_of_disk
-from web.core.config.settings import Settings
+from saanphaen.engine import sqlite3
+from saanphaen.web.cli.doctor.findings import DoctorFinding, failing, good, warning
+from saanphaen.web.core.config.databases import sqlite_file
+from saanphaen.web.core.config.disks import is_on_shared_disk, kind_of_disk
+from saanphaen.web.core.config.settings import Settings
 
 # the fix and its backports: sqlite.org/wal.html#walresetbug
 _FIXED_VERSIONS: Final = ((3, 51, 3), (3, 50, 7), (3, 44, 6))

@@ -11,13 +11,13 @@ from urllib.parse import urlsplit
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from web.administration.operations.restart_advice import how_to_start_web_server
-from web.cli.doctor.findings import DoctorFinding, failing, good, warning
-from web.core.config.service_files import runs_only_workers
-from web.core.config.settings import Settings
-from web.core.outbound.host_resolution import is_local_only_url
-from web.core.outbound.http_client import CertificateRejected, HttpResponse, NoAnswer, request
-from web.core.text.certificates import describe_certificate_problem
+from saanphaen.web.administration.operations.restart_advice import how_to_start_web_server
+from saanphaen.web.cli.doctor.findings import DoctorFinding, failing, good, warning
+from saanphaen.web.core.config.service_files import runs_only_workers
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.outbound.host_resolution import is_local_only_url
+from saanphaen.web.core.outbound.http_client import CertificateRejected, HttpResponse, NoAnswer, request
+from saanphaen.web.core.text.certificates import describe_certificate_problem
 
 _CONNECT_TIMEOUT: Final = 5  # seconds
 _RECONNECT_SECONDS: Final = 15  # extra time for the web server to ping an unresponsive database and reconnect

@@ -12,25 +12,25 @@ from typing import TYPE_CHECKING, Any, Final
 import click
 from typing_extensions import override
 
-from web.cli.day_options import DateParamType
-from web.cli.importing.choice_options import choice_options_without
-from web.cli.output import print_as_json, print_line, print_table, progress
-from workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.web.cli.day_options import DateParamType
+from saanphaen.web.cli.importing.choice_options import choice_options_without
+from saanphaen.web.cli.output import print_as_json, print_line, print_table, progress
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from engine import ProcessEngine, UnitOfWork
-    from workflows.core.calendar import CalendarChange
-    from workflows.core.calendar.queries import StoredHoliday
-    from workflows.imports.readers.interpretation.choices import Choices
+    from saanphaen.engine import ProcessEngine, UnitOfWork
+    from saanphaen.workflows.core.calendar import CalendarChange
+    from saanphaen.workflows.core.calendar.queries import StoredHoliday
+    from saanphaen.workflows.imports.readers.interpretation.choices import Choices
 
 
 class _Year(click.IntRange):
     @override
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
         """Convert a year to the Buddhist Era. For example, 69 and 2026 both become 2569."""
-        from workflows.core.thai import expand_short_year
+        from saanphaen.workflows.core.thai import expand_short_year
 
         year = expand_short_year(click.INT.convert(value, param, ctx))
         return super().convert(to_buddhist_year(year) if to_buddhist_year(year) in _YEARS else year, param, ctx)
@@ -107,7 +107,7 @@ def add(
     dry_run: bool,
 ) -> None:
     """Add a holiday."""
-    from workflows.core.calendar import CalendarChange, HolidayKind, SeedHoliday
+    from saanphaen.workflows.core.calendar import CalendarChange, HolidayKind, SeedHoliday
 
     holiday = SeedHoliday(
         date=day, name=name, kind=HolidayKind(kind), area=area, source=source, announced_on=announced_on
@@ -124,7 +124,7 @@ def withdraw(*, number: int, note: str, dry_run: bool) -> None:
 
     Identify the holiday by the number that `saanphaen calendar list` shows.
     """
-    from workflows.core.calendar import CalendarChange
+    from saanphaen.workflows.core.calendar import CalendarChange
 
     _apply_change(CalendarChange(withdraw=[number]), note, dry_run=dry_run)
 
@@ -137,7 +137,7 @@ def announced(*, day: dt.date, note: str) -> None:
 
     Due dates before that date are no longer shown as provisional.
     """
-    from workflows.core.calendar import CalendarChange
+    from saanphaen.workflows.core.calendar import CalendarChange
 
     _apply_change(CalendarChange(announced_until=day), note, dry_run=False)
 
@@ -155,18 +155,18 @@ def import_(ctx: click.Context, *, file: Path, area: str, choices: Choices, note
     The file may be in Excel, LibreOffice, CSV or iCalendar format. Holidays that already exist, and days on which the
     civil service works, are skipped. If some rows cannot be read, the others are imported and the exit status is 1.
     """
-    from web.cli.context import open_installation
-    from web.cli.importing.common import begin_import, read_rows
-    from web.cli.language import use_language
-    from web.core.text.areas import find_area
-    from web.core.text.imports.causes import file_notices
-    from workflows.core.calendar import CalendarChange
-    from workflows.deadlines.holidays.imports import HolidayProblem, open_holidays
-    from workflows.deadlines.holidays.stored_imports import HolidayReader, close_import, load_holidays
-    from workflows.imports.models import ImportKind
-    from workflows.imports.readers.formats.format_detection import load_file
-    from workflows.imports.readers.interpretation.choices import reads_hidden
-    from workflows.organization.geography import areas_of_code
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.cli.importing.common import begin_import, read_rows
+    from saanphaen.web.cli.language import use_language
+    from saanphaen.web.core.text.areas import find_area
+    from saanphaen.web.core.text.imports.causes import file_notices
+    from saanphaen.workflows.core.calendar import CalendarChange
+    from saanphaen.workflows.deadlines.holidays.imports import HolidayProblem, open_holidays
+    from saanphaen.workflows.deadlines.holidays.stored_imports import HolidayReader, close_import, load_holidays
+    from saanphaen.workflows.imports.models import ImportKind
+    from saanphaen.workflows.imports.readers.formats.format_detection import load_file
+    from saanphaen.workflows.imports.readers.interpretation.choices import reads_hidden
+    from saanphaen.workflows.organization.geography import areas_of_code
 
     # Raises an error for an unknown area.
     areas_of_code(area)
@@ -220,8 +220,8 @@ def export(*, file: Path, year: int, fiscal: bool, area: str) -> None:
 
     Use the extension .ics for calendar programs or .csv for spreadsheets.
     """
-    from engine import SystemClock
-    from workflows.deadlines.holidays.exports import as_csv, as_icalendar
+    from saanphaen.engine import SystemClock
+    from saanphaen.workflows.deadlines.holidays.exports import as_csv, as_icalendar
 
     holidays = _read_year(year, area, fiscal=fiscal)
     is_calendar = file.suffix.lower() == ".ics"
@@ -234,10 +234,10 @@ def _apply_change(
     change: CalendarChange, note: str, *, dry_run: bool, record: Callable[[UnitOfWork, int], None] | None = None
 ) -> None:
     """Change the calendar and recalculate the open due dates. A dry run only prints the dates that would move."""
-    from web.cli.context import open_installation
-    from workflows.core.calendar import day_of
-    from workflows.deadlines.recalculation import announce, preview
-    from workflows.organization.structure.calendar_areas import areas_of
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.workflows.core.calendar import day_of
+    from saanphaen.workflows.deadlines.recalculation import announce, preview
+    from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 
     with open_installation() as engine:
         if dry_run:
@@ -258,8 +258,8 @@ def _apply_change(
 
 def _recalculate(engine: ProcessEngine, revision: int, total: int) -> int:
     """Run the recalculation job to its end, and return the number of due dates that moved."""
-    from workflows.deadlines.recalculation.queries import find_recalculation
-    from workflows.install import recounting
+    from saanphaen.workflows.deadlines.recalculation.queries import find_recalculation
+    from saanphaen.workflows.install import recounting
 
     scheduled_job = recounting()
     with progress("Counting due dates") as report_progress:
@@ -274,9 +274,9 @@ def _recalculate(engine: ProcessEngine, revision: int, total: int) -> int:
 
 
 def _existing_holidays() -> set[tuple[dt.date, str, str]]:
-    from web.cli.context import open_installation
-    from workflows.core.calendar.queries import holidays_between
-    from workflows.deadlines.recalculation.commands import FIRST_DAY, LAST_DAY
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.workflows.core.calendar.queries import holidays_between
+    from saanphaen.workflows.deadlines.recalculation.commands import FIRST_DAY, LAST_DAY
 
     with open_installation() as engine, engine.reading() as read:
         return {
@@ -286,10 +286,10 @@ def _existing_holidays() -> set[tuple[dt.date, str, str]]:
 
 
 def _read_year(year: int, area: str, *, fiscal: bool) -> list[StoredHoliday]:
-    from web.cli.context import open_installation
-    from workflows.core.calendar import year_date_range
-    from workflows.core.calendar.queries import holidays_between
-    from workflows.organization.geography import areas_of_place
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.workflows.core.calendar import year_date_range
+    from saanphaen.workflows.core.calendar.queries import holidays_between
+    from saanphaen.workflows.organization.geography import areas_of_place
 
     first, last = year_date_range(year, fiscal=fiscal)
     with open_installation() as engine, engine.reading() as read:

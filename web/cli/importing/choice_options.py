@@ -16,8 +16,8 @@ import click
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterator, Sequence
 
-    from workflows.imports.readers.interpretation.choices import InterpretationChoice
-    from workflows.imports.readers.interpretation.model import InterpretationQuestion
+    from saanphaen.workflows.imports.readers.interpretation.choices import InterpretationChoice
+    from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion
 
 _PREFIX: Final = "choice_"
 _OPTIONS: Final = {
@@ -99,8 +99,8 @@ def question_lines(question: InterpretationQuestion, kind: str) -> list[str]:
     """Return a question, and a line for each answer with the option that gives it."""
     from flask_babel import gettext as _
 
-    from web.core.text.imports.interpretation import question_text, value_label
-    from web.imports.sheet_summary import describe_figures
+    from saanphaen.web.core.text.imports.interpretation import question_text, value_label
+    from saanphaen.web.imports.sheet_summary import describe_figures
 
     choice = question.choice
     sheet_prefix = f"{choice.sheet}: " if choice.sheet else ""
@@ -122,7 +122,7 @@ def _flag(name: str) -> str:
 
 
 def _parse(name: str, _context: click.Context, _option: click.Parameter, texts: Sequence[str]) -> list[tuple[str, str]]:
-    from workflows.imports.readers.pipeline.validation import InvalidChoice, normalize
+    from saanphaen.workflows.imports.readers.pipeline.validation import InvalidChoice, normalize
 
     try:
         return [normalize(key, value) for text in texts for key, value in _choices(name, text)]

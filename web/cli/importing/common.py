@@ -12,16 +12,16 @@ import click
 from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork
-from web.cli.importing.choice_options import question_lines
-from web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
-from workflows.imports.errors import QuestionsOpen
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.sheets import OpenedFile
-from workflows.imports.reading import TableReader, read_table
-from workflows.imports.store import ParsedFile, new_import
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.cli.importing.choice_options import question_lines
+from saanphaen.web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
+from saanphaen.workflows.imports.errors import QuestionsOpen
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+from saanphaen.workflows.imports.readers.sheets import OpenedFile
+from saanphaen.workflows.imports.reading import TableReader, read_table
+from saanphaen.workflows.imports.store import ParsedFile, new_import
 
 
 @contextmanager

@@ -13,15 +13,15 @@ from typing import TYPE_CHECKING
 
 import click
 
-from web.cli.importing.choice_options import choice_options, heading_option
-from web.cli.language import language_option, use_language
+from saanphaen.web.cli.importing.choice_options import choice_options, heading_option
+from saanphaen.web.cli.language import language_option, use_language
 
 if TYPE_CHECKING:
-    from workflows.imports.readers.interpretation.choices import Choices
-    from workflows.plans.content.imports.chapters import TextProposal
-    from workflows.plans.content.imports.preview import ListImportProposal
-    from workflows.plans.content.queries import EditionContent
-    from workflows.plans.documents.errors import NotPrinted
+    from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+    from saanphaen.workflows.plans.content.imports.chapters import TextProposal
+    from saanphaen.workflows.plans.content.imports.preview import ListImportProposal
+    from saanphaen.workflows.plans.content.queries import EditionContent
+    from saanphaen.workflows.plans.documents.errors import NotPrinted
 
 
 def _validate_plan_key(_context: click.Context, _parameter: click.Parameter, key: str) -> str:
@@ -102,10 +102,10 @@ def import_(
 
     If part of the file cannot be imported, the rest is imported and the exit status is 1.
     """
-    from web.cli.importing.common import report_unreadable
-    from web.cli.importing.content_reports import print_list_import, print_text_import
-    from workflows.imports.readers.formats.format_detection import load_file
-    from workflows.plans.content.document_reader.reader import is_document
+    from saanphaen.web.cli.importing.common import report_unreadable
+    from saanphaen.web.cli.importing.content_reports import print_list_import, print_text_import
+    from saanphaen.workflows.imports.readers.formats.format_detection import load_file
+    from saanphaen.workflows.plans.content.document_reader.reader import is_document
 
     with use_language(language), report_unreadable(file):
         content = load_file(file)
@@ -129,11 +129,11 @@ def show(*, plan: str, edition: int | None, as_json: bool, language: str | None)
 
     A submitted edition is shown as it was submitted. A draft is shown in its current state.
     """
-    from web.cli.context import open_installation
-    from web.cli.importing.content_reports import print_edition
-    from workflows.plans.content.checks.blocking_rules import open_findings
-    from workflows.plans.content.queries import edition_content
-    from workflows.plans.registration.queries import find_registered
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.cli.importing.content_reports import print_edition
+    from saanphaen.workflows.plans.content.checks.blocking_rules import open_findings
+    from saanphaen.workflows.plans.content.queries import edition_content
+    from saanphaen.workflows.plans.registration.queries import find_registered
 
     with open_installation() as engine, engine.reading() as read:
         loaded_edition = edition_content(read, plan, edition)
@@ -153,9 +153,9 @@ def diff(*, old: tuple[str, int | None], new: tuple[str, int | None], as_json: b
 
     Write each edition as CYCLE/UNIT@NUMBER. Omit @NUMBER for the newest edition.
     """
-    from web.cli.context import open_installation, read_settings
-    from web.cli.importing.content_differences import print_differences
-    from workflows.plans.content.queries import edition_content
+    from saanphaen.web.cli.context import open_installation, read_settings
+    from saanphaen.web.cli.importing.content_differences import print_differences
+    from saanphaen.workflows.plans.content.queries import edition_content
 
     with open_installation() as engine, engine.reading() as read:
         editions = edition_content(read, *old), edition_content(read, *new)
@@ -184,9 +184,9 @@ def export(*, plan: str, file: Path, form: str, edition: int | None) -> None:
     form-xlsx and form-pdf contain only the project list, and book-pdf and book-docx the complete plan book. A document
     that was already generated for the edition is reused; otherwise it is generated now.
     """
-    from web.plans.projects.importing.exports import as_sheets
-    from workflows.core.spreadsheets import as_workbook
-    from workflows.plans.content.imports.workbook import build_export_sheets
+    from saanphaen.web.plans.projects.importing.exports import as_sheets
+    from saanphaen.workflows.core.spreadsheets import as_workbook
+    from saanphaen.workflows.plans.content.imports.workbook import build_export_sheets
 
     if form.startswith("book-"):
         file.write_bytes(_export_book(plan, edition, form))
@@ -211,9 +211,9 @@ def carry_over(*, plan: str, language: str | None) -> None:
     """
     from flask_babel import gettext as _
 
-    from web.cli.context import open_installation
-    from web.cli.output import print_line
-    from workflows.plans.content.new_plan import copying
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.cli.output import print_line
+    from saanphaen.workflows.plans.content.new_plan import copying
 
     with open_installation() as engine, engine.unit_of_work() as uow:
         count = copying.carry_over(uow, plan)
@@ -230,9 +230,9 @@ def reindex(*, language: str | None) -> None:
     """
     from flask_babel import gettext as _
 
-    from web.cli.context import open_installation
-    from web.cli.output import print_line
-    from workflows.plans.content.projects.project_index import rebuild
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.cli.output import print_line
+    from saanphaen.workflows.plans.content.projects.project_index import rebuild
 
     with open_installation() as engine, engine.unit_of_work() as uow:
         count, broken = rebuild(uow.session)
@@ -243,8 +243,8 @@ def reindex(*, language: str | None) -> None:
 
 
 def _load_edition(plan: str, edition: int | None) -> EditionContent:
-    from web.cli.context import open_installation
-    from workflows.plans.content.queries import edition_content
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.workflows.plans.content.queries import edition_content
 
     with open_installation() as engine, engine.reading() as read:
         return edition_content(read, plan, edition)
@@ -252,10 +252,10 @@ def _load_edition(plan: str, edition: int | None) -> EditionContent:
 
 def _export_forms(plan: str, edition: int | None, file_format: str) -> bytes:
     """Return the stored document with the edition's official forms, or render it if there is none."""
-    from web.cli.context import open_installation, read_settings
-    from workflows.plans.content.queries import content_file
-    from workflows.plans.documents.forms import Format
-    from workflows.plans.documents.queries import stored_document_or_manuscript
+    from saanphaen.web.cli.context import open_installation, read_settings
+    from saanphaen.workflows.plans.content.queries import content_file
+    from saanphaen.workflows.plans.documents.forms import Format
+    from saanphaen.workflows.plans.documents.queries import stored_document_or_manuscript
 
     with open_installation() as engine, engine.reading() as read:
         file = content_file(read, plan, edition)[1]
@@ -268,11 +268,11 @@ def _export_forms(plan: str, edition: int | None, file_format: str) -> bytes:
 
 def _export_book(plan: str, edition: int | None, file_format: str) -> bytes:
     """Return the edition's stored plan book, or render it if there is none."""
-    from web.cli.context import open_installation, read_settings
-    from web.core.composition import file_store
-    from workflows.plans.content.queries import content_file
-    from workflows.plans.documents.book_jobs import book_manuscript, read_stored_book
-    from workflows.plans.documents.forms import BookFormat
+    from saanphaen.web.cli.context import open_installation, read_settings
+    from saanphaen.web.core.composition import file_store
+    from saanphaen.workflows.plans.content.queries import content_file
+    from saanphaen.workflows.plans.documents.book_jobs import book_manuscript, read_stored_book
+    from saanphaen.workflows.plans.documents.forms import BookFormat
 
     with open_installation() as engine, engine.reading() as read:
         file = content_file(read, plan, edition)[1]
@@ -290,19 +290,19 @@ def _report_render_error(version: str, error: NotPrinted) -> None:
 
 
 def _import_text(content: bytes, file: Path, plan: str, levels: dict[int, int], *, dry_run: bool) -> TextProposal:
-    from web.cli.context import open_installation, read_settings
-    from web.cli.importing.common import begin_import
-    from web.core.composition import file_store
-    from web.core.text.imports.word_documents import describe_unreadable_document
-    from web.plans.projects.importing.store import apply_text, store_images
-    from workflows.imports.models import ImportKind
-    from workflows.imports.readers.errors import FileUnreadable
-    from workflows.imports.store import ParsedFile
-    from workflows.plans.content.document_reader.outline import with_levels
-    from workflows.plans.content.document_reader.reader import read_text
-    from workflows.plans.content.imports import chapters
-    from workflows.plans.content.imports.applying import preview_text
-    from workflows.plans.content.storage.working_copy import get_writable_plan
+    from saanphaen.web.cli.context import open_installation, read_settings
+    from saanphaen.web.cli.importing.common import begin_import
+    from saanphaen.web.core.composition import file_store
+    from saanphaen.web.core.text.imports.word_documents import describe_unreadable_document
+    from saanphaen.web.plans.projects.importing.store import apply_text, store_images
+    from saanphaen.workflows.imports.models import ImportKind
+    from saanphaen.workflows.imports.readers.errors import FileUnreadable
+    from saanphaen.workflows.imports.store import ParsedFile
+    from saanphaen.workflows.plans.content.document_reader.outline import with_levels
+    from saanphaen.workflows.plans.content.document_reader.reader import read_text
+    from saanphaen.workflows.plans.content.imports import chapters
+    from saanphaen.workflows.plans.content.imports.applying import preview_text
+    from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan
 
     try:
         text = with_levels(read_text(content), levels)
@@ -330,14 +330,14 @@ def _import_list(
     choices: Choices,
     dry_run: bool,
 ) -> ListImportProposal:
-    from web.cli.context import open_installation
-    from web.cli.importing.common import begin_import, read_rows
-    from web.plans.projects.importing.store import ListReader, apply_list, load_list
-    from workflows.imports.models import ImportKind
-    from workflows.imports.readers.formats.format_detection import open_file
-    from workflows.imports.readers.interpretation.choices import reads_hidden
-    from workflows.plans.content.imports.applying import frame_for_list, preview_list_import
-    from workflows.plans.content.storage.working_copy import get_writable_plan
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.cli.importing.common import begin_import, read_rows
+    from saanphaen.web.plans.projects.importing.store import ListReader, apply_list, load_list
+    from saanphaen.workflows.imports.models import ImportKind
+    from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+    from saanphaen.workflows.imports.readers.interpretation.choices import reads_hidden
+    from saanphaen.workflows.plans.content.imports.applying import frame_for_list, preview_list_import
+    from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan
 
     with open_installation() as engine:
         with engine.reading() as read:

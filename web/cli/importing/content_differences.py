@@ -11,20 +11,20 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.cli.output import print_as_json, print_line
-from web.core.config.settings import Settings
-from web.core.text.plan_content import CHANGE_LABELS, KINDS
-from web.plans.checks.comparison.redlines import Redline, redlines
-from web.plans.checks.comparison.substance_changes import assess_substance
-from web.plans.checks.comparison.summaries import summarize_changes
-from web.plans.editions.object_descriptions import name_of
-from workflows.core.money import format_baht
-from workflows.plans.content.diff.comparison import ObjectChange, requested_satang
-from workflows.plans.content.diff.file_comparison import ContentComparison, compare_content_files
-from workflows.plans.content.diff.word_diff import Edit
-from workflows.plans.content.projects.budget_totals import unread_amounts
-from workflows.plans.content.queries import EditionContent
-from workflows.plans.content.storage.working_copy import ChangeAction
+from saanphaen.web.cli.output import print_as_json, print_line
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.text.plan_content import CHANGE_LABELS, KINDS
+from saanphaen.web.plans.checks.comparison.redlines import Redline, redlines
+from saanphaen.web.plans.checks.comparison.substance_changes import assess_substance
+from saanphaen.web.plans.checks.comparison.summaries import summarize_changes
+from saanphaen.web.plans.editions.object_descriptions import name_of
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.plans.content.diff.comparison import ObjectChange, requested_satang
+from saanphaen.workflows.plans.content.diff.file_comparison import ContentComparison, compare_content_files
+from saanphaen.workflows.plans.content.diff.word_diff import Edit
+from saanphaen.workflows.plans.content.projects.budget_totals import unread_amounts
+from saanphaen.workflows.plans.content.queries import EditionContent
+from saanphaen.workflows.plans.content.storage.working_copy import ChangeAction
 
 _MARKS: Final = {Edit.KEPT: "{}", Edit.REMOVED: "[-{}-]", Edit.ADDED: "{{+{}+}}"}
 

@@ -15,12 +15,12 @@ from collections.abc import Mapping, Sequence
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from web.cli.importing.read import findings_as_json, show_findings
-from web.cli.importing.read_documents import note_as_json, questions_as_json, show_questions
-from web.cli.output import print_as_json, print_line, print_table
-from web.core.text.finding_kinds import by_cause
-from web.core.text.imports.spreadsheets import FIELDS_OF_PLANS, describe_row_location
-from web.core.text.plan_content import (
+from saanphaen.web.cli.importing.read import findings_as_json, show_findings
+from saanphaen.web.cli.importing.read_documents import note_as_json, questions_as_json, show_questions
+from saanphaen.web.cli.output import print_as_json, print_line, print_table
+from saanphaen.web.core.text.finding_kinds import by_cause
+from saanphaen.web.core.text.imports.spreadsheets import FIELDS_OF_PLANS, describe_row_location
+from saanphaen.web.core.text.plan_content import (
     KINDS,
     STATES,
     describe_gap,
@@ -28,27 +28,27 @@ from web.core.text.plan_content import (
     describe_import_cell,
     describe_missing_kinds,
 )
-from web.core.text.years import year_label
-from web.plans.projects.importing.preview import cell_text
-from web.plans.projects.importing.word_preview import (
+from saanphaen.web.core.text.years import year_label
+from saanphaen.web.plans.projects.importing.preview import cell_text
+from saanphaen.web.plans.projects.importing.word_preview import (
     CHAPTER_STATES,
     describe_chapter_import,
     describe_skipped_opening,
     summarise_text_import,
 )
-from workflows.core.money import format_baht
-from workflows.imports.readers.formats.docx.passages import Text
-from workflows.plans.content.checks.findings import ContentFinding, by_budget_impact, list_open_findings
-from workflows.plans.content.imports.chapters import TextProposal
-from workflows.plans.content.imports.lines import Doubt, Guess, ImportOutcomeState, ListKind
-from workflows.plans.content.imports.preview import ListImportProposal, ProposedRow
-from workflows.plans.content.objects.codec import to_plain
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.projects.budget_totals import unread_amounts
-from workflows.plans.content.queries import EditionContent
-from workflows.plans.registration.queries import RegisteredPlan
-from workflows.plans.states import DocumentState
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.imports.readers.formats.docx.passages import Text
+from saanphaen.workflows.plans.content.checks.findings import ContentFinding, by_budget_impact, list_open_findings
+from saanphaen.workflows.plans.content.imports.chapters import TextProposal
+from saanphaen.workflows.plans.content.imports.lines import Doubt, Guess, ImportOutcomeState, ListKind
+from saanphaen.workflows.plans.content.imports.preview import ListImportProposal, ProposedRow
+from saanphaen.workflows.plans.content.objects.codec import to_plain
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.projects.budget_totals import unread_amounts
+from saanphaen.workflows.plans.content.queries import EditionContent
+from saanphaen.workflows.plans.registration.queries import RegisteredPlan
+from saanphaen.workflows.plans.states import DocumentState
 
 
 def print_list_import(proposal: ListImportProposal, *, is_applied: bool, as_json: bool) -> None:

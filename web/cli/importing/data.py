@@ -11,22 +11,22 @@ from typing import TYPE_CHECKING
 
 import click
 
-from web.cli.importing.choice_options import choice_options_without
-from web.cli.language import language_option, use_language
-from web.cli.output import progress
+from saanphaen.web.cli.importing.choice_options import choice_options_without
+from saanphaen.web.cli.language import language_option, use_language
+from saanphaen.web.cli.output import progress
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
-    from web.cli.importing.data_reports import FileReport
-    from workflows.data.imports.reading import DataReader
-    from workflows.imports.readers.interpretation.choices import Choices
+    from saanphaen.engine import ProcessEngine
+    from saanphaen.web.cli.importing.data_reports import FileReport
+    from saanphaen.workflows.data.imports.reading import DataReader
+    from saanphaen.workflows.imports.readers.interpretation.choices import Choices
 
 _json_option = click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 
 
 def _parse_area(_context: click.Context, _option: click.Parameter, text: str | None) -> str:
-    from workflows.data.imports.reader.locations import locate, locate_code
-    from workflows.imports.readers.values.areas import PROVINCE
+    from saanphaen.workflows.data.imports.reader.locations import locate, locate_code
+    from saanphaen.workflows.imports.readers.values.areas import PROVINCE
 
     if text is None:
         return ""
@@ -39,7 +39,7 @@ def _parse_area(_context: click.Context, _option: click.Parameter, text: str | N
 
 
 def _parse_catalogue(context: click.Context, option: click.Parameter, text: str | None) -> str:
-    from workflows.data.permissions import is_catalogue
+    from saanphaen.workflows.data.permissions import is_catalogue
 
     with suppress(click.BadParameter):
         code = _parse_area(context, option, text)
@@ -84,10 +84,10 @@ def import_(
     Importing a table again changes nothing, and a revised figure becomes a new version. Each file is a separate
     import. The exit status is 1 if a file was not imported or has unreadable cells.
     """
-    from web.cli.context import open_installation
-    from web.cli.importing.data_reports import print_json, print_report
-    from workflows.core.thai import tidy
-    from workflows.data.imports.reading import DataOptions, DataReader
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.cli.importing.data_reports import print_json, print_report
+    from saanphaen.workflows.core.thai import tidy
+    from saanphaen.workflows.data.imports.reading import DataOptions, DataReader
 
     reader = DataReader(province, DataOptions.of({name: tidy(text) for name, text in texts.items()}))
     reports = []
@@ -112,15 +112,15 @@ def _import_file(
     """Import one file. A dry run, an open question or an unconfirmed jump only compares it with stored values."""
     from flask_babel import gettext as _
 
-    from web.cli.importing.common import begin_import, read_rows
-    from web.cli.importing.data_reports import FileReport, failure_report
-    from workflows.core.errors import DomainError
-    from workflows.data.errors import UnconfirmedJump
-    from workflows.data.imports.applying import apply_import, compare
-    from workflows.imports.errors import QuestionsOpen, require_answered
-    from workflows.imports.models import ImportKind
-    from workflows.imports.readers.formats.format_detection import load_file, open_file
-    from workflows.imports.readers.interpretation.choices import reads_hidden
+    from saanphaen.web.cli.importing.common import begin_import, read_rows
+    from saanphaen.web.cli.importing.data_reports import FileReport, failure_report
+    from saanphaen.workflows.core.errors import DomainError
+    from saanphaen.workflows.data.errors import UnconfirmedJump
+    from saanphaen.workflows.data.imports.applying import apply_import, compare
+    from saanphaen.workflows.imports.errors import QuestionsOpen, require_answered
+    from saanphaen.workflows.imports.models import ImportKind
+    from saanphaen.workflows.imports.readers.formats.format_detection import load_file, open_file
+    from saanphaen.workflows.imports.readers.interpretation.choices import reads_hidden
 
     report = FileReport(file.name)
     try:
@@ -162,9 +162,9 @@ def _import_file(
 @_json_option
 def export(*, area: str, with_districts: bool, province: str, as_json: bool) -> None:
     """Print the current values as CSV, which can be imported again."""
-    from web.cli.context import open_installation
-    from web.cli.importing.data_reports import print_export
-    from workflows.data.imports.exporting import exported_rows
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.cli.importing.data_reports import print_export
+    from saanphaen.workflows.data.imports.exporting import exported_rows
 
     with open_installation() as engine, engine.reading() as read:
         rows = exported_rows(read.session, area=area, catalogue=province, include_subareas=with_districts)

@@ -12,22 +12,22 @@ from typing import NamedTuple
 import click
 from flask_babel import gettext as _
 
-from web.cli.importing.read import findings_as_json
-from web.cli.output import print_line
-from web.core.error_pages.field_errors import specific_error_message
-from web.core.text.imports.data_imports import COUNT_LABELS, import_notices
-from web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet, numeric_period_label
-from web.data.labels import area_label
-from workflows.core.errors import DomainError
-from workflows.core.spreadsheets import csv_lines
-from workflows.data.errors import UnconfirmedJump
-from workflows.data.imports.applying import ImportComparison
-from workflows.data.imports.exporting import ExportedRow
-from workflows.data.models import number_text
-from workflows.data.observations import ObservationChange
-from workflows.data.periods import is_fiscal, period_kind_of
-from workflows.imports.errors import QuestionsOpen
-from workflows.imports.readers.errors import FileUnreadable
+from saanphaen.web.cli.importing.read import findings_as_json
+from saanphaen.web.cli.output import print_line
+from saanphaen.web.core.error_pages.field_errors import specific_error_message
+from saanphaen.web.core.text.imports.data_imports import COUNT_LABELS, import_notices
+from saanphaen.web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet, numeric_period_label
+from saanphaen.web.data.labels import area_label
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.spreadsheets import csv_lines
+from saanphaen.workflows.data.errors import UnconfirmedJump
+from saanphaen.workflows.data.imports.applying import ImportComparison
+from saanphaen.workflows.data.imports.exporting import ExportedRow
+from saanphaen.workflows.data.models import number_text
+from saanphaen.workflows.data.observations import ObservationChange
+from saanphaen.workflows.data.periods import is_fiscal, period_kind_of
+from saanphaen.workflows.imports.errors import QuestionsOpen
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
 
 
 class FileReport(NamedTuple):

@@ -6,11 +6,11 @@ from typing import TYPE_CHECKING
 
 import click
 
-from web.cli.language import language_option, use_language
-from web.cli.output import print_as_json, print_line, print_table
+from saanphaen.web.cli.language import language_option, use_language
+from saanphaen.web.cli.output import print_as_json, print_line, print_table
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 _json_option = click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
 
@@ -31,9 +31,9 @@ def list_(*, limit: int, as_json: bool, language: str | None) -> None:
     """List imports and their IDs, newest first."""
     from flask_babel import gettext as _
 
-    from web.cli.context import open_installation
-    from web.core.text.formatting import date_time
-    from workflows.administration.import_history import applied_imports
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.core.text.formatting import date_time
+    from saanphaen.workflows.administration.import_history import applied_imports
 
     with open_installation() as engine, engine.reading() as read:
         imports = applied_imports(read.session, limit=limit)
@@ -62,10 +62,10 @@ def undo(*, import_id: int, dry_run: bool, as_json: bool, language: str | None) 
     """
     from flask_babel import gettext as _
 
-    from web.cli.context import open_installation
-    from web.core.error_pages.field_errors import specific_error_message
-    from workflows.core.errors import DomainError
-    from workflows.imports.undo import ImportInUse
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.core.error_pages.field_errors import specific_error_message
+    from saanphaen.workflows.core.errors import DomainError
+    from saanphaen.workflows.imports.undo import ImportInUse
 
     with use_language(language), open_installation() as engine:
         try:
@@ -88,16 +88,16 @@ def undo(*, import_id: int, dry_run: bool, as_json: bool, language: str | None) 
 
 def _undo(engine: ProcessEngine, import_id: int, *, dry_run: bool) -> int:
     """Undo an import as the operator, and return the number of changes."""
-    from web.cli.context import read_settings
-    from web.organization.accounts.account_log import operator_name
-    from web.organization.accounts.address_changes import StoredAccounts
-    from web.organization.accounts.invites.link_emails import has_mail
-    from workflows.deadlines.holidays.undo import UndoHolidayImport
-    from workflows.imports.models import StoredImport
-    from workflows.install import recounting
-    from workflows.organization.approvals.changes import submit
-    from workflows.organization.approvals.undo import undo_command
-    from workflows.organization.staffing.accounts import connect_accounts
+    from saanphaen.web.cli.context import read_settings
+    from saanphaen.web.organization.accounts.account_log import operator_name
+    from saanphaen.web.organization.accounts.address_changes import StoredAccounts
+    from saanphaen.web.organization.accounts.invites.link_emails import has_mail
+    from saanphaen.workflows.deadlines.holidays.undo import UndoHolidayImport
+    from saanphaen.workflows.imports.models import StoredImport
+    from saanphaen.workflows.install import recounting
+    from saanphaen.workflows.organization.approvals.changes import submit
+    from saanphaen.workflows.organization.approvals.undo import undo_command
+    from saanphaen.workflows.organization.staffing.accounts import connect_accounts
 
     connect_accounts(engine, StoredAccounts(read_settings(needs_secret_key=has_mail(read_settings()))))
     with engine.trying() as trial_run:

@@ -9,19 +9,19 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web.cli.importing.choice_options import choice_options
-from web.cli.language import language_option, use_language
-from web.cli.output import print_as_json, print_line, print_table, stage_progress
+from saanphaen.web.cli.importing.choice_options import choice_options
+from saanphaen.web.cli.language import language_option, use_language
+from saanphaen.web.cli.output import print_as_json, print_line, print_table, stage_progress
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from sqlalchemy.orm import Session
 
-    from web.participation.opinions.import_review import OpinionImportReview
-    from workflows.imports.readers.interpretation.choices import Choices
-    from workflows.participation.opinions.intake.exporting import ExportedOpinion
-    from workflows.participation.opinions.rounds import Round
+    from saanphaen.web.participation.opinions.import_review import OpinionImportReview
+    from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+    from saanphaen.workflows.participation.opinions.intake.exporting import ExportedOpinion
+    from saanphaen.workflows.participation.opinions.rounds import Round
 
 _EXPORT_FORMATS: Final = ("csv", "xlsx", "json")
 _SUBMISSION_METHODS: Final = ("paper", "meeting", "line", "agency", "invited", "public")
@@ -52,9 +52,9 @@ def rounds(*, as_json: bool, language: str | None) -> None:
     """List consultation rounds and keys, newest first."""
     from flask_babel import gettext as _
 
-    from web.cli.context import open_installation
-    from workflows.participation.opinions.listing import answer_progress
-    from workflows.participation.opinions.rounds import all_rounds
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.workflows.participation.opinions.listing import answer_progress
+    from saanphaen.workflows.participation.opinions.rounds import all_rounds
 
     with open_installation() as engine, engine.reading() as read:
         consultation_rounds = all_rounds(read.session)
@@ -99,15 +99,15 @@ def import_(
     """
     from flask_babel import gettext as _
 
-    from web.cli.context import open_installation
-    from web.cli.importing.common import begin_import, read_rows, report_unreadable
-    from web.cli.importing.read import findings_as_json
-    from web.participation.opinions.import_review import OpinionImportReview
-    from web.participation.opinions.import_store import OpinionReader, apply_opinions, load_opinions
-    from workflows.imports.models import ImportKind
-    from workflows.imports.readers.formats.format_detection import load_file, open_file
-    from workflows.imports.readers.interpretation.choices import reads_hidden
-    from workflows.participation.opinions.intake.importing import preview
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.cli.importing.common import begin_import, read_rows, report_unreadable
+    from saanphaen.web.cli.importing.read import findings_as_json
+    from saanphaen.web.participation.opinions.import_review import OpinionImportReview
+    from saanphaen.web.participation.opinions.import_store import OpinionReader, apply_opinions, load_opinions
+    from saanphaen.workflows.imports.models import ImportKind
+    from saanphaen.workflows.imports.readers.formats.format_detection import load_file, open_file
+    from saanphaen.workflows.imports.readers.interpretation.choices import reads_hidden
+    from saanphaen.workflows.participation.opinions.intake.importing import preview
 
     with use_language(language):
         with open_installation() as engine, stage_progress() as report_progress, report_unreadable(file):
@@ -173,8 +173,8 @@ def export(*, file: Path | None, key: str, form: str | None, as_json: bool, lang
     """
     from flask_babel import gettext as _
 
-    from web.cli.context import open_installation
-    from workflows.participation.opinions.intake.exporting import export_opinions
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.workflows.participation.opinions.intake.exporting import export_opinions
 
     if as_json:
         form = "json"
@@ -198,8 +198,8 @@ def export(*, file: Path | None, key: str, form: str | None, as_json: bool, lang
 
 
 def _serialise_opinions(key: str, opinions: Sequence[ExportedOpinion], export_format: str) -> bytes:
-    from web.participation.opinions.exports import as_sheet
-    from workflows.core.spreadsheets import as_csv, as_workbook
+    from saanphaen.web.participation.opinions.exports import as_sheet
+    from saanphaen.workflows.core.spreadsheets import as_csv, as_workbook
 
     if export_format != "json":
         sheet = as_sheet(key, opinions)
@@ -212,8 +212,8 @@ def _require_round(session: Session, key: str) -> Round:
     """Return the round with this key, or fail with a list of keys that begins with the same unit's rounds."""
     from contextlib import suppress
 
-    from workflows.participation.opinions.rounds import all_rounds, get_round
-    from workflows.plans.errors import PlanNotFound
+    from saanphaen.workflows.participation.opinions.rounds import all_rounds, get_round
+    from saanphaen.workflows.plans.errors import PlanNotFound
 
     with suppress(PlanNotFound):
         if key.isprintable():
@@ -230,8 +230,8 @@ def _require_round(session: Session, key: str) -> Round:
 
 
 def _print_review(review: OpinionImportReview) -> None:
-    from web.core.text.imports.spreadsheets import describe_row_location
-    from web.participation.opinions.import_review import COUNT_LABELS
+    from saanphaen.web.core.text.imports.spreadsheets import describe_row_location
+    from saanphaen.web.participation.opinions.import_review import COUNT_LABELS
 
     for notice in review.notices():
         print_line(notice)

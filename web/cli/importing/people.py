@@ -11,21 +11,21 @@ from typing import TYPE_CHECKING
 
 import click
 
-from web.cli.importing.choice_options import choice_options
-from web.cli.language import language_option, use_language
-from web.cli.output import print_as_json, print_line
+from saanphaen.web.cli.importing.choice_options import choice_options
+from saanphaen.web.cli.language import language_option, use_language
+from saanphaen.web.cli.output import print_as_json, print_line
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from sqlalchemy.orm import Session
 
-    from web.cli.importing.people_choices import StaffImportFlags
-    from workflows.imports.readers.interpretation.choices import Choices
-    from workflows.imports.store import ParsedFile
-    from workflows.organization.staff_import.applying import StaffImportResult
-    from workflows.organization.staff_import.preview import StaffImportChoices, StaffImportProposal
-    from workflows.organization.staff_import.reader import StaffList
+    from saanphaen.web.cli.importing.people_choices import StaffImportFlags
+    from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+    from saanphaen.workflows.imports.store import ParsedFile
+    from saanphaen.workflows.organization.staff_import.applying import StaffImportResult
+    from saanphaen.workflows.organization.staff_import.preview import StaffImportChoices, StaffImportProposal
+    from saanphaen.workflows.organization.staff_import.reader import StaffList
 
 
 @click.group("people")
@@ -76,7 +76,7 @@ def import_(
     for each office that would have none, and the committee's secretary. NAME is a full name or an email address from
     the list.
     """
-    from web.cli.importing.people_choices import StaffImportFlags, at_terminal
+    from saanphaen.web.cli.importing.people_choices import StaffImportFlags, at_terminal
 
     flags = StaffImportFlags(planner, leave_out, secretary, prompts=at_terminal() and not (dry_run or as_json))
     with use_language(language):
@@ -94,25 +94,25 @@ def _import_staff(
     file: Path, province: str | None, flags: StaffImportFlags, choices: Choices, *, dry_run: bool
 ) -> tuple[StaffImportProposal, StaffImportResult | None, str]:
     """Import a staff list. Return the proposal, the applied changes (None in a dry run) and the province."""
-    from web.cli.context import open_installation, read_settings
-    from web.cli.importing.common import begin_import
-    from web.core.text.imports.causes import file_notices
-    from web.organization.accounts.account_log import operator_name
-    from web.organization.accounts.address_changes import StoredAccounts, resend_links_to_new_addresses
-    from web.organization.accounts.invites.link_emails import has_mail
-    from web.organization.accounts.owner_notifications import (
+    from saanphaen.web.cli.context import open_installation, read_settings
+    from saanphaen.web.cli.importing.common import begin_import
+    from saanphaen.web.core.text.imports.causes import file_notices
+    from saanphaen.web.organization.accounts.account_log import operator_name
+    from saanphaen.web.organization.accounts.address_changes import StoredAccounts, resend_links_to_new_addresses
+    from saanphaen.web.organization.accounts.invites.link_emails import has_mail
+    from saanphaen.web.organization.accounts.owner_notifications import (
         log_and_notify_owners,
         people_using_accounts,
         report_email_changes,
     )
-    from web.organization.staffing.staff_import.store import earlier_choice, finish_import, load_staff
-    from workflows.imports.models import ImportKind
-    from workflows.notifications.kinds import AccountChangeKind
-    from workflows.organization.positions.term_history import record_import_operator
-    from workflows.organization.staff_import.applying import import_staff_list, preview_staff_import
-    from workflows.organization.staffing.accounts import connect_accounts
-    from workflows.organization.staffing.undo_record import recording_staff
-    from workflows.organization.structure.office_listener import announce_offices
+    from saanphaen.web.organization.staffing.staff_import.store import earlier_choice, finish_import, load_staff
+    from saanphaen.workflows.imports.models import ImportKind
+    from saanphaen.workflows.notifications.kinds import AccountChangeKind
+    from saanphaen.workflows.organization.positions.term_history import record_import_operator
+    from saanphaen.workflows.organization.staff_import.applying import import_staff_list, preview_staff_import
+    from saanphaen.workflows.organization.staffing.accounts import connect_accounts
+    from saanphaen.workflows.organization.staffing.undo_record import recording_staff
+    from saanphaen.workflows.organization.structure.office_listener import announce_offices
 
     with open_installation() as engine:
         with engine.reading() as reading:
@@ -170,11 +170,11 @@ def _import_staff(
 def _read_staff_file(
     session: Session, file: Path, province: str | None, choices: Choices, *, dry_run: bool
 ) -> ParsedFile:
-    from web.cli.importing.common import read_rows, report_unreadable
-    from web.organization.staffing.staff_import.store import StaffReader
-    from workflows.imports.readers.formats.format_detection import load_file, open_file
-    from workflows.imports.readers.interpretation.choices import reads_hidden
-    from workflows.organization.geography import NATION, clusters, provinces
+    from saanphaen.web.cli.importing.common import read_rows, report_unreadable
+    from saanphaen.web.organization.staffing.staff_import.store import StaffReader
+    from saanphaen.workflows.imports.readers.formats.format_detection import load_file, open_file
+    from saanphaen.workflows.imports.readers.interpretation.choices import reads_hidden
+    from saanphaen.workflows.organization.geography import NATION, clusters, provinces
 
     if province not in {None, NATION, *provinces(), *clusters()}:
         raise click.UsageError(f"Expected the code of a province, such as TH-52, but got {province!r}.")
@@ -185,7 +185,7 @@ def _read_staff_file(
 
 
 def _province_of(staff_list: StaffList) -> str:
-    from workflows.organization.structure.office_names import province_named
+    from saanphaen.workflows.organization.structure.office_names import province_named
 
     province_code = province_named(line.unit for line in staff_list.lines if line.unit)
     if province_code is None:
@@ -194,9 +194,9 @@ def _province_of(staff_list: StaffList) -> str:
 
 
 def _write_rejected_rows(file: Path, proposal: StaffImportProposal) -> None:
-    from web.core.text.template_texts import language
-    from web.organization.staffing.staff_import.labels import describe_rejected_line
-    from workflows.organization.staff_import.rejected_rows import as_workbook
+    from saanphaen.web.core.text.template_texts import language
+    from saanphaen.web.organization.staffing.staff_import.labels import describe_rejected_line
+    from saanphaen.workflows.organization.staff_import.rejected_rows import as_workbook
 
     reasons = {number: describe_rejected_line(number, proposal) for number in proposal.whys}
     file.write_bytes(as_workbook(proposal.lines, reasons, language=language()))
@@ -205,14 +205,14 @@ def _write_rejected_rows(file: Path, proposal: StaffImportProposal) -> None:
 def _print_proposal(proposal: StaffImportProposal, applied: StaffImportResult | None) -> None:
     from flask_babel import gettext as _
 
-    from web.core.text.imports.spreadsheets import describe_row_location
-    from web.organization.staffing.staff_import.labels import (
+    from saanphaen.web.core.text.imports.spreadsheets import describe_row_location
+    from saanphaen.web.organization.staffing.staff_import.labels import (
         LINE_STATE_LABELS,
         describe_question,
         describe_rejected_line,
         proposed_position_title,
     )
-    from workflows.organization.staff_import.people_matching import written_name
+    from saanphaen.workflows.organization.staff_import.people_matching import written_name
 
     roles = {
         number: proposed_position_title(term.position, proposal) for term in proposal.terms for number in term.lines
@@ -240,7 +240,7 @@ def _print_proposal(proposal: StaffImportProposal, applied: StaffImportResult | 
 
 
 def _as_json(proposal: StaffImportProposal, province: str, *, is_applied: bool) -> Mapping[str, object]:
-    from workflows.organization.roles import split_group
+    from saanphaen.workflows.organization.roles import split_group
 
     positions = {number: split_group(term.position) for term in proposal.terms for number in term.lines}
     return {

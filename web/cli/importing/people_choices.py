@@ -8,12 +8,16 @@ from dataclasses import dataclass, replace
 
 import click
 
-from web.organization.staffing.staff_import.labels import describe_option, describe_question, describe_rejected_line
-from workflows.organization.staff_import.names import name_key
-from workflows.organization.staff_import.preview import LineState, StaffImportChoices, StaffImportProposal
-from workflows.organization.staff_import.questions import grant_role_answer, secretary_only_answer
-from workflows.organization.staff_import.reader import StaffLine
-from workflows.organization.staff_import.secretary import SECRETARY
+from saanphaen.web.organization.staffing.staff_import.labels import (
+    describe_option,
+    describe_question,
+    describe_rejected_line,
+)
+from saanphaen.workflows.organization.staff_import.names import name_key
+from saanphaen.workflows.organization.staff_import.preview import LineState, StaffImportChoices, StaffImportProposal
+from saanphaen.workflows.organization.staff_import.questions import grant_role_answer, secretary_only_answer
+from saanphaen.workflows.organization.staff_import.reader import StaffLine
+from saanphaen.workflows.organization.staff_import.secretary import SECRETARY
 
 
 def at_terminal() -> bool:

@@ -9,19 +9,19 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web.cli.importing.choice_options import choice_options_without, question_lines
-from web.cli.language import use_language
-from workflows.core.fiscal_years import to_common_year
+from saanphaen.web.cli.importing.choice_options import choice_options_without, question_lines
+from saanphaen.web.cli.language import use_language
+from saanphaen.workflows.core.fiscal_years import to_common_year
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
-    from web.core.config.settings import Settings
-    from workflows.core.errors import DomainError
-    from workflows.imports.readers.interpretation.choices import Choices
-    from workflows.organization.approvals.commands import Attachment
-    from workflows.plans.content.publication.rule import Book
-    from workflows.plans.registration.commands import RegisterPlan
-    from workflows.plans.registration.lists import ListFile
+    from saanphaen.engine import ProcessEngine
+    from saanphaen.web.core.config.settings import Settings
+    from saanphaen.workflows.core.errors import DomainError
+    from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+    from saanphaen.workflows.organization.approvals.commands import Attachment
+    from saanphaen.workflows.plans.content.publication.rule import Book
+    from saanphaen.workflows.plans.registration.commands import RegisterPlan
+    from saanphaen.workflows.plans.registration.lists import ListFile
 
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
 _BUDDHIST_YEARS: Final = range(2500, 2700)
@@ -80,19 +80,19 @@ def register(
     the imported lists go to standard error, and so does whether the book is public or stays private.
     The audit log records your system account.
     """
-    from web.cli.context import open_installation, read_settings, switch_to_service_account
-    from web.cli.output import print_as_json, print_line
-    from web.organization.accounts.account_log import operator_name
-    from web.plans.attachments.personal_data import book_facts
-    from web.plans.registration.labels import list_facts, total_facts
-    from workflows.core.errors import DomainError
-    from workflows.core.thai import tidy
-    from workflows.imports.readers.sheets import MAX_FILE_BYTES
-    from workflows.plans.content.imports.lines import ListKind
-    from workflows.plans.registration.commands import RegisterPlan
-    from workflows.plans.registration.lists import read_lists
-    from workflows.plans.registration.period import FiscalYearRange
-    from workflows.plans.registration.queries import check_unit
+    from saanphaen.web.cli.context import open_installation, read_settings, switch_to_service_account
+    from saanphaen.web.cli.output import print_as_json, print_line
+    from saanphaen.web.organization.accounts.account_log import operator_name
+    from saanphaen.web.plans.attachments.personal_data import book_facts
+    from saanphaen.web.plans.registration.labels import list_facts, total_facts
+    from saanphaen.workflows.core.errors import DomainError
+    from saanphaen.workflows.core.thai import tidy
+    from saanphaen.workflows.imports.readers.sheets import MAX_FILE_BYTES
+    from saanphaen.workflows.plans.content.imports.lines import ListKind
+    from saanphaen.workflows.plans.registration.commands import RegisterPlan
+    from saanphaen.workflows.plans.registration.lists import read_lists
+    from saanphaen.workflows.plans.registration.period import FiscalYearRange
+    from saanphaen.workflows.plans.registration.queries import check_unit
 
     unit = unit.strip().upper()
     day = _parse_approval_date(approved_on)
@@ -140,12 +140,12 @@ def _register(
     engine: ProcessEngine, settings: Settings, registration: RegisterPlan, operator: str
 ) -> tuple[str, list[Book]]:
     """Register the plan, and return its key and the books that are meant for the public."""
-    from web.core.composition import file_store
-    from workflows.organization.approvals.requests import run_as_operator
-    from workflows.plans.content.publication.rule import books_of
-    from workflows.plans.content.publication.searches import search_file
-    from workflows.plans.content.publication.tasks import update_task
-    from workflows.plans.registration.queries import current_registrations
+    from saanphaen.web.core.composition import file_store
+    from saanphaen.workflows.organization.approvals.requests import run_as_operator
+    from saanphaen.workflows.plans.content.publication.rule import books_of
+    from saanphaen.workflows.plans.content.publication.searches import search_file
+    from saanphaen.workflows.plans.content.publication.tasks import update_task
+    from saanphaen.workflows.plans.registration.queries import current_registrations
 
     if registration.book and settings.public_site:
         stored = registration.book.stored
@@ -171,7 +171,7 @@ def _parse_approval_date(text: str) -> dt.date:
 
 
 def _read_file(path: Path, limit: int) -> ListFile:
-    from workflows.plans.registration.lists import ListFile
+    from saanphaen.workflows.plans.registration.lists import ListFile
 
     with path.open("rb") as file:
         return ListFile(path.name, file.read(limit + 1))
@@ -180,12 +180,12 @@ def _read_file(path: Path, limit: int) -> ListFile:
 def _store_book(name: str, data: bytes) -> Attachment:
     from io import BytesIO
 
-    from web.cli.context import adopt_data_folder, read_settings
-    from web.core.composition import file_store
-    from workflows.core.errors import DomainError
-    from workflows.core.files.kinds import KIND_OF_TYPE
-    from workflows.core.files.names import clean_name
-    from workflows.organization.approvals.commands import Attachment
+    from saanphaen.web.cli.context import adopt_data_folder, read_settings
+    from saanphaen.web.core.composition import file_store
+    from saanphaen.workflows.core.errors import DomainError
+    from saanphaen.workflows.core.files.kinds import KIND_OF_TYPE
+    from saanphaen.workflows.core.files.names import clean_name
+    from saanphaen.workflows.organization.approvals.commands import Attachment
 
     adopt_data_folder(read_settings())
     try:
@@ -199,8 +199,8 @@ def _store_book(name: str, data: bytes) -> Attachment:
 
 def _to_cli_error(error: DomainError) -> click.ClickException:
     """Print any open questions, and return an error that names the option to correct."""
-    from web.plans.registration.labels import describe_registration_error
-    from workflows.imports.errors import QuestionsOpen
+    from saanphaen.web.plans.registration.labels import describe_registration_error
+    from saanphaen.workflows.imports.errors import QuestionsOpen
 
     field = str(error.facts.get("field", ""))
     earlier = error.facts.get("registered")

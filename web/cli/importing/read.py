@@ -11,26 +11,26 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from web.cli.importing.choice_options import choice_options, heading_option, question_lines
-from web.cli.language import language_option, use_language
-from web.cli.output import print_as_json, print_line, print_table
-from workflows.core.numbers import format_trimmed
+from saanphaen.web.cli.importing.choice_options import choice_options, heading_option, question_lines
+from saanphaen.web.cli.language import language_option, use_language
+from saanphaen.web.cli.output import print_as_json, print_line, print_table
+from saanphaen.workflows.core.numbers import format_trimmed
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
     from decimal import Decimal
 
-    from workflows.data.imports.reader import IndicatorLine, IndicatorList
-    from workflows.data.imports.reader.series import ValueCell
-    from workflows.deadlines.holidays.imports import HolidayList
-    from workflows.imports.readers.errors import FileUnreadable
-    from workflows.imports.readers.findings import ReaderFinding, RowLocation
-    from workflows.imports.readers.interpretation.choices import Choices
-    from workflows.imports.readers.interpretation.model import Interpretation
-    from workflows.imports.readers.pipeline.driver import Reading
-    from workflows.organization.staff_import.reader import StaffLine, StaffList
-    from workflows.participation.readers.opinions import OpinionLine, OpinionList
-    from workflows.plans.content.project_reader import ProjectLine, ProjectList
+    from saanphaen.workflows.data.imports.reader import IndicatorLine, IndicatorList
+    from saanphaen.workflows.data.imports.reader.series import ValueCell
+    from saanphaen.workflows.deadlines.holidays.imports import HolidayList
+    from saanphaen.workflows.imports.readers.errors import FileUnreadable
+    from saanphaen.workflows.imports.readers.findings import ReaderFinding, RowLocation
+    from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+    from saanphaen.workflows.imports.readers.interpretation.model import Interpretation
+    from saanphaen.workflows.imports.readers.pipeline.driver import Reading
+    from saanphaen.workflows.organization.staff_import.reader import StaffLine, StaffList
+    from saanphaen.workflows.participation.readers.opinions import OpinionLine, OpinionList
+    from saanphaen.workflows.plans.content.project_reader import ProjectLine, ProjectList
 
 
 @click.group("read")
@@ -61,7 +61,7 @@ def _list_command(function: Callable[..., None]) -> click.Command:
 @_list_command
 def staff(*, file: Path, province: str, **options: Any) -> None:
     """Preview a staff list (Excel, LibreOffice, CSV or HTML)."""
-    from workflows.organization.staff_import.reader import read_staff
+    from saanphaen.workflows.organization.staff_import.reader import read_staff
 
     def read(content: bytes, choices: Choices) -> StaffList:
         return read_staff(content, province=province, name=file.name, choices=choices)
@@ -72,8 +72,8 @@ def staff(*, file: Path, province: str, **options: Any) -> None:
 @_list_command
 def projects(*, file: Path, province: str, **options: Any) -> None:
     """Preview a project list with its yearly budgets."""
-    from workflows.organization.geography import provinces_overlapping
-    from workflows.plans.content.project_reader import read_projects
+    from saanphaen.workflows.organization.geography import provinces_overlapping
+    from saanphaen.workflows.plans.content.project_reader import read_projects
 
     def read(content: bytes, choices: Choices) -> ProjectList:
         return read_projects(content, province=province, members=provinces_overlapping(province), choices=choices)
@@ -87,8 +87,8 @@ def budget(*, file: Path, province: str, **options: Any) -> None:
 
     Only the lines of one fiscal year and one province or cluster (such as NU1) are read. JSON amounts are in satang.
     """
-    from web.cli.importing.read_budget import line_as_json, show_lines
-    from workflows.budget.readers.budget.reader import read_budget
+    from saanphaen.web.cli.importing.read_budget import line_as_json, show_lines
+    from saanphaen.workflows.budget.readers.budget.reader import read_budget
 
     def read(content: bytes, choices: Choices) -> Reading[Any]:
         return read_budget(content, province=province, choices=choices)
@@ -102,8 +102,8 @@ def progress(*, file: Path, province: str, **options: Any) -> None:
 
     JSON amounts are in satang. The field `committed` is as written, and `unpaid` is its part that is not yet paid.
     """
-    from web.cli.importing.read_progress import line_as_json, show_lines
-    from workflows.budget.readers.progress.reader import read_progress
+    from saanphaen.web.cli.importing.read_progress import line_as_json, show_lines
+    from saanphaen.workflows.budget.readers.progress.reader import read_progress
 
     def read(content: bytes, choices: Choices) -> Reading[Any]:
         return read_progress(content, province=province, choices=choices)
@@ -114,11 +114,11 @@ def progress(*, file: Path, province: str, **options: Any) -> None:
 @_list_command
 def indicators(*, file: Path, province: str, **options: Any) -> None:
     """Preview indicator values by area and year."""
-    from web.core.text.imports.data_imports import example_sentence
-    from workflows.data.imports.measure_choices import with_measure_choices
-    from workflows.data.imports.reader import read_indicators
-    from workflows.data.imports.reader.examples import pick_table_examples
-    from workflows.organization.geography import provinces_overlapping
+    from saanphaen.web.core.text.imports.data_imports import example_sentence
+    from saanphaen.workflows.data.imports.measure_choices import with_measure_choices
+    from saanphaen.workflows.data.imports.reader import read_indicators
+    from saanphaen.workflows.data.imports.reader.examples import pick_table_examples
+    from saanphaen.workflows.organization.geography import provinces_overlapping
 
     def read(content: bytes, choices: Choices) -> IndicatorList:
         parsed = read_indicators(content, province=province, members=provinces_overlapping(province), choices=choices)
@@ -147,7 +147,7 @@ def opinions(*, file: Path, province: str, **options: Any) -> None:
 
     Columns with people's names and personal numbers are discarded.
     """
-    from workflows.participation.readers.opinions import read_opinions
+    from saanphaen.workflows.participation.readers.opinions import read_opinions
 
     def read(content: bytes, choices: Choices) -> OpinionList:
         return read_opinions(content, choices=choices)
@@ -163,9 +163,9 @@ def opinions(*, file: Path, province: str, **options: Any) -> None:
 @choice_options
 def holidays(*, file: Path, province: str | None, **options: Any) -> None:
     """Preview a holiday list or an iCalendar file."""
-    from web.cli.importing.read_holidays import holiday_as_json, show_holidays
-    from web.core.text.areas import find_area
-    from workflows.deadlines.holidays.imports import read_holidays
+    from saanphaen.web.cli.importing.read_holidays import holiday_as_json, show_holidays
+    from saanphaen.web.core.text.areas import find_area
+    from saanphaen.workflows.deadlines.holidays.imports import read_holidays
 
     def read(content: bytes, choices: Choices) -> HolidayList:
         return read_holidays(content, area_of=find_area, area=province, choices=choices)
@@ -187,12 +187,12 @@ def documents(
     The output shows its headings, paragraphs, lists and tables, and then its outline with the positions that --heading
     takes. With --json, count the rows from 1.
     """
-    from web.cli.importing.read_documents import show_text, text_as_json
-    from web.core.text.imports.word_documents import describe_unreadable_document
-    from workflows.imports.readers.errors import FileUnreadable
-    from workflows.imports.readers.sheets import MAX_FILE_BYTES
-    from workflows.plans.content.document_reader.outline import with_levels
-    from workflows.plans.content.document_reader.reader import read_text
+    from saanphaen.web.cli.importing.read_documents import show_text, text_as_json
+    from saanphaen.web.core.text.imports.word_documents import describe_unreadable_document
+    from saanphaen.workflows.imports.readers.errors import FileUnreadable
+    from saanphaen.workflows.imports.readers.sheets import MAX_FILE_BYTES
+    from saanphaen.workflows.plans.content.document_reader.outline import with_levels
+    from saanphaen.workflows.plans.content.document_reader.reader import read_text
 
     metadata = {"kind": "documents", "province": province}
     with use_language(language), file.open("rb") as stream:
@@ -228,11 +228,11 @@ def spending(
     language: str | None,
 ) -> None:
     """Preview the Comptroller General's weekly spending report."""
-    from web.cli.importing.read_spending import file_as_json, show_file
-    from web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
-    from workflows.budget.readers.spending.reader import read_spending
-    from workflows.imports.readers.errors import FileUnreadable
-    from workflows.imports.readers.formats.format_detection import load_file
+    from saanphaen.web.cli.importing.read_spending import file_as_json, show_file
+    from saanphaen.web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
+    from saanphaen.workflows.budget.readers.spending.reader import read_spending
+    from saanphaen.workflows.imports.readers.errors import FileUnreadable
+    from saanphaen.workflows.imports.readers.formats.format_detection import load_file
 
     metadata = {"kind": "spending", "province": province}
     with use_language(language):
@@ -269,11 +269,11 @@ def _preview_list(
     language: str | None,
 ) -> None:
     """Read a list and print it. `fields` converts a row to JSON, and `show` prints the rows as a table."""
-    from web.cli.importing.read_interpretation import show_interpretation
-    from web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
-    from workflows.imports.readers.errors import FileUnreadable
-    from workflows.imports.readers.formats.format_detection import load_file
-    from workflows.organization.geography import areas_of_code
+    from saanphaen.web.cli.importing.read_interpretation import show_interpretation
+    from saanphaen.web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
+    from saanphaen.workflows.imports.readers.errors import FileUnreadable
+    from saanphaen.workflows.imports.readers.formats.format_detection import load_file
+    from saanphaen.workflows.organization.geography import areas_of_code
 
     if province is not None:
         # Raises an error for an unknown province.
@@ -310,8 +310,8 @@ def _explanation_as_json(
     findings: Sequence[ReaderFinding], interpretation: Interpretation, kind: str
 ) -> Mapping[str, object]:
     """Return the JSON fields `findings` and `interpretation`."""
-    from web.cli.importing.read_interpretation import interpretation_as_json, question_as_json
-    from workflows.imports.readers.pipeline.driver import question_finding
+    from saanphaen.web.cli.importing.read_interpretation import interpretation_as_json, question_as_json
+    from saanphaen.workflows.imports.readers.pipeline.driver import question_finding
 
     questions = [
         {**finding_as_json(question_finding(question)), **question_as_json(question, kind)}
@@ -326,7 +326,7 @@ def _explanation_as_json(
 def _print_unreadable(
     error: FileUnreadable, messages: Sequence[str], metadata: Mapping[str, object], *, as_json: bool
 ) -> None:
-    from web.cli.importing.read_interpretation import owner_lines
+    from saanphaen.web.cli.importing.read_interpretation import owner_lines
 
     interpretation = error.interpretation
     kind = str(metadata["kind"])
@@ -344,7 +344,7 @@ def _print_unreadable(
 def _show_people(lines: Sequence[StaffLine]) -> None:
     from flask_babel import gettext as _
 
-    from web.core.text.imports.spreadsheets import FIELDS
+    from saanphaen.web.core.text.imports.spreadsheets import FIELDS
 
     headings = [_("Row"), _("Title before the name"), *map(str, FIELDS.values())]
     print_table(
@@ -355,8 +355,8 @@ def _show_people(lines: Sequence[StaffLine]) -> None:
 def _show_opinions(lines: Sequence[OpinionLine]) -> None:
     from flask_babel import gettext as _
 
-    from web.core.text.imports.spreadsheets import FIELDS_OF_OPINIONS
-    from web.core.text.labels import OPINION_CHANNELS, SECTORS
+    from saanphaen.web.core.text.imports.spreadsheets import FIELDS_OF_OPINIONS
+    from saanphaen.web.core.text.labels import OPINION_CHANNELS, SECTORS
 
     def cells(line: OpinionLine) -> list[object]:
         fields = {
@@ -373,7 +373,7 @@ def show_findings(count: int, findings: Sequence[ReaderFinding]) -> None:
     """Print the number of rows that were read, and the warnings about them."""
     from flask_babel import gettext as _
 
-    from web.core.text.imports.causes import notices
+    from saanphaen.web.core.text.imports.causes import notices
 
     print_line(_("Rows read: %(count)s", count=count))
     for notice in notices(findings):
@@ -429,15 +429,15 @@ def _to_json_number(value: Decimal | None) -> int | float | None:
 
 
 def _normalise_texts(texts: Mapping[str, str | None]) -> Mapping[str, str | None]:
-    from workflows.core.thai import canonical
+    from saanphaen.workflows.core.thai import canonical
 
     return {field: canonical(text) if text else None for field, text in texts.items()}
 
 
 def findings_as_json(findings: Iterable[ReaderFinding]) -> list[Mapping[str, object]]:
     """Return the findings for JSON output, with one entry for each cause."""
-    from web.core.text.imports.causes import cause_as_json, describe_cause
-    from workflows.imports.readers.causes import group_by_cause
+    from saanphaen.web.core.text.imports.causes import cause_as_json, describe_cause
+    from saanphaen.workflows.imports.readers.causes import group_by_cause
 
     return [
         cause_as_json(list(map(finding_as_json, cause)), describe_cause(cause)) for cause in group_by_cause(findings)
@@ -446,7 +446,7 @@ def findings_as_json(findings: Iterable[ReaderFinding]) -> list[Mapping[str, obj
 
 def finding_as_json(finding: ReaderFinding) -> Mapping[str, object]:
     """Return one finding about a list for JSON output."""
-    from web.core.text.imports.spreadsheets import describe_import_finding
+    from saanphaen.web.core.text.imports.spreadsheets import describe_import_finding
 
     details = {
         "at": _row_location_as_json(finding.at),
@@ -473,9 +473,9 @@ def show_projects(lines: Sequence[ProjectLine]) -> None:
     """Print projects with a column for each year."""
     from flask_babel import gettext as _
 
-    from web.core.text.imports.spreadsheets import FIELDS, FIELDS_OF_PLANS
-    from web.core.text.years import year_label
-    from workflows.core.money import format_baht
+    from saanphaen.web.core.text.imports.spreadsheets import FIELDS, FIELDS_OF_PLANS
+    from saanphaen.web.core.text.years import year_label
+    from saanphaen.workflows.core.money import format_baht
 
     years = sorted({year for line in lines for year in line.money})
     money = [*map(year_label, years), str(FIELDS_OF_PLANS["total"])]
@@ -492,7 +492,7 @@ def show_indicators(lines: Sequence[IndicatorLine]) -> None:
     """Print indicators with a column for each period."""
     from flask_babel import gettext as _
 
-    from web.core.text.imports.spreadsheets import FIELDS_OF_PLANS, numeric_period_label
+    from saanphaen.web.core.text.imports.spreadsheets import FIELDS_OF_PLANS, numeric_period_label
 
     def format_figure(figure: ValueCell | None) -> str:
         if figure is None or figure.value is None:

@@ -6,11 +6,11 @@ from collections.abc import Mapping, Sequence
 
 from flask_babel import gettext as _
 
-from web.cli.output import print_table
-from web.core.text.imports.spreadsheets import describe_row_location
-from workflows.budget.readers.budget.reader import BudgetLine
-from workflows.core.money import format_baht
-from workflows.core.thai import canonical
+from saanphaen.web.cli.output import print_table
+from saanphaen.web.core.text.imports.spreadsheets import describe_row_location
+from saanphaen.workflows.budget.readers.budget.reader import BudgetLine
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.core.thai import canonical
 
 
 def line_as_json(line: BudgetLine) -> Mapping[str, object]:

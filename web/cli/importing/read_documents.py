@@ -6,15 +6,26 @@ from collections.abc import Mapping
 
 from flask_babel import gettext as _
 
-from web.cli.output import print_line
-from web.core.text.imports.causes import cause_as_json
-from web.core.text.imports.word_documents import describe_note, describe_note_group, document_notices, notes_by_cause
-from web.core.text.imports.word_outline import OUTLINE_QUESTIONS, question_lines, quote_line
-from workflows.core.richtext.walk import texts
-from workflows.core.thai import canonical
-from workflows.imports.readers.formats.docx.grid import flatten_cell_text
-from workflows.imports.readers.formats.docx.passages import OutlineQuestion, Passage, PassageKind, PassageNote, Text
-from workflows.plans.content.document_reader.outline import outline_of
+from saanphaen.web.cli.output import print_line
+from saanphaen.web.core.text.imports.causes import cause_as_json
+from saanphaen.web.core.text.imports.word_documents import (
+    describe_note,
+    describe_note_group,
+    document_notices,
+    notes_by_cause,
+)
+from saanphaen.web.core.text.imports.word_outline import OUTLINE_QUESTIONS, question_lines, quote_line
+from saanphaen.workflows.core.richtext.walk import texts
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.formats.docx.grid import flatten_cell_text
+from saanphaen.workflows.imports.readers.formats.docx.passages import (
+    OutlineQuestion,
+    Passage,
+    PassageKind,
+    PassageNote,
+    Text,
+)
+from saanphaen.workflows.plans.content.document_reader.outline import outline_of
 
 
 def show_text(text: Text) -> None:

@@ -6,9 +6,9 @@ from collections.abc import Mapping, Sequence
 
 from flask_babel import gettext as _
 
-from web.cli.output import print_table
-from web.core.text.imports.spreadsheets import describe_row_location
-from workflows.deadlines.holidays.imports import HolidayLine
+from saanphaen.web.cli.output import print_table
+from saanphaen.web.core.text.imports.spreadsheets import describe_row_location
+from saanphaen.workflows.deadlines.holidays.imports import HolidayLine
 
 
 def holiday_as_json(line: HolidayLine) -> Mapping[str, str | None]:

@@ -12,20 +12,20 @@ from decimal import Decimal
 
 from flask_babel import gettext as _
 
-from web.cli.importing.choice_options import answer_option, question_lines
-from web.cli.output import print_line, print_table
-from web.core.text.imports.interpretation import choice_label, origin_label, question_text, value_label
-from web.core.text.imports.owners import owner_label
-from web.imports.sheet_summary import SheetSummary, describe_figures
-from workflows.imports.readers.findings import RowLocation
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin
-from workflows.imports.readers.interpretation.model import (
+from saanphaen.web.cli.importing.choice_options import answer_option, question_lines
+from saanphaen.web.cli.output import print_line, print_table
+from saanphaen.web.core.text.imports.interpretation import choice_label, origin_label, question_text, value_label
+from saanphaen.web.core.text.imports.owners import owner_label
+from saanphaen.web.imports.sheet_summary import SheetSummary, describe_figures
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin
+from saanphaen.workflows.imports.readers.interpretation.model import (
     Interpretation,
     InterpretationOutcome,
     InterpretationQuestion,
     RowRole,
 )
-from workflows.imports.readers.sheets import column_to_letters, join_truncated
+from saanphaen.workflows.imports.readers.sheets import column_to_letters, join_truncated
 
 
 def show_interpretation(interpretation: Interpretation, kind: str) -> None:

@@ -6,14 +6,14 @@ from collections.abc import Mapping
 
 from flask_babel import gettext as _
 
-from web.cli.output import print_line, print_table
-from web.core.text.areas import area_name
-from web.core.text.formatting import short_date
-from web.core.text.imports.spending import spending_message
-from web.core.text.imports.spending_sources import describe_sources
-from workflows.budget.readers.spending.layout import AMOUNTS
-from workflows.budget.readers.spending.reader import SpendingFile, SpendingLine
-from workflows.core.money import format_baht
+from saanphaen.web.cli.output import print_line, print_table
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.formatting import short_date
+from saanphaen.web.core.text.imports.spending import spending_message
+from saanphaen.web.core.text.imports.spending_sources import describe_sources
+from saanphaen.workflows.budget.readers.spending.layout import AMOUNTS
+from saanphaen.workflows.budget.readers.spending.reader import SpendingFile, SpendingLine
+from saanphaen.workflows.core.money import format_baht
 
 
 def file_as_json(file: SpendingFile) -> Mapping[str, object]:

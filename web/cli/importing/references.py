@@ -6,8 +6,8 @@ from pathlib import Path
 
 import click
 
-from web.cli.importing.choice_options import choice_options_without
-from workflows.core.fiscal_years import to_buddhist_year, to_common_year
+from saanphaen.web.cli.importing.choice_options import choice_options_without
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year, to_common_year
 
 _MAX_LISTED_CODES = 20
 
@@ -56,17 +56,17 @@ def import_(
     Earlier versions are kept. An imported tree overrides the built-in tree with the same code (strategy, master or
     nesd). If a plan links to a goal that the new version lacks, the plan's content checks report it.
     """
-    from web.cli.context import open_installation
-    from web.cli.importing.common import begin_import, read_rows, report_unreadable
-    from web.cli.language import use_language
-    from web.cli.output import print_line
-    from web.core.text.imports.causes import notices
-    from workflows.imports.models import ImportKind
-    from workflows.imports.readers.formats.format_detection import load_file, open_file
-    from workflows.imports.readers.interpretation.choices import reads_hidden
-    from workflows.organization.geography import NATION
-    from workflows.plans.references.importing import TreeHeading, check_heading
-    from workflows.plans.references.stored_imports import TreeReader, apply_tree, load_tree
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.cli.importing.common import begin_import, read_rows, report_unreadable
+    from saanphaen.web.cli.language import use_language
+    from saanphaen.web.cli.output import print_line
+    from saanphaen.web.core.text.imports.causes import notices
+    from saanphaen.workflows.imports.models import ImportKind
+    from saanphaen.workflows.imports.readers.formats.format_detection import load_file, open_file
+    from saanphaen.workflows.imports.readers.interpretation.choices import reads_hidden
+    from saanphaen.workflows.organization.geography import NATION
+    from saanphaen.workflows.plans.references.importing import TreeHeading, check_heading
+    from saanphaen.workflows.plans.references.stored_imports import TreeReader, apply_tree, load_tree
 
     heading = TreeHeading(code=tree, title=title, from_year=to_common_year(year), source=source, area=region or NATION)
     with use_language("en"), report_unreadable(file), open_installation() as engine:
@@ -100,10 +100,10 @@ def import_(
 @command.command("list")
 def list_() -> None:
     """List the built-in and the imported versions of reference trees."""
-    from web.cli.context import open_installation
-    from web.cli.output import print_line
-    from workflows.plans.references.shipped import shipped_trees
-    from workflows.plans.references.trees import all_versions
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.web.cli.output import print_line
+    from saanphaen.workflows.plans.references.shipped import shipped_trees
+    from saanphaen.workflows.plans.references.trees import all_versions
 
     with open_installation() as engine, engine.reading() as read:
         built_in = [

@@ -7,17 +7,17 @@ from dataclasses import dataclass
 from flask_babel import gettext as _
 from sqlalchemy import select
 
-from engine import SYSTEM, ProcessEngine, UnitOfWork
-from web.cli.init.errors import InstallationRefused
-from web.core.config.settings import Settings
-from web.organization.accounts import service
-from web.organization.accounts.credentials.one_time_links import Purpose
-from web.organization.accounts.invites.invitations import IssuedLink, issue_links
-from web.organization.accounts.models import Account, are_open
-from workflows.organization.models import Person, PositionAppointment, covers
-from workflows.organization.positions.appointments import appoint, register_person
-from workflows.organization.positions.start_times import earliest_start_today
-from workflows.organization.roles import ADMIN
+from saanphaen.engine import SYSTEM, ProcessEngine, UnitOfWork
+from saanphaen.web.cli.init.errors import InstallationRefused
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.organization.accounts import service
+from saanphaen.web.organization.accounts.credentials.one_time_links import Purpose
+from saanphaen.web.organization.accounts.invites.invitations import IssuedLink, issue_links
+from saanphaen.web.organization.accounts.models import Account, are_open
+from saanphaen.workflows.organization.models import Person, PositionAppointment, covers
+from saanphaen.workflows.organization.positions.appointments import appoint, register_person
+from saanphaen.workflows.organization.positions.start_times import earliest_start_today
+from saanphaen.workflows.organization.roles import ADMIN
 
 
 @dataclass(frozen=True, slots=True)

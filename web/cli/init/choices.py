@@ -11,11 +11,11 @@ from pathlib import Path
 from typing import Final, Self
 from urllib.parse import urlsplit
 
-from web.core.config.databases import sqlite_file
-from web.core.config.settings import PREFIX, read_variables
-from web.core.config.settings_file import format_setting_line
-from web.core.outbound.host_resolution import is_this_machine
-from workflows.organization.roles import ADMINISTRATOR
+from saanphaen.web.core.config.databases import sqlite_file
+from saanphaen.web.core.config.settings import PREFIX, read_variables
+from saanphaen.web.core.config.settings_file import format_setting_line
+from saanphaen.web.core.outbound.host_resolution import is_this_machine
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
 
 _DEFAULT_PORT: Final = 8000
 _HOST_VARIABLE: Final = f"{PREFIX}HOST"

@@ -7,8 +7,8 @@ import sys
 
 import click
 
-from web.cli.language import language_option, use_language
-from web.cli.output import print_line
+from saanphaen.web.cli.language import language_option, use_language
+from saanphaen.web.cli.output import print_line
 
 
 @click.command("init", short_help="Set up a new installation.")
@@ -70,13 +70,13 @@ def command(
     Existing settings and data are kept, so it is safe to run the command again. Enter database and SMTP passwords at
     the prompt, or pass them in SAANPHAEN_DATABASE_URL and SAANPHAEN_SMTP_URL.
     """
-    from web.cli.context import named_file, read_settings
-    from web.cli.init.folders import default_account
-    from web.cli.init.interview import Interview
-    from web.cli.init.services import CONFIG_FILE_GENERATORS
-    from web.cli.init.steps import set_up_installation
-    from web.core.config.settings_file import new_settings_path
-    from web.core.config.system_user import owner_of_first
+    from saanphaen.web.cli.context import named_file, read_settings
+    from saanphaen.web.cli.init.folders import default_account
+    from saanphaen.web.cli.init.interview import Interview
+    from saanphaen.web.cli.init.services import CONFIG_FILE_GENERATORS
+    from saanphaen.web.cli.init.steps import set_up_installation
+    from saanphaen.web.core.config.settings_file import new_settings_path
+    from saanphaen.web.core.config.system_user import owner_of_first
 
     path = new_settings_path(os.environ, named_file())
     if shown is not None:

@@ -11,10 +11,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from engine import SystemClock
-from web.cli.init.systemd import BACKUP_AT, DOCTOR_AT
-from web.core.config.service_files import UNLESS_SYSTEMD, cron_file_of, installation_command
-from workflows.core.calendar.local_time import BANGKOK
+from saanphaen.engine import SystemClock
+from saanphaen.web.cli.init.systemd import BACKUP_AT, DOCTOR_AT
+from saanphaen.web.core.config.service_files import UNLESS_SYSTEMD, cron_file_of, installation_command
+from saanphaen.workflows.core.calendar.local_time import BANGKOK
 
 LOGROTATE_FILE: Final = Path("/etc/logrotate.d/saanphaen")
 _SYSTEM_HEADER: Final = """\

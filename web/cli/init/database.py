@@ -6,20 +6,20 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
-from web.administration.restores.unfinished import ensure_restore_finished
-from web.cli.init.errors import InstallationRefused
-from web.core.config.databases import (
+from saanphaen.web.administration.restores.unfinished import ensure_restore_finished
+from saanphaen.web.cli.init.errors import InstallationRefused
+from saanphaen.web.core.config.databases import (
     describe_database,
     is_persistent,
     read_schema_revision,
     read_server_encoding,
     read_table_names,
 )
-from workflows.install import open_engine
-from workflows.simulation.demo.marker import is_demo
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.simulation.demo.marker import is_demo
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 
 def check_database_usable(url: str) -> None:

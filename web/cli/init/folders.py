@@ -15,10 +15,10 @@ from pathlib import Path
 from pwd import getpwuid, struct_passwd
 from typing import Final
 
-from engine import SigningKey
-from web.cli.init.errors import InstallationRefused
-from web.core.config.settings_file import MACHINE
-from web.core.config.system_user import account_named, acting_as, can_access, effective_user_name, owner_of
+from saanphaen.engine import SigningKey
+from saanphaen.web.cli.init.errors import InstallationRefused
+from saanphaen.web.core.config.settings_file import MACHINE
+from saanphaen.web.core.config.system_user import account_named, acting_as, can_access, effective_user_name, owner_of
 
 _DEFAULT_ACCOUNT: Final = "saanphaen"
 _PRIVATE_FOLDER_MODE: Final = 0o700

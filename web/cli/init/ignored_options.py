@@ -9,11 +9,11 @@ from typing import Final
 import click
 from flask_babel import gettext as _
 
-from web.cli.init.choices import is_served_directly, listen_address
-from web.cli.init.interview import Interview
-from web.core.config.settings import read_setting
-from web.core.config.settings_file import SettingsFile, format_setting_line
-from workflows.core.thai import canonical
+from saanphaen.web.cli.init.choices import is_served_directly, listen_address
+from saanphaen.web.cli.init.interview import Interview
+from saanphaen.web.core.config.settings import read_setting
+from saanphaen.web.core.config.settings_file import SettingsFile, format_setting_line
+from saanphaen.workflows.core.thai import canonical
 
 _SETTINGS: Final = {
     "data-dir": "SAANPHAEN_DATA_DIR",

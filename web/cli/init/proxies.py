@@ -7,10 +7,10 @@ from urllib.parse import urlsplit
 
 from sqlalchemy import make_url
 
-from web.core.config.databases import sqlite_file, url_without_pooler
-from web.core.config.settings import Settings
-from web.core.error_pages.server_errors import SERVER_ERRORS, ServerError
-from web.core.http.request_limits import MAX_REQUEST_LINE
+from saanphaen.web.core.config.databases import sqlite_file, url_without_pooler
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.error_pages.server_errors import SERVER_ERRORS, ServerError
+from saanphaen.web.core.http.request_limits import MAX_REQUEST_LINE
 
 _NGINX: Final = """\
 # Saanphaen behind nginx: /etc/nginx/conf.d/saanphaen.conf

@@ -14,17 +14,17 @@ from flask_babel import gettext as _
 from sqlalchemy import make_url
 from sqlalchemy.exc import ArgumentError
 
-from web.cli.administration.scope import read_scope
-from web.cli.init.administrator import FirstAdministrator
-from web.cli.init.choices import InstallationChoices, default_site_url, is_free, listen_address
-from web.cli.init.interview import Interview
-from web.core.config.databases import is_persistent, sqlite_file
-from web.core.config.settings import read_setting
-from web.core.outbound.host_resolution import is_this_machine
-from web.organization.accounts.service import clean_login
-from workflows.core.thai import canonical, tidy
-from workflows.imports.readers.values.emails import read_typed_addresses
-from workflows.organization.geography import NATION
+from saanphaen.web.cli.administration.scope import read_scope
+from saanphaen.web.cli.init.administrator import FirstAdministrator
+from saanphaen.web.cli.init.choices import InstallationChoices, default_site_url, is_free, listen_address
+from saanphaen.web.cli.init.interview import Interview
+from saanphaen.web.core.config.databases import is_persistent, sqlite_file
+from saanphaen.web.core.config.settings import read_setting
+from saanphaen.web.core.outbound.host_resolution import is_this_machine
+from saanphaen.web.organization.accounts.service import clean_login
+from saanphaen.workflows.core.thai import canonical, tidy
+from saanphaen.workflows.imports.readers.values.emails import read_typed_addresses
+from saanphaen.workflows.organization.geography import NATION
 
 _DATABASE_KINDS: Final = ("sqlite", "postgresql")
 _MAX_NAME_LENGTH: Final = 200

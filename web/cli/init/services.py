@@ -9,13 +9,13 @@ from typing import Final, Protocol
 
 from flask_babel import gettext as _
 
-from web.cli.init import cron, systemd
-from web.cli.init.proxies import nginx_file, pgbouncer_file
-from web.core.config import service_files
-from web.core.config.databases import sqlite_file
-from web.core.config.settings import Settings
-from web.core.config.settings_file import MACHINE
-from web.core.config.system_user import group_of
+from saanphaen.web.cli.init import cron, systemd
+from saanphaen.web.cli.init.proxies import nginx_file, pgbouncer_file
+from saanphaen.web.core.config import service_files
+from saanphaen.web.core.config.databases import sqlite_file
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.config.settings_file import MACHINE
+from saanphaen.web.core.config.system_user import group_of
 
 SYSTEMD_START_COMMAND: Final = (
     "systemctl enable --now saanphaen-web saanphaen-worker@1 saanphaen-backup.timer saanphaen-doctor.timer"

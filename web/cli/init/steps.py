@@ -14,39 +14,44 @@ import click
 from flask_babel import gettext as _
 from sqlalchemy.exc import OperationalError
 
-from web.administration.backups.data_folder import DatabaseIdentity, DataFolder, identity_at
-from web.administration.operations.restart_advice import NO_ADMINISTRATOR_EMAIL
-from web.cli.administration.scope import apply_scope, describe_scope
-from web.cli.doctor.data_folder import describe_mismatch
-from web.cli.doctor.report_email import addresses_of_administrators
-from web.cli.init import folders
-from web.cli.init.administrator import (
+from saanphaen.web.administration.backups.data_folder import DatabaseIdentity, DataFolder, identity_at
+from saanphaen.web.administration.operations.restart_advice import NO_ADMINISTRATOR_EMAIL
+from saanphaen.web.cli.administration.scope import apply_scope, describe_scope
+from saanphaen.web.cli.doctor.data_folder import describe_mismatch
+from saanphaen.web.cli.doctor.report_email import addresses_of_administrators
+from saanphaen.web.cli.init import folders
+from saanphaen.web.cli.init.administrator import (
     FirstAdministrator,
     describe_logins,
     find_administrator,
     invite_administrator,
     make_administrator,
 )
-from web.cli.init.choices import InstallationChoices, settings_from_environment, settings_text
-from web.cli.init.database import check_database_usable, open_or_initialise
-from web.cli.init.errors import InstallationRefused
-from web.cli.init.ignored_options import report_ignored_options
-from web.cli.init.interview import Interview
-from web.cli.init.questions import ask_administrator, ask_database_password, ask_installation_choices, ask_scope
-from web.cli.init.services import write_services
-from web.core.config.databases import describe_database, read_schema_revision, sqlite_file
-from web.core.config.settings import Settings
-from web.core.config.settings_file import MACHINE, read_file, with_file_settings
-from web.core.config.system_user import acting_as, owner_of_first, unreadable_program
-from web.core.outbound.host_resolution import is_local_only_url
-from web.core.text.formatting import long_date
-from web.organization.accounts.account_log import operator_name
-from web.organization.accounts.credentials.one_time_links import one_time_link_url
-from web.plans.seals.office_seal import office_seal
-from workflows.install import deploy_missing
-from workflows.organization.geography import NATION
-from workflows.plans.seals.sealing import OfficeSeal
-from workflows.processes.shipped.commands import customised_versions
+from saanphaen.web.cli.init.choices import InstallationChoices, settings_from_environment, settings_text
+from saanphaen.web.cli.init.database import check_database_usable, open_or_initialise
+from saanphaen.web.cli.init.errors import InstallationRefused
+from saanphaen.web.cli.init.ignored_options import report_ignored_options
+from saanphaen.web.cli.init.interview import Interview
+from saanphaen.web.cli.init.questions import (
+    ask_administrator,
+    ask_database_password,
+    ask_installation_choices,
+    ask_scope,
+)
+from saanphaen.web.cli.init.services import write_services
+from saanphaen.web.core.config.databases import describe_database, read_schema_revision, sqlite_file
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.config.settings_file import MACHINE, read_file, with_file_settings
+from saanphaen.web.core.config.system_user import acting_as, owner_of_first, unreadable_program
+from saanphaen.web.core.outbound.host_resolution import is_local_only_url
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.organization.accounts.account_log import operator_name
+from saanphaen.web.organization.accounts.credentials.one_time_links import one_time_link_url
+from saanphaen.web.plans.seals.office_seal import office_seal
+from saanphaen.workflows.install import deploy_missing
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.plans.seals.sealing import OfficeSeal
+from saanphaen.workflows.processes.shipped.commands import customised_versions
 
 _DEFAULT_DATA_DIR: Final = Path("/var/lib/saanphaen")
 _PASSWORD_ATTEMPTS: Final = 3

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from web.core.config.service_files import installation_command
+from saanphaen.web.core.config.service_files import installation_command
 
 BACKUP_AT: Final = "02:15"  # Thai time, whatever the machine's time zone is
 DOCTOR_AT: Final = "07:45"

@@ -9,11 +9,11 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from web.cli.output import print_as_json, print_line, print_table
+from saanphaen.web.cli.output import print_as_json, print_line, print_table
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
-    from workflows.deadlines.analytics import Selection, Spread, StepStats
+    from saanphaen.engine import UnitOfWork
+    from saanphaen.workflows.deadlines.analytics import Selection, Spread, StepStats
 
 
 @click.group("analytics")
@@ -42,8 +42,8 @@ def steps(*, process: str, as_json: bool, **filters: Any) -> None:
     PROCESS is a process ID, such as provincial-plan. Times are in working days, and the steps of called processes are
     included. Open and timed-out steps count as unfinished. Cancelled steps and paper steps are counted separately.
     """
-    from workflows.deadlines.analytics import step_report
-    from workflows.organization.translations.custom import current_catalogue
+    from saanphaen.workflows.deadlines.analytics import step_report
+    from saanphaen.workflows.organization.translations.custom import current_catalogue
 
     with _open_history(process, **filters) as (read, selection):
         report = step_report(read, selection)
@@ -78,7 +78,7 @@ def export(*, process: str, file: Path, file_format: str | None, **filters: Any)
 
     The log is for process-mining tools and names no person. Use - as FILE to write to standard output.
     """
-    from workflows.deadlines.analytics import event_log
+    from saanphaen.workflows.deadlines.analytics import event_log
 
     file_format = file_format or file.suffix.lower().removeprefix(".")
     if file_format not in ("xes", "csv"):
@@ -96,9 +96,9 @@ def _open_history(
     process: str, *, version: int | None, cycle: str, region: str, unit: str
 ) -> Iterator[tuple[UnitOfWork, Selection]]:
     """Update the analytics, then yield a read transaction and a selection that may see all plans."""
-    from web.cli.context import open_installation
-    from workflows.deadlines.analytics import Selection, refresh
-    from workflows.plans.access.visibility import NATION, Sight
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.workflows.deadlines.analytics import Selection, refresh
+    from saanphaen.workflows.plans.access.visibility import NATION, Sight
 
     with open_installation() as engine:
         refresh(engine)

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web.cli.day_options import DateParamType
-from web.cli.output import print_as_json, print_line
+from saanphaen.web.cli.day_options import DateParamType
+from saanphaen.web.cli.output import print_as_json, print_line
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
@@ -49,11 +49,11 @@ def explain(*, start: dt.date, number: int, unit: str, area: str, as_json: bool)
     a non-working day, it is extended to the next working day. Holidays come from the installation's database, or from
     the built-in list if there is no database.
     """
-    from workflows.core.calendar.breakdown import break_down_period
-    from workflows.core.calendar.errors import PeriodTooLong
-    from workflows.core.calendar.shipped_holidays import FIRST_YEAR
-    from workflows.deadlines.due_dates import explain as explain_due_date
-    from workflows.organization.errors import UnknownUnit
+    from saanphaen.workflows.core.calendar.breakdown import break_down_period
+    from saanphaen.workflows.core.calendar.errors import PeriodTooLong
+    from saanphaen.workflows.core.calendar.shipped_holidays import FIRST_YEAR
+    from saanphaen.workflows.deadlines.due_dates import explain as explain_due_date
+    from saanphaen.workflows.organization.errors import UnknownUnit
 
     area = area.upper()
     try:
@@ -83,8 +83,8 @@ def explain(*, start: dt.date, number: int, unit: str, area: str, as_json: bool)
 @contextmanager
 def installed_calendar() -> Iterator[Session | None]:
     """Yield a session for the installation's calendar, or None for the shipped one if there is no database."""
-    from web.cli.context import open_installation, read_settings
-    from web.core.config.databases import read_schema_revision
+    from saanphaen.web.cli.context import open_installation, read_settings
+    from saanphaen.web.core.config.databases import read_schema_revision
 
     if read_schema_revision(read_settings().database_url) is None:
         yield None

@@ -9,10 +9,16 @@ from typing import TYPE_CHECKING, Any, Final
 
 import click
 
-from web.cli.processes.feel_values import print_value, read_moment, read_variables, warn, working_day_functions
+from saanphaen.web.cli.processes.feel_values import (
+    print_value,
+    read_moment,
+    read_variables,
+    warn,
+    working_day_functions,
+)
 
 if TYPE_CHECKING:
-    from engine import Outcome, Problem, TableRecord
+    from saanphaen.engine import Outcome, Problem, TableRecord
 
 _EXIT_UNREADABLE: Final = 2
 _MAX_FILES: Final = 200
@@ -43,8 +49,8 @@ def command(
     The exit status is 1 if the model has an error or the evaluation fails; the cause goes to standard error. It is 2 if
     FILE is not a DMN file or does not contain DECISION.
     """
-    from engine import UNREADABLE_TEXTS, FeelError, Limits, decide, needed_with, read_decisions
-    from workflows.core.calendar import BANGKOK
+    from saanphaen.engine import UNREADABLE_TEXTS, FeelError, Limits, decide, needed_with, read_decisions
+    from saanphaen.workflows.core.calendar import BANGKOK
 
     limits = Limits()
     folder_files = _read_dmn_folder(file, limits.max_bytes)
@@ -81,8 +87,8 @@ def _read_dmn_folder(file: Path, max_bytes: int) -> dict[str, bytes]:
 
 
 def _print_outcome(outcome: Outcome | None, problems: tuple[Problem, ...], *, as_json_: bool) -> None:
-    from engine import as_json
-    from web.cli.processes.validation_problems import format_problem
+    from saanphaen.engine import as_json
+    from saanphaen.web.cli.processes.validation_problems import format_problem
 
     failures = () if outcome is None else outcome.failures
     if not as_json_:
@@ -107,7 +113,7 @@ def _print_outcome(outcome: Outcome | None, problems: tuple[Problem, ...], *, as
 
 
 def _table_as_json(table: TableRecord) -> Mapping[str, object]:
-    from engine import as_json
+    from saanphaen.engine import as_json
 
     return {
         "element_id": table.element_id,

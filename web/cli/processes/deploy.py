@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web.cli.output import print_line
+from saanphaen.web.cli.output import print_line
 
 if TYPE_CHECKING:
-    from engine import Deployment
-    from workflows.processes.shipped.commands import KeptVersion
+    from saanphaen.engine import Deployment
+    from saanphaen.workflows.processes.shipped.commands import KeptVersion
 
 _NEXT_STEP: Final[dict[str, str]] = {
     "editing": "They take effect when the draft is proposed and approved.",
@@ -37,11 +37,11 @@ def command(ctx: click.Context, *, files: tuple[Path, ...], note: str, version_t
     stays in force. If the shipped process has changed too, the command creates a draft that merges both sets of
     changes, for administrators to approve.
     """
-    from engine import DeploymentRejected
-    from web.cli.context import open_installation, read_settings
-    from web.cli.processes.validation_problems import write_problems
-    from workflows.processes.shipped.commands import KeptVersion, upgrade_all
-    from workflows.simulation.test_runs.scenarios import inherit_scenarios
+    from saanphaen.engine import DeploymentRejected
+    from saanphaen.web.cli.context import open_installation, read_settings
+    from saanphaen.web.cli.processes.validation_problems import write_problems
+    from saanphaen.workflows.processes.shipped.commands import KeptVersion, upgrade_all
+    from saanphaen.workflows.simulation.test_runs.scenarios import inherit_scenarios
 
     with open_installation() as engine:
         if not files:
@@ -65,7 +65,7 @@ def command(ctx: click.Context, *, files: tuple[Path, ...], note: str, version_t
 
 
 def _print_deployment(deployment: Deployment, *, with_warnings: bool = True) -> None:
-    from web.cli.processes.validation_problems import write_problems
+    from saanphaen.web.cli.processes.validation_problems import write_problems
 
     if with_warnings:
         write_problems(deployment.warnings)

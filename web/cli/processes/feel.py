@@ -9,10 +9,16 @@ from typing import TYPE_CHECKING, Any, Final
 import click
 from typing_extensions import override
 
-from web.cli.processes.feel_values import print_value, read_moment, read_variables, warn, working_day_functions
+from saanphaen.web.cli.processes.feel_values import (
+    print_value,
+    read_moment,
+    read_variables,
+    warn,
+    working_day_functions,
+)
 
 if TYPE_CHECKING:
-    from engine import FeelError
+    from saanphaen.engine import FeelError
 
 _OPTION: Final = re.compile(r"-h|--[a-z].*", re.DOTALL)
 
@@ -56,8 +62,8 @@ def command(
     and durations are printed as ISO 8601 strings, and ranges in FEEL notation. Unknown names evaluate to null and are
     reported on standard error. The exit status is 1 if the expression is invalid or exceeds a limit.
     """
-    from engine import FeelError, as_json, compile_expression
-    from workflows.core.calendar import BANGKOK
+    from saanphaen.engine import FeelError, as_json, compile_expression
+    from saanphaen.workflows.core.calendar import BANGKOK
 
     text = expression.strip().removeprefix("=")
     try:

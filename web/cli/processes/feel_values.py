@@ -47,7 +47,7 @@ def _check_depth(value: object) -> None:
 
 def read_moment(ctx: click.Context, parameter: click.Parameter, text: str | None) -> dt.datetime:  # noqa: ARG001
     """Parse an ISO 8601 time with a UTC offset, defaulting to the current time. This is an option callback."""
-    from engine import SystemClock
+    from saanphaen.engine import SystemClock
 
     if text is None:
         return SystemClock().now()
@@ -66,10 +66,10 @@ def working_day_functions() -> Iterator[Mapping[str, Callable[..., Any]]]:
 
     They open the installation's calendar on first use, or use the shipped calendar if there is no installation.
     """
-    from engine import ADD_WORKING_DAYS, WORKING_DAYS_BETWEEN
-    from web.cli.processes.clocks import installed_calendar
-    from workflows.core.calendar import UnitCalendar
-    from workflows.organization.geography import areas_or_nation
+    from saanphaen.engine import ADD_WORKING_DAYS, WORKING_DAYS_BETWEEN
+    from saanphaen.web.cli.processes.clocks import installed_calendar
+    from saanphaen.workflows.core.calendar import UnitCalendar
+    from saanphaen.workflows.organization.geography import areas_or_nation
 
     calendar = UnitCalendar(areas_or_nation)
     with ExitStack() as stack:

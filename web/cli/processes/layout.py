@@ -16,6 +16,6 @@ def command(*, file: Path) -> None:
     The layout is appended and nothing else changes. A file that already has a layout is printed unchanged. The exit
     status is 1 if FILE is not readable BPMN XML.
     """
-    from engine import with_layout
+    from saanphaen.engine import with_layout
 
     sys.stdout.buffer.write(with_layout(file.read_bytes(), file.name))

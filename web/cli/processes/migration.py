@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING
 
 import click
 
-from web.cli.output import print_as_json, print_line
+from saanphaen.web.cli.output import print_as_json, print_line
 
 if TYPE_CHECKING:
-    from engine import Instance, MigrationPlan, MigrationVerdict, ProcessEngine
+    from saanphaen.engine import Instance, MigrationPlan, MigrationVerdict, ProcessEngine
 
 _VERSION = click.IntRange(1, 2**31 - 1)
 
@@ -32,7 +32,7 @@ def preview(*, process: str, source: int, target: int, as_json: bool) -> None:
     The command changes nothing. It assumes that running due dates are kept, that new timers start now, and that
     an instance at a removed step goes to the step that the migration page suggests.
     """
-    from web.cli.context import open_installation
+    from saanphaen.web.cli.context import open_installation
 
     with open_installation() as engine:
         verdicts = list(_verdicts(engine, engine.plan_migration(process, source, target)))

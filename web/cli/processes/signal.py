@@ -6,8 +6,8 @@ from typing import Any
 
 import click
 
-from web.cli.output import print_line
-from web.cli.processes.feel_values import read_variables
+from saanphaen.web.cli.output import print_line
+from saanphaen.web.cli.processes.feel_values import read_variables
 
 
 @click.command("signal", short_help="Broadcast a BPMN signal.")
@@ -24,7 +24,7 @@ def command(*, name: str, variables: dict[str, Any]) -> None:
     Every process instance that waits for the signal receives it, and every process with a matching start event starts.
     Signals are not queued: if nothing receives the signal, the exit status is 1.
     """
-    from web.cli.context import open_installation
+    from saanphaen.web.cli.context import open_installation
 
     with open_installation() as engine:
         receivers = engine.broadcast(name, variables)

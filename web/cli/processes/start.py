@@ -6,12 +6,12 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from web.cli.output import print_line
-from web.cli.processes.feel_values import read_variables
+from saanphaen.web.cli.output import print_line
+from saanphaen.web.cli.processes.feel_values import read_variables
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
-    from workflows.organization.custom_cases import NewCase
+    from saanphaen.engine import UnitOfWork
+    from saanphaen.workflows.organization.custom_cases import NewCase
 
 
 @click.command("start", short_help="Start a case of a custom process.")
@@ -30,9 +30,9 @@ if TYPE_CHECKING:
 )
 def command(*, process: str, subject: str, unit: str, office: str, variables: dict[str, Any], once: str | None) -> None:
     """Start the newest version of the process with the id PROCESS, and print the status of the new case."""
-    from web.cli.context import open_installation
-    from workflows.organization.custom_cases import NewCase, start_case
-    from workflows.organization.errors import SubjectRefused, UnitNotSuitable
+    from saanphaen.web.cli.context import open_installation
+    from saanphaen.workflows.organization.custom_cases import NewCase, start_case
+    from saanphaen.workflows.organization.errors import SubjectRefused, UnitNotSuitable
 
     case = NewCase(process, subject, unit, office)
     with open_installation() as engine:
@@ -50,10 +50,10 @@ def command(*, process: str, subject: str, unit: str, office: str, variables: di
 
 def _check_options(uow: UnitOfWork, case: NewCase) -> None:
     """Refuse a process that people do not start, an option that it does not use, and a missing office."""
-    from workflows.organization.assignees import UNIT_VARIABLE, is_standalone, unit_kinds_of
-    from workflows.organization.custom_cases import offices_for
-    from workflows.organization.geography import NATION
-    from workflows.organization.roles import ADMIN
+    from saanphaen.workflows.organization.assignees import UNIT_VARIABLE, is_standalone, unit_kinds_of
+    from saanphaen.workflows.organization.custom_cases import offices_for
+    from saanphaen.workflows.organization.geography import NATION
+    from saanphaen.workflows.organization.roles import ADMIN
 
     process = uow.deployments.process(uow.deployments.latest(case.process_id).id)
     if not is_standalone(process):

@@ -15,10 +15,10 @@ from typing import TYPE_CHECKING, Any, Final
 
 import click
 
-from web.cli.output import print_as_json, print_line
+from saanphaen.web.cli.output import print_as_json, print_line
 
 if TYPE_CHECKING:
-    from engine import Definitions, GateResult, Limits, Problem
+    from saanphaen.engine import Definitions, GateResult, Limits, Problem
 
 _STANDARD_INPUT: Final = "-"
 _JSON_FIELDS: Final = ("file", "element_id", "line", "severity", "rule", "clause", "message", "remedy", "facts")
@@ -44,7 +44,7 @@ class _InputFiles:
 def _list_rules(ctx: click.Context, _option: click.Parameter, is_requested: bool) -> None:  # noqa: FBT001
     if not is_requested:
         return
-    from engine import GATE_RULES
+    from saanphaen.engine import GATE_RULES
 
     for rule in GATE_RULES.values():
         clause = f" (BPMN {rule.clause})" if rule.clause else ""
@@ -82,8 +82,8 @@ def command(ctx: click.Context, *, files: tuple[str, ...], as_json: bool, togeth
     the rule. The exit status is 0 if all files can be deployed (even with warnings), 1 if a file has errors, and 2 if a
     file is not readable BPMN XML.
     """
-    from engine import Limits, Severity
-    from web.cli.processes.validation_problems import write_problems
+    from saanphaen.engine import Limits, Severity
+    from saanphaen.web.cli.processes.validation_problems import write_problems
 
     limits = Limits(max_problems=1_000_000)
     inputs = _read_inputs(dict.fromkeys(files), limits.max_bytes)
@@ -130,14 +130,14 @@ def _read_limited(name: str, max_bytes: int) -> bytes:
 
 
 def _cannot_be_opened(name: str, error: OSError | ValueError) -> Problem:
-    from engine import GATE_RULES
+    from saanphaen.engine import GATE_RULES
 
     reason = getattr(error, "strerror", None) or str(error)
     return GATE_RULES["file_missing"].problem(file=name, reason=reason)
 
 
 def _run_engine_rules(contents: Mapping[str, bytes], limits: Limits, *, together: bool) -> GateResult:
-    from engine import GateResult, validate, validate_each
+    from saanphaen.engine import GateResult, validate, validate_each
 
     results = {} if together else validate_each(contents, limits=limits)
     if not any(result.definitions or result.unreadable or result.decisions.files for result in results.values()):
@@ -154,9 +154,9 @@ def _run_application_rules(definitions: Sequence[Definitions], contents: Mapping
 
     The application's decision tables are recognised by file name, and are checked even without their process.
     """
-    from workflows.processes.decision_tables.contracts import CONTRACTS, contracts_of
-    from workflows.processes.deploy_rules.declarations import declared_rules
-    from workflows.processes.deploy_rules.table_contracts import contract_problems
+    from saanphaen.workflows.processes.decision_tables.contracts import CONTRACTS, contracts_of
+    from saanphaen.workflows.processes.deploy_rules.declarations import declared_rules
+    from saanphaen.workflows.processes.deploy_rules.table_contracts import contract_problems
 
     keys = {f"{key}.dmn": key for key in CONTRACTS}
     paths = {Path(path).name: path for path in contents if Path(path).name in keys}

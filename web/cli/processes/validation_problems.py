@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Final
 
-from web.cli.output import print_line
+from saanphaen.web.cli.output import print_line
 
 if TYPE_CHECKING:
-    from engine import Problem
+    from saanphaen.engine import Problem
 
 _NOWHERE: Final = "-"
 

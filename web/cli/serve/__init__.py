@@ -28,9 +28,9 @@ def command(*, workers: int | None, threads: int | None, with_parent: bool, sock
     in progress and stops. When root starts it, it runs as the service account.
     """
     gc.set_threshold(1_000_000)  # starting leaves almost no garbage; each web process then sets its own threshold
-    from web.cli.context import prepare_service, read_settings
-    from web.cli.serve.application import serve
-    from web.cli.worker import end_with_parent
+    from saanphaen.web.cli.context import prepare_service, read_settings
+    from saanphaen.web.cli.serve.application import serve
+    from saanphaen.web.cli.worker import end_with_parent
 
     settings = read_settings(needs_secret_key=True)
     prepare_service(settings)

@@ -10,18 +10,18 @@ from functools import partial
 
 from flask import Flask
 
-from engine import DatabaseUnavailable, head_revision
-from web import create_app
-from web.cli.context import clock_of
-from web.cli.serve.processes import open_listener, run_processes
-from web.cli.serve.warm_up import warm_up
-from web.conversions.pending import require_converted
-from web.core.config.databases import describe_database, read_schema_revision
-from web.core.config.settings import Settings
-from web.core.display.people_directory import OrganizationDirectory
-from web.core.http.assets import manifest
-from web.core.runtime.logs import log
-from workflows.install import open_engine
+from saanphaen.engine import DatabaseUnavailable, head_revision
+from saanphaen.web import create_app
+from saanphaen.web.cli.context import clock_of
+from saanphaen.web.cli.serve.processes import open_listener, run_processes
+from saanphaen.web.cli.serve.warm_up import warm_up
+from saanphaen.web.conversions.pending import require_converted
+from saanphaen.web.core.config.databases import describe_database, read_schema_revision
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.display.people_directory import OrganizationDirectory
+from saanphaen.web.core.http.assets import manifest
+from saanphaen.web.core.runtime.logs import log
+from saanphaen.workflows.install import open_engine
 
 
 def make_application(settings: Settings) -> Flask:

@@ -22,10 +22,10 @@ from typing import Final
 import click
 from flask import Flask
 
-from web.cli.exit_process import exit_immediately
-from web.cli.serve.server import BACKLOG, ConnectionLimitingServer
-from web.core.config.databases import sqlite_file
-from web.core.runtime.logs import log
+from saanphaen.web.cli.exit_process import exit_immediately
+from saanphaen.web.cli.serve.server import BACKLOG, ConnectionLimitingServer
+from saanphaen.web.core.config.databases import sqlite_file
+from saanphaen.web.core.runtime.logs import log
 
 _SHUTDOWN_TIMEOUT: Final = 8  # seconds that requests in progress have to finish
 _HANG_TIMEOUT: Final = 120  # seconds after which a process that no longer polls its connections is killed

@@ -15,12 +15,12 @@ from waitress.receiver import FixedStreamReceiver
 from waitress.task import ErrorTask
 from waitress.utilities import Error, RequestHeaderFieldsTooLarge
 
-from web.core.config.settings import MAX_DISCARDED_BYTES
-from web.core.error_pages.server_errors import server_error
-from web.core.http.oversized_forms import KEPT_BYTES, BodyEnds
-from web.core.http.request_limits import API_PATHS, MAX_ORDINARY_BYTES, MAX_REQUEST_LINE
-from web.core.http.security_headers import SERVER_ERROR_PAGE, security_headers_for
-from web.core.runtime.logs import log
+from saanphaen.web.core.config.settings import MAX_DISCARDED_BYTES
+from saanphaen.web.core.error_pages.server_errors import server_error
+from saanphaen.web.core.http.oversized_forms import KEPT_BYTES, BodyEnds
+from saanphaen.web.core.http.request_limits import API_PATHS, MAX_ORDINARY_BYTES, MAX_REQUEST_LINE
+from saanphaen.web.core.http.security_headers import SERVER_ERROR_PAGE, security_headers_for
+from saanphaen.web.core.runtime.logs import log
 
 MAX_HEADER_BYTES: Final = 64 * 1024
 _FIRST_LINE: Final = re.compile(rb"[A-Z-]+ (?:/|\*|https?://)[^\x00-\x20\x7f]* HTTP/1\.[01]\r\n")
@@ -108,7 +108,7 @@ class ErrorResponseTask(ErrorTask):  # type: ignore[misc]  # waitress has no typ
         body = error_page.html.encode()
         content_type = "text/html; charset=utf-8"
         if api := API_PATHS.match(path):
-            from web.api.common.problems import ApiProblem
+            from saanphaen.web.api.common.problems import ApiProblem
 
             detail = "The server could not read the request. Send valid HTTP with a body of at most 4 MB."
             body = ApiProblem(error.code, error_page.code, detail).body(api[0])

@@ -23,11 +23,11 @@ from waitress import create_server, wasyncore
 from waitress.channel import HTTPChannel
 from waitress.task import WSGITask
 
-from web.cli.serve.request_validation import MAX_HEADER_BYTES, ErrorResponseTask, StrictRequestParser
-from web.cli.serve.thread_limits import ThreadLimiter
-from web.core.config.settings import MAX_DISCARDED_BYTES
-from web.core.http.request_limits import max_accepted_bytes
-from web.core.runtime.cpu_slots import ABANDONED
+from saanphaen.web.cli.serve.request_validation import MAX_HEADER_BYTES, ErrorResponseTask, StrictRequestParser
+from saanphaen.web.cli.serve.thread_limits import ThreadLimiter
+from saanphaen.web.core.config.settings import MAX_DISCARDED_BYTES
+from saanphaen.web.core.http.request_limits import max_accepted_bytes
+from saanphaen.web.core.runtime.cpu_slots import ABANDONED
 
 BACKLOG: Final = 2048  # connections that the kernel queues until they are accepted
 _MAX_CONNECTIONS: Final = 1000  # per process

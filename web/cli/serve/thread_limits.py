@@ -15,7 +15,7 @@ from contextlib import contextmanager
 from typing import Final
 from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
 
-from web.core.runtime.cpu_slots import COMPUTING, WAITING
+from saanphaen.web.core.runtime.cpu_slots import COMPUTING, WAITING
 
 _SLOW_REQUEST_SECONDS: Final = 0.05  # after this time, other requests no longer wait for a request
 _BUSY_SECONDS: Final = 0.2  # a request that has run this long makes its process a poor choice for other clients

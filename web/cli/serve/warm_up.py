@@ -11,12 +11,12 @@ from typing import Final
 from flask import Flask, url_for
 from flask_login import login_user
 
-from engine import Task
-from web.core.composition import PREFETCH_HEADER, Reading, composition, directory, reading
-from web.core.runtime.dispatch import run_view
-from web.core.runtime.logs import log
-from web.core.users.current_user import SignedIn
-from workflows.organization.positions.capacities import holders_of_any
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import PREFETCH_HEADER, Reading, composition, directory, reading
+from saanphaen.web.core.runtime.dispatch import run_view
+from saanphaen.web.core.runtime.logs import log
+from saanphaen.web.core.users.current_user import SignedIn
+from saanphaen.workflows.organization.positions.capacities import holders_of_any
 
 _PROCESSES: Final = ("provincial-plan", "consultation")
 _TASKS_TRIED: Final = 5

@@ -9,12 +9,12 @@ from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from web.conversions.conversion import Conversion, Installation
-from workflows.core.process_ids import SHIPPED
-from workflows.processes.shipped.history import deployed_versions, fingerprint, mark_shipped
+from saanphaen.web.conversions.conversion import Conversion, Installation
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.processes.shipped.history import deployed_versions, fingerprint, mark_shipped
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 @cache

@@ -11,16 +11,16 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from web.conversions.conversion import Conversion, Installation
-from workflows.core.form_values import number
-from workflows.plans.editions.lifecycle import seal_edition
-from workflows.plans.editions.required_files import UNIT_DECISION_STEPS
-from workflows.plans.handover.seal_on_send import completed_submission_steps
-from workflows.plans.models import Document, Edition, PlanStep, Sending
-from workflows.plans.states import EditionState, StepState
+from saanphaen.web.conversions.conversion import Conversion, Installation
+from saanphaen.workflows.core.form_values import number
+from saanphaen.workflows.plans.editions.lifecycle import seal_edition
+from saanphaen.workflows.plans.editions.required_files import UNIT_DECISION_STEPS
+from saanphaen.workflows.plans.handover.seal_on_send import completed_submission_steps
+from saanphaen.workflows.plans.models import Document, Edition, PlanStep, Sending
+from saanphaen.workflows.plans.states import EditionState, StepState
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def _submitted_drafts(read: UnitOfWork) -> list[int]:

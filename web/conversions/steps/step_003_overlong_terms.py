@@ -9,11 +9,11 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import ColumnElement, or_, select, union
 from sqlalchemy.orm import Session
 
-from web.conversions.conversion import Conversion, Installation
-from workflows.notifications.acting_orders import notify_of_moved_end
-from workflows.organization.delegation.dependent_terms import notify_if_substitute_term_changed
-from workflows.organization.models import Absence, ActingOrder, PositionAppointment
-from workflows.organization.positions.departures import (
+from saanphaen.web.conversions.conversion import Conversion, Installation
+from saanphaen.workflows.notifications.acting_orders import notify_of_moved_end
+from saanphaen.workflows.organization.delegation.dependent_terms import notify_if_substitute_term_changed
+from saanphaen.workflows.organization.models import Absence, ActingOrder, PositionAppointment
+from saanphaen.workflows.organization.positions.departures import (
     DependentTerm,
     effective_end,
     end_dependent_term,
@@ -21,10 +21,10 @@ from workflows.organization.positions.departures import (
     successor_of,
     terms_ending_with,
 )
-from workflows.organization.positions.endings import acted_until
+from saanphaen.workflows.organization.positions.endings import acted_until
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def _outlasted_appointments(read: UnitOfWork) -> list[tuple[int, int]]:

@@ -8,14 +8,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Final
 
-from engine import InstanceState
-from web.conversions.conversion import Conversion, Installation
-from workflows.install import BINDINGS
-from workflows.organization.assignees import FEATURE_PROCESSES
-from workflows.processes.bindings.listener import upgrade_case
+from saanphaen.engine import InstanceState
+from saanphaen.web.conversions.conversion import Conversion, Installation
+from saanphaen.workflows.install import BINDINGS
+from saanphaen.workflows.organization.assignees import FEATURE_PROCESSES
+from saanphaen.workflows.processes.bindings.listener import upgrade_case
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _BINDINGS_BY_PROCESS: Final = {
     binding.contract.process_id: binding for binding in BINDINGS if binding.contract.process_id in FEATURE_PROCESSES

@@ -7,19 +7,19 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from web.conversions.conversion import Conversion, Installation
-from workflows.plans.content.models import ProposalTask
-from workflows.plans.content.objects.funders import funded_amounts, funder_of
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.offers.queries import offers_in_projects
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.offer_notifications import notify_of_offers
-from workflows.plans.content.storage.removed_offers import OfferFate
-from workflows.plans.models import Document
-from workflows.plans.states import VOID_STATES, PlanLevel
+from saanphaen.web.conversions.conversion import Conversion, Installation
+from saanphaen.workflows.plans.content.models import ProposalTask
+from saanphaen.workflows.plans.content.objects.funders import funded_amounts, funder_of
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.offers.queries import offers_in_projects
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.offer_notifications import notify_of_offers
+from saanphaen.workflows.plans.content.storage.removed_offers import OfferFate
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.states import VOID_STATES, PlanLevel
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _UPGRADED: Final = "upgraded"
 """The migration writes this in place of the plan's state that each row of `ProposalTask` has last seen."""

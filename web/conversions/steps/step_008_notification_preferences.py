@@ -8,13 +8,13 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from web.conversions.conversion import Conversion, Installation
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.models import Preference
-from workflows.notifications.preferences import NewTaskTiming
+from saanphaen.web.conversions.conversion import Conversion, Installation
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.models import Preference
+from saanphaen.workflows.notifications.preferences import NewTaskTiming
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def _people_with_preferences(read: UnitOfWork) -> Iterable[str]:

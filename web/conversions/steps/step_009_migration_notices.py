@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select, update
 
-from web.conversions.conversion import Conversion, Installation
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.models import Delivery, Notification
+from saanphaen.web.conversions.conversion import Conversion, Installation
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.models import Delivery, Notification
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def _migration_notices(read: UnitOfWork) -> Iterable[int]:

@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from web.conversions.conversion import Conversion, Installation
-from workflows.processes.repairs.models import RepairRequest
+from saanphaen.web.conversions.conversion import Conversion, Installation
+from saanphaen.workflows.processes.repairs.models import RepairRequest
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def _repair_requests(read: UnitOfWork) -> Iterable[int]:

@@ -7,13 +7,13 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from web.administration.audit.anchors.delivery import anchor_delivery_channels
-from web.administration.audit.anchors.export_folder import FOLDER_CHANNEL
-from web.administration.audit.anchors.models import AnchorDelivery
-from web.conversions.conversion import Conversion, Installation
+from saanphaen.web.administration.audit.anchors.delivery import anchor_delivery_channels
+from saanphaen.web.administration.audit.anchors.export_folder import FOLDER_CHANNEL
+from saanphaen.web.administration.audit.anchors.models import AnchorDelivery
+from saanphaen.web.conversions.conversion import Conversion, Installation
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def _shared_channel(read: UnitOfWork) -> Iterable[str]:

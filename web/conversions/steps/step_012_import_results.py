@@ -9,14 +9,14 @@ from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import select
 
-from web.conversions.conversion import Conversion, Installation
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.store import outcome_of
-from workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
-from workflows.organization.staff_import.report import Rejection, StaffImportReport
+from saanphaen.web.conversions.conversion import Conversion, Installation
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.store import outcome_of
+from saanphaen.workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
+from saanphaen.workflows.organization.staff_import.report import Rejection, StaffImportReport
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def _finished_imports(read: UnitOfWork) -> Iterable[int]:

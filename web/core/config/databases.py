@@ -10,8 +10,8 @@ from typing import Final
 
 from sqlalchemy import Connection, inspect, make_url, text
 
-from engine import DatabaseUnavailable, current_revision, open_database, sqlite3
-from web.core.config.system_user import can_access, effective_user_name
+from saanphaen.engine import DatabaseUnavailable, current_revision, open_database, sqlite3
+from saanphaen.web.core.config.system_user import can_access, effective_user_name
 
 _SECRETS: Final = ("password", "sslpassword")  # libpq also accepts these as query parameters
 

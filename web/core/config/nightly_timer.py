@@ -13,9 +13,9 @@ from enum import StrEnum
 from pathlib import Path
 from typing import Final
 
-from web.core.config import service_files
-from web.core.config.disks import is_on_shared_disk
-from web.core.config.system_user import effective_user_name
+from saanphaen.web.core.config import service_files
+from saanphaen.web.core.config.disks import is_on_shared_disk
+from saanphaen.web.core.config.system_user import effective_user_name
 
 BACKUP: Final = "backup"
 # The `saanphaen doctor` command checks the health of an installation.

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any, Final
 from urllib.parse import urlsplit
 
-from web.core.config.system_user import effective_user_name, permission_fix_command
+from saanphaen.web.core.config.system_user import effective_user_name, permission_fix_command
 
 # The values of `second_factor`: either this application or the provider asks for the second factor.
 SECOND_FACTOR_LOCAL: Final = "here"

@@ -18,7 +18,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import IO, Any, Final
 
-from web.core.config.settings import Settings
+from saanphaen.web.core.config.settings import Settings
 
 _FOLDER: Final = "running"
 _LOCKED_FILES: Final[list[IO[str]]] = []  # closing a file would release its lock

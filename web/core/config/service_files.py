@@ -13,7 +13,7 @@ import zlib
 from pathlib import Path
 from typing import Final
 
-from web.core.config.settings_file import MACHINE
+from saanphaen.web.core.config.settings_file import MACHINE
 
 SYSTEMD_RUNTIME_DIR: Final = Path("/run/systemd/system")  # exists if systemd is the init process (sd_booted)
 UNITS: Final = Path("/etc/systemd/system")
@@ -31,7 +31,7 @@ _SERVICE_COMMAND: Final = re.compile(r"^[^#].* (serve|worker)\b", re.MULTILINE)
 def installation_command(settings: Path) -> list[str]:
     """Return the command line that runs `saanphaen` for this installation from any directory."""
     script = Path(sys.executable).with_name("saanphaen")
-    start = [str(script)] if script.exists() else [sys.executable, "-m", "web.cli"]
+    start = [str(script)] if script.exists() else [sys.executable, "-m", "saanphaen.web.cli"]
     return [*start, *([] if settings == MACHINE else ["--settings", str(settings)])]
 
 

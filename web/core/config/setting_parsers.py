@@ -8,12 +8,12 @@ from datetime import timedelta
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from web.core.config.providers import read_providers
-from web.core.outbound.host_resolution import is_this_machine
-from workflows.core.files.kinds import KIND_NAMES
-from workflows.core.files.virus_scan import parse_scanner_address
-from workflows.core.typed_values.email_addresses import split_addresses
-from workflows.organization.roles import find_role
+from saanphaen.web.core.config.providers import read_providers
+from saanphaen.web.core.outbound.host_resolution import is_this_machine
+from saanphaen.workflows.core.files.kinds import KIND_NAMES
+from saanphaen.workflows.core.files.virus_scan import parse_scanner_address
+from saanphaen.workflows.core.typed_values.email_addresses import split_addresses
+from saanphaen.workflows.organization.roles import find_role
 
 MIN_SECRET_LENGTH = 32
 _MAX_PORT = 65535
@@ -60,7 +60,7 @@ def _minutes(text: str) -> timedelta:
 
 def _roles(text: str) -> frozenset[str]:
     """Parse roles and candidate groups. An unknown role is rejected, as it would silently match nobody."""
-    from workflows.organization.roles import split_group
+    from saanphaen.workflows.organization.roles import split_group
 
     names = frozenset(part.strip() for part in text.split(",") if part.strip())
     if any(find_role(split_group(name)[0]) is None for name in names - {"*"}):
@@ -105,7 +105,7 @@ def _file_kinds(text: str) -> tuple[str, ...]:
 
 def _object_kinds(text: str) -> tuple[str, ...]:
     """Parse a list of kinds of plan content, such as `target,indicator`."""
-    from workflows.plans.content.objects.values import Kind
+    from saanphaen.workflows.plans.content.objects.values import Kind
 
     known = [kind for kind in Kind if kind not in (Kind.ACTIVITY, Kind.ANNUAL_BASIS)]  # projects cover activities
     names = tuple(name.strip().lower() for name in text.split(",") if name.strip())
@@ -129,7 +129,7 @@ def _server(text: str) -> str:
 
 def _smtp(text: str) -> str:
     if text:
-        from web.core.outbound.smtp import read_address as read_server
+        from saanphaen.web.core.outbound.smtp import read_address as read_server
 
         read_server(text, allow_demo=False)
     return text
@@ -151,7 +151,7 @@ def _site(text: str) -> str:
 def _token_url(text: str) -> str:
     if not text:
         return text
-    from web.core.outbound.http_client import ANY_PUBLIC, AddressForbidden, check_url
+    from saanphaen.web.core.outbound.http_client import ANY_PUBLIC, AddressForbidden, check_url
 
     try:
         host = urlsplit(text).hostname or ""
@@ -161,7 +161,7 @@ def _token_url(text: str) -> str:
 
 
 def _timestamp_url(text: str) -> str:
-    from web.core.outbound.timestamps import TimestampClient
+    from saanphaen.web.core.outbound.timestamps import TimestampClient
 
     if text:
         TimestampClient.from_url(text)

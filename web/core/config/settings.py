@@ -12,15 +12,15 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 from urllib.parse import quote, urlsplit
 
-from web.core.config.providers import Provider, describe_missing_setting
-from web.core.config.setting_parsers import MIN_SECRET_LENGTH, SETTING_PARSERS
-from web.core.config.settings_file import MACHINE
-from web.core.config.settings_file import SETTINGS_FILE_VARIABLE as FILE_VARIABLE
-from web.core.outbound.host_resolution import is_public_name
-from workflows.core.files.kinds import DEFAULT_KINDS
+from saanphaen.web.core.config.providers import Provider, describe_missing_setting
+from saanphaen.web.core.config.setting_parsers import MIN_SECRET_LENGTH, SETTING_PARSERS
+from saanphaen.web.core.config.settings_file import MACHINE
+from saanphaen.web.core.config.settings_file import SETTINGS_FILE_VARIABLE as FILE_VARIABLE
+from saanphaen.web.core.outbound.host_resolution import is_public_name
+from saanphaen.workflows.core.files.kinds import DEFAULT_KINDS
 
 if TYPE_CHECKING:
-    from web.core.outbound.smtp import SmtpServer
+    from saanphaen.web.core.outbound.smtp import SmtpServer
 
 MAX_DISCARDED_BYTES = 256 * 1024 * 1024  # the most that is read and discarded of an oversized request
 PREFIX = "SAANPHAEN_"
@@ -330,7 +330,7 @@ class Settings:
     @property
     def mail_server(self) -> SmtpServer:
         """The server in `smtp_url`, with the credentials that every sender of email uses."""
-        from web.core.outbound.smtp import OAuthClient, read_address
+        from saanphaen.web.core.outbound.smtp import OAuthClient, read_address
 
         server = read_address(self.smtp_url)
         if not self.smtp_oauth_token_url:

@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from web.core.config.setting_parsers import is_switched_on
-from web.core.config.system_user import effective_user_name
+from saanphaen.web.core.config.setting_parsers import is_switched_on
+from saanphaen.web.core.config.system_user import effective_user_name
 
 MACHINE: Final = Path("/etc/saanphaen/environment")  # the system-wide file, which is the default
 SETTINGS_FILE_VARIABLE: Final = "SAANPHAEN_SETTINGS"  # names another file; if it is empty, no file is read

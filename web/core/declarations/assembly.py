@@ -9,32 +9,32 @@ from collections.abc import Sequence
 
 from flask import Flask
 
-from engine import ProcessEngine
-from web.core.composition import compose
-from web.core.config.settings import Settings
-from web.core.declarations.web_area import WebArea, declared_navigation_pages, declared_task_panels
-from web.core.display.charts import install_charts
-from web.core.error_pages.error_handlers import install_errors
-from web.core.error_pages.other_positions import fitting_positions, refused_page
-from web.core.http.address_log import install_address_log
-from web.core.http.assets import install_assets
-from web.core.http.cookies import install_cookie
-from web.core.http.extensions import babel, csrf
-from web.core.http.post_redirect_get import register as install_kept_pages
-from web.core.http.preferences import select_locale
-from web.core.http.request_limits import install_request_limits
-from web.core.http.security_headers import install_security_headers
-from web.core.http.submitted_forms import page_of_forms
-from web.core.navigation import install_navigation
-from web.core.permissions.access_expectations import install_access_expectations
-from web.core.permissions.route_guards import enforce_access, opens
-from web.core.runtime.application import configured_application
-from web.core.runtime.logs import install_request_logging
-from web.core.search.results import install_search
-from web.core.task_panels.registry import Panels
-from web.core.text.formatting import install_formatting
-from web.core.users.directory_port import Directory
-from web.core.withdrawals.kinds import install_withdrawable_kinds
+from saanphaen.engine import ProcessEngine
+from saanphaen.web.core.composition import compose
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.declarations.web_area import WebArea, declared_navigation_pages, declared_task_panels
+from saanphaen.web.core.display.charts import install_charts
+from saanphaen.web.core.error_pages.error_handlers import install_errors
+from saanphaen.web.core.error_pages.other_positions import fitting_positions, refused_page
+from saanphaen.web.core.http.address_log import install_address_log
+from saanphaen.web.core.http.assets import install_assets
+from saanphaen.web.core.http.cookies import install_cookie
+from saanphaen.web.core.http.extensions import babel, csrf
+from saanphaen.web.core.http.post_redirect_get import register as install_kept_pages
+from saanphaen.web.core.http.preferences import select_locale
+from saanphaen.web.core.http.request_limits import install_request_limits
+from saanphaen.web.core.http.security_headers import install_security_headers
+from saanphaen.web.core.http.submitted_forms import page_of_forms
+from saanphaen.web.core.navigation import install_navigation
+from saanphaen.web.core.permissions.access_expectations import install_access_expectations
+from saanphaen.web.core.permissions.route_guards import enforce_access, opens
+from saanphaen.web.core.runtime.application import configured_application
+from saanphaen.web.core.runtime.logs import install_request_logging
+from saanphaen.web.core.search.results import install_search
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.text.formatting import install_formatting
+from saanphaen.web.core.users.directory_port import Directory
+from saanphaen.web.core.withdrawals.kinds import install_withdrawable_kinds
 
 
 def assemble(areas: Sequence[WebArea], settings: Settings, *, engine: ProcessEngine, people: Directory) -> Flask:

@@ -11,12 +11,12 @@ from typing import Any
 
 from flask import Blueprint, Flask
 
-from web.core.navigation import NavigationPage
-from web.core.search.sources import SearchSource
-from web.core.task_panels.registry import Panels
-from web.core.withdrawals.kinds import Withdrawable
-from workflows.core.hooks import Provider
-from workflows.core.ordering import Ordered, in_order
+from saanphaen.web.core.navigation import NavigationPage
+from saanphaen.web.core.search.sources import SearchSource
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.withdrawals.kinds import Withdrawable
+from saanphaen.workflows.core.hooks import Provider
+from saanphaen.workflows.core.ordering import Ordered, in_order
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -12,18 +12,18 @@ from collections.abc import Collection, Sequence
 from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Task
-from web.core.composition import Reading
-from web.core.text.formatting import long_date, period
-from web.core.text.template_texts import language
-from web.core.users.former_names import HistoricalNames
-from workflows.organization.approvals.authors import authors_of_terms
-from workflows.organization.models import Absence, ActingOrder
-from workflows.organization.positions.acting_orders import displayed_acting_kind
-from workflows.organization.positions.capacities import Holder, names_of_people
-from workflows.organization.positions.corrections import name_histories
-from workflows.organization.positions.titles import acting_title, describe_acting_order
-from workflows.plans.queries.substitute_steps import absent_colleagues_by_task
+from saanphaen.engine import SYSTEM, Task
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.text.formatting import long_date, period
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.core.users.former_names import HistoricalNames
+from saanphaen.workflows.organization.approvals.authors import authors_of_terms
+from saanphaen.workflows.organization.models import Absence, ActingOrder
+from saanphaen.workflows.organization.positions.acting_orders import displayed_acting_kind
+from saanphaen.workflows.organization.positions.capacities import Holder, names_of_people
+from saanphaen.workflows.organization.positions.corrections import name_histories
+from saanphaen.workflows.organization.positions.titles import acting_title, describe_acting_order
+from saanphaen.workflows.plans.queries.substitute_steps import absent_colleagues_by_task
 
 
 def acting_order_description(order: ActingOrder | Holder) -> str:

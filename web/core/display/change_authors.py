@@ -8,11 +8,11 @@ from collections.abc import Collection, Iterable
 from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM
-from web.core.composition import directory
-from web.core.users.former_names import HistoricalNames
-from workflows.organization.approvals.authors import RecordOrigin, authors_of_records
-from workflows.organization.positions.term_history import import_operators_at
+from saanphaen.engine import SYSTEM
+from saanphaen.web.core.composition import directory
+from saanphaen.web.core.users.former_names import HistoricalNames
+from saanphaen.workflows.organization.approvals.authors import RecordOrigin, authors_of_records
+from saanphaen.workflows.organization.positions.term_history import import_operators_at
 
 
 def with_approver(names: HistoricalNames, author: str, approver: str, at: dt.datetime | None) -> str:

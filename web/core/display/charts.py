@@ -6,7 +6,7 @@ from flask import Flask
 from flask_babel import get_locale
 from markupsafe import Markup
 
-from workflows.core.charts import Chart, Figure, bar_svg, render
+from saanphaen.workflows.core.charts import Chart, Figure, bar_svg, render
 
 
 def install_charts(app: Flask) -> None:

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from flask_babel import gettext as _
 
-from web.core.composition import Reading, current_or_new_reading, directory
-from web.core.permissions.partner_masking import is_partner
-from web.core.text.formatting import long_date
-from workflows.core.database.entry_notes.models import EntryNote
-from workflows.core.personal_data.masking import PLAN_TEXT, PUBLIC_ANSWER
-from workflows.plans.access.partner_masking import load_partner_mask
-from workflows.plans.rules.correction_notes import corrections_for, plans_of_original
+from saanphaen.web.core.composition import Reading, current_or_new_reading, directory
+from saanphaen.web.core.permissions.partner_masking import is_partner
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.workflows.core.database.entry_notes.models import EntryNote
+from saanphaen.workflows.core.personal_data.masking import PLAN_TEXT, PUBLIC_ANSWER
+from saanphaen.workflows.plans.access.partner_masking import load_partner_mask
+from saanphaen.workflows.plans.rules.correction_notes import corrections_for, plans_of_original
 
 
 def describe_correction(read: Reading, note: EntryNote) -> str:

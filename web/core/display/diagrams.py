@@ -13,10 +13,10 @@ from typing import Any
 
 from lxml import etree
 
-from engine import DeploymentRejected, DiagramSteps, HistoryEntry, RepairAct
-from web.core.composition import Reading
-from web.core.display.skipped_tasks import repair_skip_label
-from workflows.processes.stages import divide_into_stages
+from saanphaen.engine import DeploymentRejected, DiagramSteps, HistoryEntry, RepairAct
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.display.skipped_tasks import repair_skip_label
+from saanphaen.workflows.processes.stages import divide_into_stages
 
 BPMN = "{http://www.omg.org/spec/BPMN/20100524/MODEL}"
 SAANPHAEN_NAMESPACE = "{https://saanphaen.org/schema/1.0}"

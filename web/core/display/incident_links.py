@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from flask import url_for
 
-from engine import Instance, InstanceState
-from web.core.composition import Reading
-from web.core.permissions.route_guards import opens
+from saanphaen.engine import Instance, InstanceState
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.permissions.route_guards import opens
 
 
 def rescue_url(read: Reading, instance: Instance | None) -> str:

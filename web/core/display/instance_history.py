@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from engine import HistoryEntry
-from web.core.composition import Reading
+from saanphaen.engine import HistoryEntry
+from saanphaen.web.core.composition import Reading
 
 
 def iter_history_entries(read: Reading, instance_id: str, kinds: tuple[str, ...]) -> Iterator[HistoryEntry]:

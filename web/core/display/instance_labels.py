@@ -14,11 +14,11 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import Incident, Instance, Process
-from web.core.composition import Reading
-from web.core.text import labels
-from web.core.text.step_names import DiagramStep, step_display_names
-from web.core.text.translated_names import translated
+from saanphaen.engine import Incident, Instance, Process
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.step_names import DiagramStep, step_display_names
+from saanphaen.web.core.text.translated_names import translated
 
 AUDIT_ENTRY_LABELS: Final[dict[str, LazyString]] = {
     **labels.HISTORY_KINDS,

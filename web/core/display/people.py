@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from web.core.composition import Reading, directory
+from saanphaen.web.core.composition import Reading, directory
 
 
 def with_positions(read: Reading, person_id: str) -> str:

@@ -16,26 +16,33 @@ from flask_login import current_user
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from web.core.display.acting_orders import acting_order_description, order_with_authors
-from web.core.text.formatting import long_date
-from web.core.text.template_texts import language
-from web.core.text.translated_names import SAMPLE_TRANSLATION, translated, translated_sample
-from web.core.users.current_user import Capacity
-from web.core.users.directory_port import Colleague, DayCounter, DemoPerson, DemoUnit, Directory, PeopleSearchResults
-from web.core.users.former_names import HistoricalNames
-from workflows.administration.service_accounts.names import account_names
-from workflows.core.calendar import DaysOff, WorkingDaysBetween, day_of, read_calendar
-from workflows.organization import people_search
-from workflows.organization.geography import NATION, areas_or_nation, province_of
-from workflows.organization.models import ActingOrder
-from workflows.organization.people_search import Among, SelectablePerson
-from workflows.organization.positions import capacities
-from workflows.organization.positions.acting_orders import displayed_acting_kind
-from workflows.organization.positions.capacities import Holder
-from workflows.organization.positions.corrections import NameHistory, name_histories
-from workflows.organization.positions.titles import acting_title, position_title, position_titles, unit_name
-from workflows.organization.roles import split_group
-from workflows.organization.units import unit_names
+from saanphaen.web.core.display.acting_orders import acting_order_description, order_with_authors
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.core.text.translated_names import SAMPLE_TRANSLATION, translated, translated_sample
+from saanphaen.web.core.users.current_user import Capacity
+from saanphaen.web.core.users.directory_port import (
+    Colleague,
+    DayCounter,
+    DemoPerson,
+    DemoUnit,
+    Directory,
+    PeopleSearchResults,
+)
+from saanphaen.web.core.users.former_names import HistoricalNames
+from saanphaen.workflows.administration.service_accounts.names import account_names
+from saanphaen.workflows.core.calendar import DaysOff, WorkingDaysBetween, day_of, read_calendar
+from saanphaen.workflows.organization import people_search
+from saanphaen.workflows.organization.geography import NATION, areas_or_nation, province_of
+from saanphaen.workflows.organization.models import ActingOrder
+from saanphaen.workflows.organization.people_search import Among, SelectablePerson
+from saanphaen.workflows.organization.positions import capacities
+from saanphaen.workflows.organization.positions.acting_orders import displayed_acting_kind
+from saanphaen.workflows.organization.positions.capacities import Holder
+from saanphaen.workflows.organization.positions.corrections import NameHistory, name_histories
+from saanphaen.workflows.organization.positions.titles import acting_title, position_title, position_titles, unit_name
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.units import unit_names
 
 
 class OrganizationDirectory(Directory):
@@ -109,7 +116,7 @@ class OrganizationDirectory(Directory):
     @override
     def demo_people(self, session: Session, at: dt.datetime) -> Sequence[DemoUnit]:
         # This import loads the replay and all districts, which a real installation does not need.
-        from workflows.simulation.replay.people import people
+        from saanphaen.workflows.simulation.replay.people import people
 
         order = {person: place for place, person in enumerate(people())}
         holders = capacities.capacities_of_any(session, order, at)

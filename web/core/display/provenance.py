@@ -13,19 +13,19 @@ from flask import Flask, url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from web.core.composition import Reading, current_or_new_reading, directory
-from web.core.display.correction_notes import correction_texts, describe_correction
-from web.core.text import labels
-from web.core.text.formatting import long_date
-from web.core.users.former_names import HistoricalNames
-from workflows.organization.approvals.authors import lacks_independent_check
-from workflows.organization.approvals.models import ApprovalRequest
-from workflows.organization.approvals.queries import may_read
-from workflows.organization.bodies import DecisionBody
-from workflows.plans.models import PaperRecordKind
-from workflows.plans.queries.provenance import Provenance, paper_record_ids_by_task, provenance_for_same_plan
-from workflows.plans.rules.correction_notes import OriginalKind, corrections_for
-from workflows.plans.states import PlanLevel
+from saanphaen.web.core.composition import Reading, current_or_new_reading, directory
+from saanphaen.web.core.display.correction_notes import correction_texts, describe_correction
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.users.former_names import HistoricalNames
+from saanphaen.workflows.organization.approvals.authors import lacks_independent_check
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.organization.approvals.queries import may_read
+from saanphaen.workflows.organization.bodies import DecisionBody
+from saanphaen.workflows.plans.models import PaperRecordKind
+from saanphaen.workflows.plans.queries.provenance import Provenance, paper_record_ids_by_task, provenance_for_same_plan
+from saanphaen.workflows.plans.rules.correction_notes import OriginalKind, corrections_for
+from saanphaen.workflows.plans.states import PlanLevel
 
 # The keys of caches in `Session.info`.
 _CACHE: Final = "provenance"

@@ -17,14 +17,14 @@ from flask import g, url_for
 from flask.sansio.app import App
 from flask_babel import gettext as _
 
-from workflows.core.charts import Chart, from_json
-from workflows.core.richtext.blocks import Block, BlockKind, Cell, Run, Table
-from workflows.core.richtext.grid import cell_key
-from workflows.core.richtext.numbering import BookNumbering, Caption, Footnote, list_labels, number_book
-from workflows.core.richtext.validation import is_safe_link
-from workflows.core.richtext.walk import cell_text, has_content
-from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.core.charts import Chart, from_json
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind, Cell, Run, Table
+from saanphaen.workflows.core.richtext.grid import cell_key
+from saanphaen.workflows.core.richtext.numbering import BookNumbering, Caption, Footnote, list_labels, number_book
+from saanphaen.workflows.core.richtext.validation import is_safe_link
+from saanphaen.workflows.core.richtext.walk import cell_text, has_content
+from saanphaen.workflows.plans.content.objects.kinds import Section
+from saanphaen.workflows.plans.content.objects.tree import Content
 
 _SHORT_CELL: Final = 14  # characters that stay on one line
 _PHONE_COLUMNS: Final = 2

@@ -13,17 +13,17 @@ from dataclasses import dataclass
 from flask import Flask
 from sqlalchemy.orm import Session
 
-from web.core.composition import current_or_new_reading, directory
-from web.core.display import provenance
-from web.core.display.acting_orders import order_with_authors
-from web.core.display.skipped_tasks import skipped_by_label, skipped_decision_label
-from web.core.text.template_texts import language
-from workflows.organization.bodies import DecisionOutcome
-from workflows.organization.models import ActingOrder
-from workflows.organization.positions.capacities import split_capacity
-from workflows.organization.positions.signature_blocks import signature_block_lines
-from workflows.plans.queries.registers import DecisionView
-from workflows.plans.queries.skipped_decisions import LeftOutView
+from saanphaen.web.core.composition import current_or_new_reading, directory
+from saanphaen.web.core.display import provenance
+from saanphaen.web.core.display.acting_orders import order_with_authors
+from saanphaen.web.core.display.skipped_tasks import skipped_by_label, skipped_decision_label
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.organization.models import ActingOrder
+from saanphaen.workflows.organization.positions.capacities import split_capacity
+from saanphaen.workflows.organization.positions.signature_blocks import signature_block_lines
+from saanphaen.workflows.plans.queries.registers import DecisionView
+from saanphaen.workflows.plans.queries.skipped_decisions import LeftOutView
 
 
 @dataclass(frozen=True, slots=True)

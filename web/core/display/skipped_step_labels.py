@@ -6,9 +6,9 @@ from collections.abc import Collection
 
 from flask_babel import gettext as _
 
-from web.core.composition import Reading, directory
-from web.core.text.translated_names import translated
-from workflows.plans.queries.omissions import outstanding_skips
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.plans.queries.omissions import outstanding_skips
 
 
 def skipped_step_labels_by_plan(read: Reading, plan_keys: Collection[str]) -> dict[str, str]:

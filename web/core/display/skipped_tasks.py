@@ -13,12 +13,12 @@ from typing import Final, cast
 from flask_babel import gettext as _
 from sqlalchemy import select
 
-from engine import SYSTEM, HistoryEntry, Instance, RepairAct, Task, TaskState
-from web.core.composition import Reading, directory
-from workflows.core.form_values import mapping, number, rows, text
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.models import Decision, Document
-from workflows.plans.queries.skipped_decisions import skip_by_decision_id, skips_for_keys
+from saanphaen.engine import SYSTEM, HistoryEntry, Instance, RepairAct, Task, TaskState
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.workflows.core.form_values import mapping, number, rows, text
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.models import Decision, Document
+from saanphaen.workflows.plans.queries.skipped_decisions import skip_by_decision_id, skips_for_keys
 
 _MAX_REPAIRS: Final = 1_000
 

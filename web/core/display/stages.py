@@ -12,14 +12,14 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from engine import Element, Process
-from web.core.text.escalation import lane_display_name, role_display_name
-from web.core.text.translated_names import translated
-from workflows.organization.assignees import candidate_groups_of
-from workflows.organization.roles import ROLES
-from workflows.processes.stages import DiagramStage, divide_into_stages
-from workflows.processes.stages.division import alongside_stages
-from workflows.processes.whole_process.roles import role_codes_of
+from saanphaen.engine import Element, Process
+from saanphaen.web.core.text.escalation import lane_display_name, role_display_name
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.organization.assignees import candidate_groups_of
+from saanphaen.workflows.organization.roles import ROLES
+from saanphaen.workflows.processes.stages import DiagramStage, divide_into_stages
+from saanphaen.workflows.processes.stages.division import alongside_stages
+from saanphaen.workflows.processes.whole_process.roles import role_codes_of
 
 STAGE_LABELS: Final[Mapping[str, LazyString]] = {
     "work_plan": _l("Prepare"),

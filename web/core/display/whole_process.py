@@ -8,12 +8,12 @@ from typing import Final, NamedTuple
 
 from flask_babel import gettext as _
 
-from engine import Element, ElementKind, Process
-from web.core.composition import Reading
-from web.core.display.stages import role_label, stage_label
-from web.core.text.translated_names import translated
-from workflows.install import CONTRACTS
-from workflows.processes.whole_process import Column, ShownStep, derive_whole_process
+from saanphaen.engine import Element, ElementKind, Process
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.display.stages import role_label, stage_label
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.install import CONTRACTS
+from saanphaen.workflows.processes.whole_process import Column, ShownStep, derive_whole_process
 
 MAX_COLUMNS_IN_ROW: Final = 10
 

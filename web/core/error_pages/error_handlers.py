@@ -13,13 +13,13 @@ from markupsafe import escape
 from sqlalchemy.exc import DBAPIError, IntegrityError, InterfaceError, OperationalError
 from werkzeug.exceptions import HTTPException, InternalServerError
 
-from engine import (
+from saanphaen.engine import (
     DatabaseUnavailable,
     EngineError,
     StateUnreadable,
 )
-from web.core.composition import has_saved
-from web.core.error_pages.error_texts import (
+from saanphaen.web.core.composition import has_saved
+from saanphaen.web.core.error_pages.error_texts import (
     CHECK_BEFORE_RETRY,
     CSRF_TEXT,
     DATABASE_TEXTS,
@@ -38,18 +38,28 @@ from web.core.error_pages.error_texts import (
     not_possible_text,
     request_too_large_text,
 )
-from web.core.error_pages.field_errors import describe_form_refusal, specific_error_message
-from web.core.error_pages.refusals import refusal_text
-from web.core.error_pages.refused_forms import lacks_session, nearest_page, refused_form_source, render_refusal
-from web.core.http.csrf_tokens import has_stale_csrf_token
-from web.core.http.oversized_forms import RecoveredForm, recover_oversized_form
-from web.core.http.public_site import is_public_site_request
-from web.core.http.submitted_forms import find_sent_form, is_oversized_form, page_of_forms, record_oversized_form
-from web.core.text.typed_text import TooMuchText
-from workflows.core.errors import DomainError
-from workflows.plans.content.errors import PartHandedIn, PartRecalled
+from saanphaen.web.core.error_pages.field_errors import describe_form_refusal, specific_error_message
+from saanphaen.web.core.error_pages.refusals import refusal_text
+from saanphaen.web.core.error_pages.refused_forms import (
+    lacks_session,
+    nearest_page,
+    refused_form_source,
+    render_refusal,
+)
+from saanphaen.web.core.http.csrf_tokens import has_stale_csrf_token
+from saanphaen.web.core.http.oversized_forms import RecoveredForm, recover_oversized_form
+from saanphaen.web.core.http.public_site import is_public_site_request
+from saanphaen.web.core.http.submitted_forms import (
+    find_sent_form,
+    is_oversized_form,
+    page_of_forms,
+    record_oversized_form,
+)
+from saanphaen.web.core.text.typed_text import TooMuchText
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.plans.content.errors import PartHandedIn, PartRecalled
 
-log = structlog.get_logger("web")
+log = structlog.get_logger(__name__)
 RETRY_AFTER = "10"
 PROBLEM_HEADER = "X-Saanphaen-Problem"  # read by sessions.js
 # The key in `app.extensions` of a function from the accounts package that explains why a session ended.

@@ -9,8 +9,8 @@ from flask import current_app, request
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from web.core.http.request_limits import MAX_TASK_FORM_BYTES, ordinary_limit
-from web.core.text.formatting import file_size
+from saanphaen.web.core.http.request_limits import MAX_TASK_FORM_BYTES, ordinary_limit
+from saanphaen.web.core.text.formatting import file_size
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,19 +12,19 @@ from flask_babel import gettext as _
 from flask_wtf.csrf import CSRFError
 from werkzeug.exceptions import RequestEntityTooLarge
 
-from engine import EngineError, ExpressionError, InvalidArgument, InvalidVariables, LimitExceeded
-from web.core.error_pages.error_texts import CSRF_TEXT, ERROR_TEXTS_BY_STATUS, request_too_large_text
-from web.core.error_pages.user_messages import user_message
-from web.core.forms.form_dates import notice_period_message
-from web.core.text.formatting import long_date
-from web.core.text.imports.undo import dependency_sentences
-from web.core.text.labels import BODIES, closed_up, label
-from web.core.text.periods import period_label
-from web.core.text.translated_names import translated
-from web.core.text.years import format_year, official_years
-from workflows.core.errors import DomainError
-from workflows.core.form_values import as_day
-from workflows.imports.undo import ImportInUse
+from saanphaen.engine import EngineError, ExpressionError, InvalidArgument, InvalidVariables, LimitExceeded
+from saanphaen.web.core.error_pages.error_texts import CSRF_TEXT, ERROR_TEXTS_BY_STATUS, request_too_large_text
+from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.forms.form_dates import notice_period_message
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.text.imports.undo import dependency_sentences
+from saanphaen.web.core.text.labels import BODIES, closed_up, label
+from saanphaen.web.core.text.periods import period_label
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.text.years import format_year, official_years
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.form_values import as_day
+from saanphaen.workflows.imports.undo import ImportInUse
 
 INVALID_INPUT_ERRORS: Final = (ExpressionError, InvalidArgument, InvalidVariables, LimitExceeded)
 """The errors that the engine raises for answers that it cannot accept."""

@@ -10,10 +10,10 @@ from collections.abc import Sequence
 from flask import current_app, request
 from flask_login import current_user
 
-from web.core.http.preferences import current_return_url, safe_page_url
-from web.core.http.submitted_forms import form_source_url
-from web.core.permissions.route_guards import AccessLevel, declared_access
-from web.core.users.current_user import Capacity
+from saanphaen.web.core.http.preferences import current_return_url, safe_page_url
+from saanphaen.web.core.http.submitted_forms import form_source_url
+from saanphaen.web.core.permissions.route_guards import AccessLevel, declared_access
+from saanphaen.web.core.users.current_user import Capacity
 
 
 def fitting_positions() -> Sequence[Capacity]:

@@ -5,10 +5,10 @@ from __future__ import annotations
 from flask import flash, redirect, request
 from werkzeug.wrappers import Response
 
-from engine import NotAuthorized
-from web.core.error_pages.field_errors import describe_form_refusal
-from workflows.core.database.entry_notes.errors import NothingToWithdraw
-from workflows.core.errors import DomainError
+from saanphaen.engine import NotAuthorized
+from saanphaen.web.core.error_pages.field_errors import describe_form_refusal
+from saanphaen.workflows.core.database.entry_notes.errors import NothingToWithdraw
+from saanphaen.workflows.core.errors import DomainError
 
 
 def refusal_text(refusal: DomainError | NotAuthorized | None) -> str:

@@ -9,11 +9,11 @@ from flask import current_app, render_template, request, url_for
 from flask_login import current_user
 from werkzeug.exceptions import HTTPException
 
-from web.core.error_pages.other_positions import fitting_positions
-from web.core.http.csrf_tokens import has_stale_csrf_token, is_same_origin
-from web.core.http.submitted_forms import SentForm, find_sent_form, form_source_url, is_oversized_form
-from web.core.permissions.access_expectations import expected_routes, routes_by_key
-from web.core.permissions.route_guards import AccessLevel, declared_access
+from saanphaen.web.core.error_pages.other_positions import fitting_positions
+from saanphaen.web.core.http.csrf_tokens import has_stale_csrf_token, is_same_origin
+from saanphaen.web.core.http.submitted_forms import SentForm, find_sent_form, form_source_url, is_oversized_form
+from saanphaen.web.core.permissions.access_expectations import expected_routes, routes_by_key
+from saanphaen.web.core.permissions.route_guards import AccessLevel, declared_access
 
 
 def refused_form_source() -> str:

@@ -11,8 +11,8 @@ from typing import Final
 
 from flask_babel import gettext
 
-from engine import EngineError
-from workflows.core.errors import N_, DomainError
+from saanphaen.engine import EngineError
+from saanphaen.workflows.core.errors import N_, DomainError
 
 ENGINE_MESSAGES: Final[Mapping[str, str]] = {
     "task_not_active": N_("This task is finished or cancelled already. Check the current status."),

@@ -20,19 +20,19 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import ConcurrentUpdate, UnitOfWork
-from web.core.composition import Reading, directory, reading, transact, trying
-from web.core.text.areas import area_name
-from web.core.text.escalation import role_display_name
-from web.core.text.formatting import long_date
-from workflows.core.errors import DomainError
-from workflows.organization.approvals import changes, commands
-from workflows.organization.approvals.commands import ChangeCommand
-from workflows.organization.approvals.differences import ApprovalDifference, CodedValue
-from workflows.organization.approvals.models import ChangeRequest
-from workflows.organization.authority import administers
-from workflows.organization.safeguards.last_administrator import lock_administration
-from workflows.organization.safeguards.two_person_rule import HEAD_ACTIONS, waits_for_approval
+from saanphaen.engine import ConcurrentUpdate, UnitOfWork
+from saanphaen.web.core.composition import Reading, directory, reading, transact, trying
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.escalation import role_display_name
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.approvals import changes, commands
+from saanphaen.workflows.organization.approvals.commands import ChangeCommand
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue
+from saanphaen.workflows.organization.approvals.models import ChangeRequest
+from saanphaen.workflows.organization.authority import administers
+from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
+from saanphaen.workflows.organization.safeguards.two_person_rule import HEAD_ACTIONS, waits_for_approval
 
 Result = TypeVar("Result")
 C = TypeVar("C", bound=ChangeCommand[Any])

@@ -19,16 +19,16 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import UnitOfWork
-from web.core.composition import Reading, directory, reading, transact, trying
-from web.core.http.submitted_forms import SENT_FROM
-from web.core.pagination import Page, offset_page
-from web.core.text.formatting import clock_time, short_date
-from web.core.text.template_texts import language
-from web.core.text.translated_names import translated
-from workflows.organization.positions.titles import unit_name
-from workflows.organization.units import UnitNames, unit_names
-from workflows.plans.process.action_preview import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, directory, reading, transact, trying
+from saanphaen.web.core.http.submitted_forms import SENT_FROM
+from saanphaen.web.core.pagination import Page, offset_page
+from saanphaen.web.core.text.formatting import clock_time, short_date
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.organization.positions.titles import unit_name
+from saanphaen.workflows.organization.units import UnitNames, unit_names
+from saanphaen.workflows.plans.process.action_preview import (
     Effect,
     Effects,
     ExtraEffects,
@@ -39,7 +39,7 @@ from workflows.plans.process.action_preview import (
     run_follow_up_jobs,
 )
 
-log = structlog.get_logger("web")
+log = structlog.get_logger(__name__)
 Result = TypeVar("Result")
 PAGE: Final = 10
 MARK: Final = "effects"

@@ -15,11 +15,11 @@ from flask import Flask, has_request_context, render_template, request
 from flask_babel import gettext as _
 from typing_extensions import override
 
-from web.core.forms.confirm_effects import Question, sent_again
-from web.core.task_forms import BoundForm, FormError, TaskForm, told
-from web.core.task_forms.checks import CONFIRMED_BEFORE, SURE, read_confirmed_marks
-from web.core.task_forms.values import RawInputs
-from workflows.core.money import format_baht
+from saanphaen.web.core.forms.confirm_effects import Question, sent_again
+from saanphaen.web.core.task_forms import BoundForm, FormError, TaskForm, told
+from saanphaen.web.core.task_forms.checks import CONFIRMED_BEFORE, SURE, read_confirmed_marks
+from saanphaen.web.core.task_forms.values import RawInputs
+from saanphaen.workflows.core.money import format_baht
 
 GO_BACK: Final = "effects_leave"
 """The button that leads from the confirmation page back to the form."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from web.core.task_forms.date_limits import DAYS_PER_YEAR, TODAY
+from saanphaen.web.core.task_forms.date_limits import DAYS_PER_YEAR, TODAY
 
 DateRange = Mapping[str, object]
 """The earliest and latest value of a date field, in the format of form schemas."""

@@ -14,17 +14,17 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import Task
-from web.core.composition import Reading
-from web.core.task_forms.date_limits import Days, KnownDay
-from web.core.text.formatting import bangkok_date, weekday_date
-from web.core.text.translated_names import translated
-from workflows.core.calendar import read_calendar
-from workflows.organization.geography import NATION, areas_or_nation
-from workflows.organization.roles import unit_of
-from workflows.plans.schedule.reference_dates import PLAN_DAY, PlanDay, TaskMilestones
-from workflows.processes.calendar_steps import CALENDAR_NAMES
-from workflows.processes.cycle_dates import CYCLE_DUE
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.task_forms.date_limits import Days, KnownDay
+from saanphaen.web.core.text.formatting import bangkok_date, weekday_date
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.core.calendar import read_calendar
+from saanphaen.workflows.organization.geography import NATION, areas_or_nation
+from saanphaen.workflows.organization.roles import unit_of
+from saanphaen.workflows.plans.schedule.reference_dates import PLAN_DAY, PlanDay, TaskMilestones
+from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES
+from saanphaen.workflows.processes.cycle_dates import CYCLE_DUE
 
 _PLAN_DAYS: Final[dict[PlanDay, LazyString]] = {
     PlanDay.CIRCULAR: _l("the date of the circular that started the cycle"),

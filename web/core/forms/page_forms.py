@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.core.composition import Reading, evaluate
-from web.core.forms.confirm_questions import PageForm
-from web.core.forms.form_dates import holiday_name_lookup
-from web.core.forms.people_picker import Offices, People, Positions, anybody
-from web.core.task_forms import BoundForm, Control, FormError, Records, TaskForm
-from web.core.task_forms.date_limits import Days
-from web.core.task_forms.schema import FormSchema
-from web.core.text.formatting import bangkok_date
-from workflows.organization.roles import IN_PROVINCES
+from saanphaen.web.core.composition import Reading, evaluate
+from saanphaen.web.core.forms.confirm_questions import PageForm
+from saanphaen.web.core.forms.form_dates import holiday_name_lookup
+from saanphaen.web.core.forms.people_picker import Offices, People, Positions, anybody
+from saanphaen.web.core.task_forms import BoundForm, Control, FormError, Records, TaskForm
+from saanphaen.web.core.task_forms.date_limits import Days
+from saanphaen.web.core.task_forms.schema import FormSchema
+from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.workflows.organization.roles import IN_PROVINCES
 
 PEOPLE: Final = "people"
 POSITIONS: Final = "positions"

@@ -19,27 +19,27 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, directory, reading
-from web.core.encryption import SealBroken, current_cipher
-from web.core.inputs import Action, Code
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.task_forms import Hits, Option, Records
-from web.core.task_forms.record_search import LONGEST, describe_hits
-from web.core.text.areas import area_name
-from web.core.text.formatting import long_date
-from web.core.text.translated_names import translated
-from web.core.text.typed_text import clean_text
-from web.core.users.directory_port import Colleague
-from workflows.organization.authority import Authority
-from workflows.organization.directory.office_search import find_offices
-from workflows.organization.directory.position_search import search_positions
-from workflows.organization.geography import NATION, clusters, province_of, provinces
-from workflows.organization.models import Unit
-from workflows.organization.people_search import SHOWN, Among, Others
-from workflows.organization.positions.capacities import Directory
-from workflows.organization.positions.substitutes import held_until
+from saanphaen.web.core.composition import Reading, directory, reading
+from saanphaen.web.core.encryption import SealBroken, current_cipher
+from saanphaen.web.core.inputs import Action, Code
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.task_forms import Hits, Option, Records
+from saanphaen.web.core.task_forms.record_search import LONGEST, describe_hits
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.text.typed_text import clean_text
+from saanphaen.web.core.users.directory_port import Colleague
+from saanphaen.workflows.organization.authority import Authority
+from saanphaen.workflows.organization.directory.office_search import find_offices
+from saanphaen.workflows.organization.directory.position_search import search_positions
+from saanphaen.workflows.organization.geography import NATION, clusters, province_of, provinces
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.people_search import SHOWN, Among, Others
+from saanphaen.workflows.organization.positions.capacities import Directory
+from saanphaen.workflows.organization.positions.substitutes import held_until
 
 _POLICY: Final = Authority(Directory())
 blueprint = Blueprint("picking", __name__)

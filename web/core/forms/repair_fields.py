@@ -10,9 +10,9 @@ from unicodedata import category
 from flask import request
 from flask_babel import gettext as _
 
-from web.core.composition import evaluate_typed_feel
-from web.core.task_forms.process_variables import UnreadableValue, ValueKind, Variable, read_value
-from workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.web.core.composition import evaluate_typed_feel
+from saanphaen.web.core.task_forms.process_variables import UnreadableValue, ValueKind, Variable, read_value
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 
 MAX_NAME_LENGTH: Final = 200
 

@@ -2,6 +2,6 @@
 
 from __future__ import annotations
 
-from web.core.help.views import blueprint
+from saanphaen.web.core.help.views import blueprint
 
 __all__ = ["blueprint"]

@@ -29,8 +29,8 @@ import orjson
 from flask_babel import lazy_gettext as _l
 from markupsafe import Markup
 
-from engine import fold
-from web.core.runtime.prebuilt import PREBUILT, write_atomically
+from saanphaen.engine import fold
+from saanphaen.web.core.runtime.prebuilt import PREBUILT, write_atomically
 
 PAGES: Final = Path(__file__).with_name("pages")
 INDEXES: Final = PREBUILT / "help"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from flask import url_for
 
-from web.core.help.guide import pages
+from saanphaen.web.core.help.guide import pages
 
 
 def guide_url(process_id: str, element_id: str) -> str:

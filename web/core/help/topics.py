@@ -10,11 +10,11 @@ from html import unescape
 from pathlib import Path
 from typing import Final
 
-from web.core.help.guide import Page, pages
-from web.core.help.questions import is_filler, question_subject
-from web.core.help.wording import Closeness, PageVocabulary, synonym_groups
-from web.core.http.preferences import LANGUAGES
-from workflows.core.search.terms import SearchTerms, normalised
+from saanphaen.web.core.help.guide import Page, pages
+from saanphaen.web.core.help.questions import is_filler, question_subject
+from saanphaen.web.core.help.wording import Closeness, PageVocabulary, synonym_groups
+from saanphaen.web.core.http.preferences import LANGUAGES
+from saanphaen.workflows.core.search.terms import SearchTerms, normalised
 
 _LABEL: Final = re.compile("<strong>([^<]+)</strong>")
 _MAX_PAGES_PER_LABEL: Final = 3  # A label that more pages quote, such as "My work", is the subject of none of them.

@@ -7,15 +7,15 @@ from typing import Final
 from flask import Blueprint, abort, render_template
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import present_user
-from web.core.help.guide import SECTIONS, pages
-from web.core.help.topics import find_topics
-from web.core.http.preferences import select_locale
-from web.core.inputs import Query, SearchText
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import public
-from workflows.core.search.terms import SearchTerms
+from saanphaen.web.core.composition import present_user
+from saanphaen.web.core.help.guide import SECTIONS, pages
+from saanphaen.web.core.help.topics import find_topics
+from saanphaen.web.core.http.preferences import select_locale
+from saanphaen.web.core.inputs import Query, SearchText
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.workflows.core.search.terms import SearchTerms
 
 blueprint = Blueprint("help", __name__)
 set_access_heading(blueprint, "everybody")

@@ -10,10 +10,10 @@ from functools import cache, cached_property, lru_cache
 from pathlib import Path
 from typing import Final
 
-from engine import mended
-from web.core.help.questions import is_filler, question_subject
-from workflows.core.search.terms import ACRONYMS, Rank, SearchTerms, normalised
-from workflows.plans.content.diff.word_diff import split_into_tokens
+from saanphaen.engine import mended
+from saanphaen.web.core.help.questions import is_filler, question_subject
+from saanphaen.workflows.core.search.terms import ACRONYMS, Rank, SearchTerms, normalised
+from saanphaen.workflows.plans.content.diff.word_diff import split_into_tokens
 
 _MIN_PREFIX_LENGTH: Final = 4
 _WORD: Final = re.compile(r"[ก-๎][ก-๎.\d]*|[^\W_ก-๎]+")

@@ -20,10 +20,10 @@ from typing import Final
 import orjson
 from flask import Flask, Response, g, request
 
-from engine import SystemClock
-from web.core.config.settings import Settings
-from web.core.http.public_site import is_public_site_request
-from web.core.runtime.logs import UNLOGGED_ENDPOINTS, log, signed_in_account
+from saanphaen.engine import SystemClock
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.http.public_site import is_public_site_request
+from saanphaen.web.core.runtime.logs import UNLOGGED_ENDPOINTS, log, signed_in_account
 
 RETENTION_DAYS: Final = 90
 _FOLDER: Final = "address-log"

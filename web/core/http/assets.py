@@ -11,7 +11,7 @@ from typing import Final
 from flask import Flask, Response, current_app, g, request, send_from_directory
 from markupsafe import Markup, escape
 
-from web.core.http.url_cache import install_url_cache, static_url
+from saanphaen.web.core.http.url_cache import install_url_cache, static_url
 
 DIST = Path(__file__).resolve().parents[2] / "static" / "dist"
 _MANIFEST = DIST / "manifest.json"

@@ -6,10 +6,10 @@ from flask import Flask, Request, Response, has_request_context, request
 from flask.sessions import SecureCookieSession, SecureCookieSessionInterface, SessionMixin
 from typing_extensions import override
 
-from web.core.config.settings import Settings
-from web.core.http.https_redirect import install_https_redirect
-from web.core.http.public_site import is_public_site_request
-from web.core.permissions.route_guards import is_background
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.http.https_redirect import install_https_redirect
+from saanphaen.web.core.http.public_site import is_public_site_request
+from saanphaen.web.core.permissions.route_guards import is_background
 
 COOKIE_NAME = "saanphaen"
 # Browsers accept a `__Host-` cookie only if it is Secure, has the path / and has no Domain attribute.

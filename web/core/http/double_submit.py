@@ -6,7 +6,7 @@ import hashlib
 
 from flask_login import current_user
 
-from web.core.composition import Reading, reading
+from saanphaen.web.core.composition import Reading, reading
 
 
 def submission_key(*facts: object) -> str:

@@ -9,8 +9,8 @@ from urllib.parse import quote
 from flask import Response, request
 from werkzeug.wsgi import wrap_file
 
-from workflows.core.files.kinds import XLSX
-from workflows.core.spreadsheets import ExportSheet, as_csv, as_workbook
+from saanphaen.workflows.core.files.kinds import XLSX
+from saanphaen.workflows.core.spreadsheets import ExportSheet, as_csv, as_workbook
 
 _UNSAFE: Final = re.compile(r"[^A-Za-z0-9._-]+")
 

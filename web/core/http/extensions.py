@@ -5,7 +5,7 @@ from __future__ import annotations
 from flask_babel import Babel
 from flask_login import LoginManager
 
-from web.core.http.csrf_tokens import FormTokens
+from saanphaen.web.core.http.csrf_tokens import FormTokens
 
 
 class _Logins(LoginManager):  # type: ignore[misc]  # Flask-Login has no types

@@ -7,8 +7,8 @@ from urllib.parse import urlsplit
 from flask import Flask, redirect, request
 from werkzeug.wrappers import Response
 
-from web.core.config.settings import Settings
-from web.core.outbound.host_resolution import is_this_machine
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.outbound.host_resolution import is_this_machine
 
 
 def install_https_redirect(app: Flask, settings: Settings) -> None:

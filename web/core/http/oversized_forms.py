@@ -11,7 +11,7 @@ from urllib.parse import parse_qsl
 from flask import request
 from werkzeug.http import parse_options_header
 
-from web.core.config.settings import MAX_DISCARDED_BYTES
+from saanphaen.web.core.config.settings import MAX_DISCARDED_BYTES
 
 KEPT_BYTES: Final = 1024 * 1024
 """The number of bytes that are kept from each end of the body."""

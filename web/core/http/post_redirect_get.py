@@ -19,10 +19,10 @@ from flask import Flask, Response, g, make_response, redirect, request, session
 from flask_login import current_user
 from sqlalchemy import delete
 
-from engine import SYSTEM, ConcurrentUpdate, DatabaseUnavailable
-from web.core.composition import reading, unit_of_work
-from web.core.encryption import SealBroken, SecretCipher
-from web.core.http.models import StoredPage
+from saanphaen.engine import SYSTEM, ConcurrentUpdate, DatabaseUnavailable
+from saanphaen.web.core.composition import reading, unit_of_work
+from saanphaen.web.core.encryption import SealBroken, SecretCipher
+from saanphaen.web.core.http.models import StoredPage
 
 LIFETIME: Final = dt.timedelta(hours=1)
 _STORED_PAGE_KEY: Final = (

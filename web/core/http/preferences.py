@@ -12,13 +12,13 @@ from werkzeug.exceptions import HTTPException
 from werkzeug.routing import RequestRedirect
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import present_user, transact
-from web.core.inputs import Action, Button, Code, OneOf
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import MAX_RETURN_URL, public, signed_in
-from workflows.notifications.preference_commands import chosen_language, save_language
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import present_user, transact
+from saanphaen.web.core.inputs import Action, Button, Code, OneOf
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import MAX_RETURN_URL, public, signed_in
+from saanphaen.workflows.notifications.preference_commands import chosen_language, save_language
 
 LANGUAGES = ("th", "en")
 JUST_CHOSEN: Final = "language_chosen"  # set if the language was chosen before signing in

@@ -7,7 +7,7 @@ from typing import Any, Final, TypeVar
 
 from flask import current_app, request
 
-from web.core.composition import Reading
+from saanphaen.web.core.composition import Reading
 
 _PREFETCH: Final = "saanphaen_prefetch"
 View = TypeVar("View", bound=Callable[..., Any])

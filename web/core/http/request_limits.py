@@ -12,8 +12,8 @@ from itsdangerous import BadData
 from werkzeug.datastructures import ImmutableMultiDict, iter_multi_items
 from werkzeug.http import parse_cookie
 
-from web.core.composition import present_user
-from web.core.http.cookies import COOKIE_NAME, SECURE_COOKIE_NAME, Cookie
+from saanphaen.web.core.composition import present_user
+from saanphaen.web.core.http.cookies import COOKIE_NAME, SECURE_COOKIE_NAME, Cookie
 
 API_PATHS: Final = re.compile(r"/(v2|api/v1|oauth/token)(/|$)")
 MAX_ORDINARY_BYTES: Final = 4 * 1024 * 1024

@@ -12,12 +12,12 @@ from flask_wtf.csrf import validate_csrf
 from werkzeug.exceptions import HTTPException
 from wtforms import ValidationError
 
-from web.core.http.csrf_tokens import has_stale_csrf_token, is_same_origin
-from web.core.http.oversized_forms import RecoveredForm
-from web.core.http.preferences import safe_local_url
-from web.core.http.public_site import is_public_site_request
-from web.core.text.formatting import month_names
-from workflows.core.thai import tidy
+from saanphaen.web.core.http.csrf_tokens import has_stale_csrf_token, is_same_origin
+from saanphaen.web.core.http.oversized_forms import RecoveredForm
+from saanphaen.web.core.http.preferences import safe_local_url
+from saanphaen.web.core.http.public_site import is_public_site_request
+from saanphaen.web.core.text.formatting import month_names
+from saanphaen.workflows.core.thai import tidy
 
 PROOF = "proof"
 """The field for the password or code that confirms a resubmission (`web.organization.accounts.reauthentication`)."""

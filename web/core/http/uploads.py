@@ -17,16 +17,16 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.datastructures import FileStorage
 
-from web.core.composition import composition
-from web.core.text.formatting import file_size
-from workflows.core.files.errors import FileRefused, ScannerUnavailable, StoreFull
-from workflows.core.files.external_content import ExternalKind
-from workflows.core.files.kinds import PHOTOGRAPHS, FileKind, chosen_kinds
-from workflows.core.files.store import FileStore, IncomingFile
-from workflows.plans.editions.submission_package import PLAN_LEVEL_ROLES
-from workflows.plans.states import PERSONAL_DATA_FILE_ROLES, UPLOADED_FILE_ROLES, FileRole
+from saanphaen.web.core.composition import composition
+from saanphaen.web.core.text.formatting import file_size
+from saanphaen.workflows.core.files.errors import FileRefused, ScannerUnavailable, StoreFull
+from saanphaen.workflows.core.files.external_content import ExternalKind
+from saanphaen.workflows.core.files.kinds import PHOTOGRAPHS, FileKind, chosen_kinds
+from saanphaen.workflows.core.files.store import FileStore, IncomingFile
+from saanphaen.workflows.plans.editions.submission_package import PLAN_LEVEL_ROLES
+from saanphaen.workflows.plans.states import PERSONAL_DATA_FILE_ROLES, UPLOADED_FILE_ROLES, FileRole
 
-log = structlog.get_logger("web.plans")
+log = structlog.get_logger(__name__)
 
 PLAN_WIDE_ROLES = PLAN_LEVEL_ROLES | {FileRole.ATTACHMENT}
 """Roles that may be kept with the plan as a whole, for every edition."""

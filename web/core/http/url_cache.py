@@ -7,7 +7,7 @@ from urllib.parse import urlencode
 
 from flask import Flask, current_app, has_request_context, request, url_for
 
-from web.core.pagination import pagination_url
+from saanphaen.web.core.pagination import pagination_url
 
 _EXTENSION: Final = "saanphaen_addresses"
 _SAFE: Final = "!$'()*,/:;?@"  # as Werkzeug writes a query

@@ -21,9 +21,9 @@ from urllib.parse import SplitResult, urlsplit
 
 from typing_extensions import override
 
-from web.core.outbound.certificates import CERTIFICATE_REJECTED, certificate_problem
-from web.core.outbound.host_resolution import resolve_host
-from web.core.outbound.proxies import Proxy, authority, parse_proxy, proxy_url_for
+from saanphaen.web.core.outbound.certificates import CERTIFICATE_REJECTED, certificate_problem
+from saanphaen.web.core.outbound.host_resolution import resolve_host
+from saanphaen.web.core.outbound.proxies import Proxy, authority, parse_proxy, proxy_url_for
 
 ANY_PUBLIC: Final = "*"
 STEP_TIMEOUT: Final = 10.0  # seconds for each step

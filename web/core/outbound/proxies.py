@@ -11,7 +11,7 @@ from ipaddress import ip_address, ip_network
 from typing import Final
 from urllib.parse import unquote_to_bytes, urlsplit
 
-from web.core.outbound.host_resolution import is_this_machine
+from saanphaen.web.core.outbound.host_resolution import is_this_machine
 
 PROXY_VARIABLES: Final = frozenset(
     spelling for name in ("https_proxy", "http_proxy", "all_proxy", "no_proxy") for spelling in (name, name.upper())

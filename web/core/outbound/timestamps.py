@@ -8,8 +8,8 @@ from http import HTTPStatus
 from typing import Final
 from urllib.parse import unquote_to_bytes, urlsplit
 
-from web.core.outbound.host_resolution import is_this_machine
-from web.core.outbound.http_client import AddressForbidden, NoAnswer, check_url, post
+from saanphaen.web.core.outbound.host_resolution import is_this_machine
+from saanphaen.web.core.outbound.http_client import AddressForbidden, NoAnswer, check_url, post
 
 _TIMEOUT_SECONDS: Final = 5
 

@@ -14,9 +14,9 @@ from flask import Blueprint, Flask, current_app
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from web.core.permissions import expect
-from web.core.permissions.access_lines import Expectation
-from web.core.permissions.access_terms import Route
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_lines import Expectation
+from saanphaen.web.core.permissions.access_terms import Route
 
 _View = TypeVar("_View", bound=Callable[..., object])
 _EXTENSION: Final = "saanphaen.access_expectations"

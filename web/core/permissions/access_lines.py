@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from dataclasses import replace
 
-from web.core.permissions.access_terms import (
+from saanphaen.web.core.permissions.access_terms import (
     ADMINISTRATORS,
     EVERYBODY,
     IN_OFFICE,

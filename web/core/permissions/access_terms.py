@@ -13,7 +13,7 @@ from typing import Final
 
 from flask_babel import LazyString
 
-from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind
+from saanphaen.workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind
 
 
 class ExpectedResponse(StrEnum):

@@ -10,13 +10,13 @@ from flask import flash
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from engine import Draft, DraftState, ObstacleCode, RepairPlan, RepairRefused, UnitOfWork
-from web.core.composition import Reading, composition, reading, transact
-from workflows.organization.approvals.changes import requests_to_answer
-from workflows.organization.approvals.models import ChangeRequest
-from workflows.organization.authority import administers
-from workflows.organization.safeguards.two_person_rule import is_exempt_from_approval
-from workflows.processes.repairs import (
+from saanphaen.engine import Draft, DraftState, ObstacleCode, RepairPlan, RepairRefused, UnitOfWork
+from saanphaen.web.core.composition import Reading, composition, reading, transact
+from saanphaen.workflows.organization.approvals.changes import requests_to_answer
+from saanphaen.workflows.organization.approvals.models import ChangeRequest
+from saanphaen.workflows.organization.authority import administers
+from saanphaen.workflows.organization.safeguards.two_person_rule import is_exempt_from_approval
+from saanphaen.workflows.processes.repairs import (
     RepairRequested,
     approve_request,
     ask_for_repair,

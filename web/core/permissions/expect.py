@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.core.permissions.access_lines import (
+from saanphaen.web.core.permissions.access_lines import (
     Expectation,
     among_viewers,
     hidden,
@@ -20,7 +20,7 @@ from web.core.permissions.access_lines import (
     shown_to,
     task,
 )
-from web.core.permissions.access_terms import (
+from saanphaen.web.core.permissions.access_terms import (
     ADMINISTRATORS,
     AUDITORS,
     BUDGET_BUREAU,

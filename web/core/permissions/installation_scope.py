@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from web.core.composition import current_or_new_reading
-from web.core.text.areas import area_choices
-from workflows.organization.geography import NATION, areas_of_code, provinces
-from workflows.organization.structure.installation_scope import served_unit_code, staffed_units
+from saanphaen.web.core.composition import current_or_new_reading
+from saanphaen.web.core.text.areas import area_choices
+from saanphaen.workflows.organization.geography import NATION, areas_of_code, provinces
+from saanphaen.workflows.organization.structure.installation_scope import served_unit_code, staffed_units
 
 
 def own_unit() -> str:

@@ -11,13 +11,13 @@ from typing import NamedTuple, TypeVar
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from engine import Task
-from web.core.composition import Reading
-from workflows.plans.access.edition_access import SPEAKER_NAME_READERS, HasUnit, classify_reader
-from workflows.plans.access.partner_masking import PartnerMask, load_partner_mask
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.editions.required_files import GIVE_OPINION_STEP
-from workflows.plans.models import Document
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading
+from saanphaen.workflows.plans.access.edition_access import SPEAKER_NAME_READERS, HasUnit, classify_reader
+from saanphaen.workflows.plans.access.partner_masking import PartnerMask, load_partner_mask
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.editions.required_files import GIVE_OPINION_STEP
+from saanphaen.workflows.plans.models import Document
 
 _Content = TypeVar("_Content")
 

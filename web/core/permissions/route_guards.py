@@ -14,10 +14,10 @@ from typing import Any, TypeVar
 from flask import Flask, Request, abort, current_app, redirect, request, session, url_for
 from werkzeug.wrappers import Response
 
-from web.core.composition import present_user
-from web.core.users.current_user import Capacity
-from workflows.organization.authority import AUDITOR
-from workflows.organization.roles import ADMINISTRATOR
+from saanphaen.web.core.composition import present_user
+from saanphaen.web.core.users.current_user import Capacity
+from saanphaen.workflows.organization.authority import AUDITOR
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
 
 DECLARATION = "saanphaen_access"
 BACKGROUND = "saanphaen_background"

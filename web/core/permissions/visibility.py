@@ -12,14 +12,14 @@ from dataclasses import replace
 from flask_login import current_user
 from sqlalchemy import select
 
-from engine import PART_LIMIT, HistoryFilter, InboxFilter, Task, TaskList, TaskNotFound, Withheld
-from web.core.composition import Reading
-from web.core.users.current_user import Capacity, SignedIn
-from workflows.notifications.new_tasks.unsignable import is_barred_from_signing
-from workflows.organization.geography import province_of
-from workflows.organization.roles import IN_PROVINCES, find_role
-from workflows.organization.safeguards.barred_signers import includes_signer
-from workflows.plans.access.visibility import Sight, withheld_keys
+from saanphaen.engine import PART_LIMIT, HistoryFilter, InboxFilter, Task, TaskList, TaskNotFound, Withheld
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.users.current_user import Capacity, SignedIn
+from saanphaen.workflows.notifications.new_tasks.unsignable import is_barred_from_signing
+from saanphaen.workflows.organization.geography import province_of
+from saanphaen.workflows.organization.roles import IN_PROVINCES, find_role
+from saanphaen.workflows.organization.safeguards.barred_signers import includes_signer
+from saanphaen.workflows.plans.access.visibility import Sight, withheld_keys
 
 GUESTS = frozenset(IN_PROVINCES)
 """Units that give a province data and opinions. They see its plan, and other plans only when consulted."""

@@ -5,9 +5,9 @@ The recipe `docs/recipes/add-a-form.md` shows how to declare a form, handle it i
 
 from __future__ import annotations
 
-from web.core.record_forms.edit_form import EditForm, conflict_message
-from web.core.record_forms.field_set import FieldSet, FormField, Group, Rows
-from web.core.record_forms.fields import (
+from saanphaen.web.core.record_forms.edit_form import EditForm, conflict_message
+from saanphaen.web.core.record_forms.field_set import FieldSet, FormField, Group, Rows
+from saanphaen.web.core.record_forms.fields import (
     Checkbox,
     Checklist,
     Choice,
@@ -23,9 +23,9 @@ from web.core.record_forms.fields import (
     TypedDay,
     WholeNumber,
 )
-from web.core.record_forms.form import FilterForm, Form, Saved
-from web.core.record_forms.parameters import Hidden, RowId
-from web.core.record_forms.uploads import FileField, Upload
+from saanphaen.web.core.record_forms.form import FilterForm, Form, Saved
+from saanphaen.web.core.record_forms.parameters import Hidden, RowId
+from saanphaen.web.core.record_forms.uploads import FileField, Upload
 
 __all__ = [
     "Checkbox",

@@ -17,12 +17,12 @@ from flask_babel import gettext as _
 from sqlalchemy import inspect
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import current_or_new_reading, transact
-from web.core.record_forms.field_set import FormField, Rows, Submission
-from web.core.record_forms.fields import Checklist, Choice
-from web.core.record_forms.form import Form, FormAction, Result, Saved
-from web.core.record_forms.versions import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import current_or_new_reading, transact
+from saanphaen.web.core.record_forms.field_set import FormField, Rows, Submission
+from saanphaen.web.core.record_forms.fields import Checklist, Choice
+from saanphaen.web.core.record_forms.form import Form, FormAction, Result, Saved
+from saanphaen.web.core.record_forms.versions import (
     VERSION_PREFIX,
     Conflict,
     Merge,
@@ -32,10 +32,10 @@ from web.core.record_forms.versions import (
     read_rows_version,
     rows_version,
 )
-from web.core.task_forms import BoundForm, Control, Field, FieldType, FormError
-from web.core.task_forms.values import RawInputs, value_to_inputs
-from web.core.text.typed_text import clean_text
-from workflows.core.errors import DomainError
+from saanphaen.web.core.task_forms import BoundForm, Control, Field, FieldType, FormError
+from saanphaen.web.core.task_forms.values import RawInputs, value_to_inputs
+from saanphaen.web.core.text.typed_text import clean_text
+from saanphaen.workflows.core.errors import DomainError
 
 Record = TypeVar("Record")
 _STATE_VERSION_KEY: Final = "*"  # the key of the version of `state_of`

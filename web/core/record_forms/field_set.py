@@ -14,10 +14,10 @@ from typing import Any, ClassVar, Final, Generic, Self, TypeAlias, TypedDict, Ty
 from flask_babel import LazyString
 from typing_extensions import override
 
-from web.core.inputs import Input
-from web.core.task_forms import Field, FieldType
-from web.core.task_forms.checks import Check
-from workflows.core.form_values import rows
+from saanphaen.web.core.inputs import Input
+from saanphaen.web.core.task_forms import Field, FieldType
+from saanphaen.web.core.task_forms.checks import Check
+from saanphaen.workflows.core.form_values import rows
 
 Value = TypeVar("Value")
 Row = TypeVar("Row", bound="FieldSet")

@@ -15,20 +15,20 @@ from typing import Any, Literal, TypeVar, Unpack, overload
 from flask_babel import gettext as _
 from typing_extensions import override
 
-from web.core.forms.confirm_questions import amount_question
-from web.core.forms.date_ranges import WIDE_DATE_LIMITS, DateRange
-from web.core.forms.page_forms import PEOPLE
-from web.core.record_forms.field_set import DisplayText, FieldOptions, FormField, Value
-from web.core.task_forms import Field, FieldType, Option
-from web.core.task_forms.date_limits import read_limits
-from web.core.task_forms.values import Wrong
-from web.core.text.formatting import long_date, short_date
-from web.core.text.value_messages import INVALID_AMOUNT, invalid_date_message
-from web.core.text.years import reader_year
-from workflows.core.money import format_baht, is_implausible
-from workflows.core.thai import tidy
-from workflows.core.typed_values.dates import read_date
-from workflows.core.typed_values.numbers import parse_baht
+from saanphaen.web.core.forms.confirm_questions import amount_question
+from saanphaen.web.core.forms.date_ranges import WIDE_DATE_LIMITS, DateRange
+from saanphaen.web.core.forms.page_forms import PEOPLE
+from saanphaen.web.core.record_forms.field_set import DisplayText, FieldOptions, FormField, Value
+from saanphaen.web.core.task_forms import Field, FieldType, Option
+from saanphaen.web.core.task_forms.date_limits import read_limits
+from saanphaen.web.core.task_forms.values import Wrong
+from saanphaen.web.core.text.formatting import long_date, short_date
+from saanphaen.web.core.text.value_messages import INVALID_AMOUNT, invalid_date_message
+from saanphaen.web.core.text.years import reader_year
+from saanphaen.workflows.core.money import format_baht, is_implausible
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.core.typed_values.dates import read_date
+from saanphaen.workflows.core.typed_values.numbers import parse_baht
 
 Code = TypeVar("Code")
 _LARGEST_INTEGER = 2**31 - 1  # of a database column

@@ -16,22 +16,22 @@ from typing import Any, ClassVar, Final, Generic, TypeVar
 from flask import render_template, request
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading, current_or_new_reading, transact
-from web.core.error_pages.field_errors import describe_form_refusal
-from web.core.forms.change_commands import submit_change
-from web.core.forms.confirm_questions import require_confirmation
-from web.core.forms.page_forms import add_control_error, page_form
-from web.core.forms.people_picker import People, Positions
-from web.core.inputs import Action, Query
-from web.core.record_forms.field_set import FieldSet, Submission
-from web.core.record_forms.parameters import Hidden
-from web.core.record_forms.uploads import FileField, Upload
-from web.core.task_forms import BoundForm, Control, Field, FieldType, FormError, TaskForm
-from web.core.task_forms.date_limits import Days
-from web.core.task_forms.schema import FormSchema
-from workflows.core.errors import DomainError
-from workflows.organization.approvals.commands import ChangeCommand
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, current_or_new_reading, transact
+from saanphaen.web.core.error_pages.field_errors import describe_form_refusal
+from saanphaen.web.core.forms.change_commands import submit_change
+from saanphaen.web.core.forms.confirm_questions import require_confirmation
+from saanphaen.web.core.forms.page_forms import add_control_error, page_form
+from saanphaen.web.core.forms.people_picker import People, Positions
+from saanphaen.web.core.inputs import Action, Query
+from saanphaen.web.core.record_forms.field_set import FieldSet, Submission
+from saanphaen.web.core.record_forms.parameters import Hidden
+from saanphaen.web.core.record_forms.uploads import FileField, Upload
+from saanphaen.web.core.task_forms import BoundForm, Control, Field, FieldType, FormError, TaskForm
+from saanphaen.web.core.task_forms.date_limits import Days
+from saanphaen.web.core.task_forms.schema import FormSchema
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.approvals.commands import ChangeCommand
 
 Result = TypeVar("Result")
 FormAction = Callable[[UnitOfWork], Result]

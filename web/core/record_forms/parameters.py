@@ -8,7 +8,7 @@ from typing import Any
 from flask import request
 from typing_extensions import override
 
-from web.core.record_forms.field_set import FieldSet, FormField, Value
+from saanphaen.web.core.record_forms.field_set import FieldSet, FormField, Value
 
 
 class Hidden(FormField[Value | None]):

@@ -12,14 +12,14 @@ from flask_login import current_user
 from itsdangerous import BadData, URLSafeSerializer
 from werkzeug.datastructures import FileStorage
 
-from web.core.composition import composition
-from web.core.http.uploads import receiving
-from web.core.record_forms.field_set import DisplayText, FormField
-from workflows.core.files.errors import FileGone
-from workflows.core.files.kinds import KIND_OF_TYPE, FileKind
-from workflows.core.files.names import clean_name
-from workflows.core.files.store import StoredFile
-from workflows.organization.approvals.commands import Attachment
+from saanphaen.web.core.composition import composition
+from saanphaen.web.core.http.uploads import receiving
+from saanphaen.web.core.record_forms.field_set import DisplayText, FormField
+from saanphaen.workflows.core.files.errors import FileGone
+from saanphaen.workflows.core.files.kinds import KIND_OF_TYPE, FileKind
+from saanphaen.workflows.core.files.names import clean_name
+from saanphaen.workflows.core.files.store import StoredFile
+from saanphaen.workflows.organization.approvals.commands import Attachment
 
 
 @dataclass(slots=True)

@@ -15,7 +15,7 @@ from dataclasses import dataclass, field
 from decimal import Decimal
 from typing import Any, Final, NamedTuple, TypeAlias
 
-from web.core.text.typed_text import clean_text
+from saanphaen.web.core.text.typed_text import clean_text
 
 VERSION_PREFIX: Final = "version:"
 _ADDED: Final = "+"  # marks a colleague's new row that the user has been told about

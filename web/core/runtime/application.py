@@ -10,11 +10,11 @@ from flask.templating import Environment
 from typing_extensions import override
 from werkzeug.middleware.proxy_fix import ProxyFix
 
-from web.core.config.settings import Settings
-from web.core.runtime.compiled_templates import CompiledTemplates
-from web.core.runtime.html_attributes import html_attributes, keypad
-from web.core.runtime.template_whitespace import TrimIndentation
-from workflows.core.numbers import without_exponent
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.runtime.compiled_templates import CompiledTemplates
+from saanphaen.web.core.runtime.html_attributes import html_attributes, keypad
+from saanphaen.web.core.runtime.template_whitespace import TrimIndentation
+from saanphaen.workflows.core.numbers import without_exponent
 
 
 class _Templates(Environment):
@@ -33,7 +33,7 @@ class Application(Flask):
 
 def configured_application(settings: Settings) -> Flask:
     """Return an application that has its configuration but no routes yet."""
-    app = Application("web")
+    app = Application("saanphaen.web")
     app.config.update(
         SECRET_KEY=settings.secret_key,
         MAX_CONTENT_LENGTH=settings.upload_limit,

@@ -12,7 +12,7 @@ from jinja2 import BytecodeCache, Environment
 from jinja2.bccache import Bucket
 from typing_extensions import override
 
-from web.core.runtime.prebuilt import PREBUILT, write_atomically
+from saanphaen.web.core.runtime.prebuilt import PREBUILT, write_atomically
 
 FOLDER: Final = PREBUILT / "templates"
 

@@ -18,12 +18,12 @@ from typing import TextIO
 import structlog
 from flask import Flask, Response, g, has_request_context, request
 
-from web.core.config.settings import Settings
+from saanphaen.web.core.config.settings import Settings
 
 _REQUEST_ID = re.compile(r"[A-Za-z0-9._-]{8,64}")
 _MAX_INSTANCES = 20
 UNLOGGED_ENDPOINTS = frozenset({"static", "health.healthz", "metrics.show"})
-log = structlog.get_logger("web")
+log = structlog.get_logger(__name__)
 
 
 def configure_logging(settings: Settings, stream: TextIO | None = None) -> None:

@@ -7,8 +7,8 @@ from typing import Final
 
 from markupsafe import Markup
 
-from web.core.help.questions import is_filler
-from workflows.core.search.terms import SearchTerms
+from saanphaen.web.core.help.questions import is_filler
+from saanphaen.workflows.core.search.terms import SearchTerms
 
 _ATTACHED: Final = "[\u0e31\u0e33-\u0e3a\u0e47-\u0e4e]"  # characters that must stay with the preceding consonant
 _TRAILING: Final = re.compile(f"{_ATTACHED}*")

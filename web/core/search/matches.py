@@ -6,8 +6,8 @@ from collections.abc import Hashable, Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any, Final, NamedTuple
 
-from web.core.search.sources import Identity, SearchRequest, SearchSource
-from workflows.core.search.terms import Rank
+from saanphaen.web.core.search.sources import Identity, SearchRequest, SearchSource
+from saanphaen.workflows.core.search.terms import Rank
 
 _BEST_MATCHES: Final = 3
 

@@ -11,13 +11,13 @@ from typing import Final
 from flask import current_app
 from flask_babel import LazyString, force_locale, gettext
 
-from web.core.help import guide
-from web.core.help.topics import find_topics, keywords
-from web.core.help.wording import Closeness, PageVocabulary
-from web.core.permissions.access_expectations import expected_routes
-from web.core.permissions.access_terms import Route
-from web.core.search.sources import LANGUAGES, SearchRequest
-from workflows.core.search.terms import Rank, SearchTerms
+from saanphaen.web.core.help import guide
+from saanphaen.web.core.help.topics import find_topics, keywords
+from saanphaen.web.core.help.wording import Closeness, PageVocabulary
+from saanphaen.web.core.permissions.access_expectations import expected_routes
+from saanphaen.web.core.permissions.access_terms import Route
+from saanphaen.web.core.search.sources import LANGUAGES, SearchRequest
+from saanphaen.workflows.core.search.terms import Rank, SearchTerms
 
 _TITLE: Final = re.compile(r"{%-? block (?:title|heading) -?%}.*?{%-? endblock", re.DOTALL)
 _SECTION: Final = re.compile(r"<h[23]\b.*?</h[23]>|ui\.(?:panel|menu_item|button)\(\s*_\(.*?\"\)", re.DOTALL)

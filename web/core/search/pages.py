@@ -9,14 +9,14 @@ from typing import Final
 from flask import url_for
 from markupsafe import Markup
 
-from web.core.help import guide
-from web.core.help.topics import searched_texts
-from web.core.navigation import NavigationPage, navigation_pages
-from web.core.permissions.route_guards import opens
-from web.core.search.page_words import SearchablePageText, matching_help, read_searchable_text
-from web.core.search.sources import Result, SearchRequest, SearchSource
-from web.core.text.template_texts import language
-from workflows.core.search.terms import Rank, normalised_name
+from saanphaen.web.core.help import guide
+from saanphaen.web.core.help.topics import searched_texts
+from saanphaen.web.core.navigation import NavigationPage, navigation_pages
+from saanphaen.web.core.permissions.route_guards import opens
+from saanphaen.web.core.search.page_words import SearchablePageText, matching_help, read_searchable_text
+from saanphaen.web.core.search.sources import Result, SearchRequest, SearchSource
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.workflows.core.search.terms import Rank, normalised_name
 
 _strip_tags: Final = lru_cache(maxsize=512)(Markup.striptags)
 

@@ -10,17 +10,17 @@ from typing import Any, Final
 
 from flask import Flask, current_app
 
-from web.core.composition import Reading
-from web.core.search.everyday_names import in_official_words
-from web.core.search.matches import Match, SearchResultGroup, merge_copies
-from web.core.search.rewriting import alternatives, basic_terms, significant_terms
-from web.core.search.shortening import shortened_terms
-from web.core.search.sources import GROUPS, Result, SearchRequest, SearchSource
-from web.core.search.spelling import Speller
-from web.core.text.template_texts import language
-from web.core.text.translated_names import SAMPLE_TRANSLATION
-from workflows.core.search.queries import SearchHit, load_entries
-from workflows.core.search.terms import MAX_LENGTH, Rank, Translate
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.search.everyday_names import in_official_words
+from saanphaen.web.core.search.matches import Match, SearchResultGroup, merge_copies
+from saanphaen.web.core.search.rewriting import alternatives, basic_terms, significant_terms
+from saanphaen.web.core.search.shortening import shortened_terms
+from saanphaen.web.core.search.sources import GROUPS, Result, SearchRequest, SearchSource
+from saanphaen.web.core.search.spelling import Speller
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.core.text.translated_names import SAMPLE_TRANSLATION
+from saanphaen.workflows.core.search.queries import SearchHit, load_entries
+from saanphaen.workflows.core.search.terms import MAX_LENGTH, Rank, Translate
 
 _SOURCES: Final = "saanphaen.search"
 _GUIDANCE: Final = ("pages", "help")

@@ -8,11 +8,11 @@ from dataclasses import replace
 from itertools import groupby
 from typing import Final
 
-from web.core.help.questions import is_filler, is_question, question_subject
-from web.core.search.spelling import Speller
-from workflows.core.search.terms import MAX_LENGTH, SearchTerms, in_other_layout
-from workflows.organization.structure.abbreviations import expand_abbreviations
-from workflows.plans.content.diff.word_diff import split_into_tokens
+from saanphaen.web.core.help.questions import is_filler, is_question, question_subject
+from saanphaen.web.core.search.spelling import Speller
+from saanphaen.workflows.core.search.terms import MAX_LENGTH, SearchTerms, in_other_layout
+from saanphaen.workflows.organization.structure.abbreviations import expand_abbreviations
+from saanphaen.workflows.plans.content.diff.word_diff import split_into_tokens
 
 _LONG_WORD: Final = 5
 _THAI_PHRASE: Final = re.compile("[ก-๎]{10,}")

@@ -8,10 +8,10 @@ from typing import Any, Final, Generic, NamedTuple, TypeVar
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import Reading
-from workflows.core.search.queries import ReadableEntries, SearchHit, find_readable
-from workflows.core.search.terms import Rank, SearchTerms, Translate
-from workflows.core.search.typing_errors import TypedWord
+from saanphaen.web.core.composition import Reading
+from saanphaen.workflows.core.search.queries import ReadableEntries, SearchHit, find_readable
+from saanphaen.workflows.core.search.terms import Rank, SearchTerms, Translate
+from saanphaen.workflows.core.search.typing_errors import TypedWord
 
 T = TypeVar("T")
 

@@ -14,16 +14,16 @@ from typing import Any, Final, NamedTuple
 from flask import url_for
 from flask_babel import LazyString
 
-from web.core.composition import present_user
-from web.core.permissions.access_terms import NO_POSITION, ExpectedResponse
-from web.core.permissions.route_guards import opens
-from web.core.search.page_words import SearchablePageText, page_routes, read_searchable_text, read_view_text
-from web.core.search.pages import is_navigation_match
-from web.core.search.sources import Result, SearchRequest, SearchSource
-from web.core.text.areas import area_name, find_area
-from workflows.core.search.terms import Rank, normalised_name
-from workflows.organization.geography import NATION, clusters, provinces
-from workflows.organization.roles import split_group
+from saanphaen.web.core.composition import present_user
+from saanphaen.web.core.permissions.access_terms import NO_POSITION, ExpectedResponse
+from saanphaen.web.core.permissions.route_guards import opens
+from saanphaen.web.core.search.page_words import SearchablePageText, page_routes, read_searchable_text, read_view_text
+from saanphaen.web.core.search.pages import is_navigation_match
+from saanphaen.web.core.search.sources import Result, SearchRequest, SearchSource
+from saanphaen.web.core.text.areas import area_name, find_area
+from saanphaen.workflows.core.search.terms import Rank, normalised_name
+from saanphaen.workflows.organization.geography import NATION, clusters, provinces
+from saanphaen.workflows.organization.roles import split_group
 
 # The access table describes a province's records. These roles do the same work in a cluster.
 _PROVINCIAL_ROLES: Final = {

@@ -9,19 +9,19 @@ from typing import Final, NamedTuple
 from flask import Blueprint, render_template
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import reading
-from web.core.inputs import Code, OneOf, Query
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.search.excerpts import Highlighter
-from web.core.search.matches import Match, SearchResultGroup, best_matches
-from web.core.search.results import describe_matches, find_groups
-from web.core.search.rewriting import significant_terms
-from web.core.search.sources import GROUPS
-from workflows.core.search.queries import MAX_RESULTS, has_backlog
-from workflows.core.search.terms import MAX_LENGTH, correct_typing
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.inputs import Code, OneOf, Query
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.search.excerpts import Highlighter
+from saanphaen.web.core.search.matches import Match, SearchResultGroup, best_matches
+from saanphaen.web.core.search.results import describe_matches, find_groups
+from saanphaen.web.core.search.rewriting import significant_terms
+from saanphaen.web.core.search.sources import GROUPS
+from saanphaen.workflows.core.search.queries import MAX_RESULTS, has_backlog
+from saanphaen.workflows.core.search.terms import MAX_LENGTH, correct_typing
 
 blueprint = Blueprint("search", __name__)
 set_access_heading(blueprint, "account")

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from web.core.task_forms.binding import TaskForm
-from web.core.task_forms.bound_form import BoundForm, Control, FormError
-from web.core.task_forms.descriptions import DifferentLine, differing, told
-from web.core.task_forms.record_search import Hits, Records
-from web.core.task_forms.schema import Field, FieldType, FormSchemaError, Option
-from web.core.task_forms.schema_reader import parse_form
+from saanphaen.web.core.task_forms.binding import TaskForm
+from saanphaen.web.core.task_forms.bound_form import BoundForm, Control, FormError
+from saanphaen.web.core.task_forms.descriptions import DifferentLine, differing, told
+from saanphaen.web.core.task_forms.record_search import Hits, Records
+from saanphaen.web.core.task_forms.schema import Field, FieldType, FormSchemaError, Option
+from saanphaen.web.core.task_forms.schema_reader import parse_form
 
 __all__ = [
     "BoundForm",

@@ -11,11 +11,18 @@ from dataclasses import dataclass, replace
 
 from flask_babel import gettext as _
 
-from web.core.task_forms.checks import AnswerIssue, Evaluate, RenderText, find_first_issue, warnings_for_field
-from web.core.task_forms.date_limits import TODAY, Days, KnownDay, as_local_date, holiday_warning, limit_violations
-from web.core.task_forms.field_tree import FieldNode
-from web.core.task_forms.schema import FormSchema
-from web.core.text.formatting import long_date
+from saanphaen.web.core.task_forms.checks import AnswerIssue, Evaluate, RenderText, find_first_issue, warnings_for_field
+from saanphaen.web.core.task_forms.date_limits import (
+    TODAY,
+    Days,
+    KnownDay,
+    as_local_date,
+    holiday_warning,
+    limit_violations,
+)
+from saanphaen.web.core.task_forms.field_tree import FieldNode
+from saanphaen.web.core.task_forms.schema import FormSchema
+from saanphaen.web.core.text.formatting import long_date
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,24 +10,24 @@ import datetime as dt
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial
 
-from web.core.task_forms.answer_checks import AnswerChecker
-from web.core.task_forms.bound_form import BoundForm
-from web.core.task_forms.bulk_entry.fill_rows import apply_common_answers
-from web.core.task_forms.bulk_entry.mark_all import mark_all
-from web.core.task_forms.bulk_entry.outcome_for_all import apply_outcome_to_all
-from web.core.task_forms.bulk_entry.pasting import apply_pastes
-from web.core.task_forms.checks import AnswerIssue, marks_to_confirm, read_confirmed_marks
-from web.core.task_forms.controls import Feedback, bind_for_display, bind_submission
-from web.core.task_forms.date_limits import Days
-from web.core.task_forms.duplicate_rows import find_duplicate_texts
-from web.core.task_forms.field_tree import Evaluate
-from web.core.task_forms.filled_texts import render_form_text
-from web.core.task_forms.parsed_form import FormSources, ParsedForm, References
-from web.core.task_forms.personal_data_check import find_personal_data
-from web.core.task_forms.record_search import Records
-from web.core.task_forms.schema import FieldType, FormSchema
-from web.core.task_forms.values import RawInputs
-from web.core.task_forms.widgets import WidgetFinder, Widgets
+from saanphaen.web.core.task_forms.answer_checks import AnswerChecker
+from saanphaen.web.core.task_forms.bound_form import BoundForm
+from saanphaen.web.core.task_forms.bulk_entry.fill_rows import apply_common_answers
+from saanphaen.web.core.task_forms.bulk_entry.mark_all import mark_all
+from saanphaen.web.core.task_forms.bulk_entry.outcome_for_all import apply_outcome_to_all
+from saanphaen.web.core.task_forms.bulk_entry.pasting import apply_pastes
+from saanphaen.web.core.task_forms.checks import AnswerIssue, marks_to_confirm, read_confirmed_marks
+from saanphaen.web.core.task_forms.controls import Feedback, bind_for_display, bind_submission
+from saanphaen.web.core.task_forms.date_limits import Days
+from saanphaen.web.core.task_forms.duplicate_rows import find_duplicate_texts
+from saanphaen.web.core.task_forms.field_tree import Evaluate
+from saanphaen.web.core.task_forms.filled_texts import render_form_text
+from saanphaen.web.core.task_forms.parsed_form import FormSources, ParsedForm, References
+from saanphaen.web.core.task_forms.personal_data_check import find_personal_data
+from saanphaen.web.core.task_forms.record_search import Records
+from saanphaen.web.core.task_forms.schema import FieldType, FormSchema
+from saanphaen.web.core.task_forms.values import RawInputs
+from saanphaen.web.core.task_forms.widgets import WidgetFinder, Widgets
 
 
 class TaskForm:

@@ -13,16 +13,16 @@ from dataclasses import dataclass
 
 from flask_babel import gettext as _
 
-from web.core.task_forms.bulk_entry.fill_rows import TICKED, common_fields
-from web.core.task_forms.bulk_entry.paste_report import Remark, parse_remarks
-from web.core.task_forms.bulk_entry.pasting import Filled
-from web.core.task_forms.decisions import DECISION, OBSERVATIONS, OUTCOMES_LIST, is_decision, is_outcomes_list
-from web.core.task_forms.filled_texts import format_for_display
-from web.core.task_forms.record_search import Lookup
-from web.core.task_forms.schema import CHOSEN, Field, FieldType, FormSchema, Option
-from web.core.task_forms.widgets import WidgetState
-from web.core.text.translated_names import translated
-from workflows.plans.states import REQUIRED_FIELD_BY_OUTCOME
+from saanphaen.web.core.task_forms.bulk_entry.fill_rows import TICKED, common_fields
+from saanphaen.web.core.task_forms.bulk_entry.paste_report import Remark, parse_remarks
+from saanphaen.web.core.task_forms.bulk_entry.pasting import Filled
+from saanphaen.web.core.task_forms.decisions import DECISION, OBSERVATIONS, OUTCOMES_LIST, is_decision, is_outcomes_list
+from saanphaen.web.core.task_forms.filled_texts import format_for_display
+from saanphaen.web.core.task_forms.record_search import Lookup
+from saanphaen.web.core.task_forms.schema import CHOSEN, Field, FieldType, FormSchema, Option
+from saanphaen.web.core.task_forms.widgets import WidgetState
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.plans.states import REQUIRED_FIELD_BY_OUTCOME
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,8 +8,8 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.core.form_values import mapping, rows, text
-from workflows.plans.rules.meeting_numbers import meeting_number
+from saanphaen.workflows.core.form_values import mapping, rows, text
+from saanphaen.workflows.plans.rules.meeting_numbers import meeting_number
 
 SURE: Final = "sure"
 """The name of the input with which the user confirms the questioned answers."""

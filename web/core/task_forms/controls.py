@@ -6,16 +6,16 @@ import dataclasses
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from web.core.task_forms.bound_form import BoundForm, Control, FormError
-from web.core.task_forms.bulk_entry.pasting import Filled
-from web.core.task_forms.checks import AnswerIssue
-from web.core.task_forms.decisions import needed_for
-from web.core.task_forms.field_tree import FieldNode
-from web.core.task_forms.filled_texts import render_form_text
-from web.core.task_forms.parsed_form import ParsedForm
-from web.core.task_forms.record_search import Lookup
-from web.core.task_forms.schema import Field, FieldType
-from web.core.task_forms.values import RawInputs
+from saanphaen.web.core.task_forms.bound_form import BoundForm, Control, FormError
+from saanphaen.web.core.task_forms.bulk_entry.pasting import Filled
+from saanphaen.web.core.task_forms.checks import AnswerIssue
+from saanphaen.web.core.task_forms.decisions import needed_for
+from saanphaen.web.core.task_forms.field_tree import FieldNode
+from saanphaen.web.core.task_forms.filled_texts import render_form_text
+from saanphaen.web.core.task_forms.parsed_form import ParsedForm
+from saanphaen.web.core.task_forms.record_search import Lookup
+from saanphaen.web.core.task_forms.schema import Field, FieldType
+from saanphaen.web.core.task_forms.values import RawInputs
 
 TEMPLATE_ROW_ID = "__row__"  # Placeholder for the row ID in the template row that the browser copies.
 

@@ -10,8 +10,8 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from web.core.task_forms.checks import AnswerIssue, create_issue
-from web.core.text.formatting import bangkok_date, long_date, weekday_date
+from saanphaen.web.core.task_forms.checks import AnswerIssue, create_issue
+from saanphaen.web.core.text.formatting import bangkok_date, long_date, weekday_date
 
 EARLIEST: Final = "earliest"
 LATEST: Final = "latest"

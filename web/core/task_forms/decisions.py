@@ -11,8 +11,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from typing import Final
 
-from web.core.task_forms.schema import Field, FieldType, Option
-from workflows.plans.states import REQUIRED_FIELD_BY_OUTCOME
+from saanphaen.web.core.task_forms.schema import Field, FieldType, Option
+from saanphaen.workflows.plans.states import REQUIRED_FIELD_BY_OUTCOME
 
 OUTCOMES_LIST: Final = "outcomes"
 DECISION: Final = "decision"

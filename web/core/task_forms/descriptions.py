@@ -8,12 +8,12 @@ from dataclasses import dataclass
 
 from flask_babel import gettext as _
 
-from web.core.task_forms.bound_form import BoundForm, Control
-from web.core.task_forms.bulk_entry.paste_report import shorten_quote
-from web.core.task_forms.numbers import with_commas
-from web.core.task_forms.schema import FieldType
-from web.core.text.formatting import long_date
-from workflows.core.fiscal_years import from_either_era, to_common_year
+from saanphaen.web.core.task_forms.bound_form import BoundForm, Control
+from saanphaen.web.core.task_forms.bulk_entry.paste_report import shorten_quote
+from saanphaen.web.core.task_forms.numbers import with_commas
+from saanphaen.web.core.task_forms.schema import FieldType
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.workflows.core.fiscal_years import from_either_era, to_common_year
 
 _MIN_TWO_DIGIT_YEAR = 10
 _TYPES_WITHOUT_ANSWER = frozenset({FieldType.GROUP, FieldType.TEXT, FieldType.LIST})

@@ -7,10 +7,10 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.task_forms.checks import AnswerIssue, create_issue
-from web.core.task_forms.field_tree import Tree
-from workflows.core.form_values import rows, text
-from workflows.core.thai import comparison_key
+from saanphaen.web.core.task_forms.checks import AnswerIssue, create_issue
+from saanphaen.web.core.task_forms.field_tree import Tree
+from saanphaen.workflows.core.form_values import rows, text
+from saanphaen.workflows.core.thai import comparison_key
 
 ON_RECORD: Final = "texts_on_record"
 """The variable through which a package enables duplicate warnings in any version of a form.

@@ -10,9 +10,9 @@ import re
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 
-from web.core.task_forms.decisions import is_decision
-from web.core.task_forms.schema import WITHOUT_VALUE, Field, FieldType, FormSchema
-from web.core.task_forms.values import RawInputs, value_to_inputs
+from saanphaen.web.core.task_forms.decisions import is_decision
+from saanphaen.web.core.task_forms.schema import WITHOUT_VALUE, Field, FieldType, FormSchema
+from saanphaen.web.core.task_forms.values import RawInputs, value_to_inputs
 
 MAX_ROWS = 5_000
 """The row limit of an extensible list. A form with more rows is shown again instead of being accepted."""

@@ -6,10 +6,10 @@ import datetime as dt
 import re
 from collections.abc import Mapping
 
-from web.core.task_forms.checks import Evaluate
-from web.core.text.formatting import date_time, long_date
-from web.core.text.typed_text import clean_text
-from workflows.core.numbers import without_exponent
+from saanphaen.web.core.task_forms.checks import Evaluate
+from saanphaen.web.core.text.formatting import date_time, long_date
+from saanphaen.web.core.text.typed_text import clean_text
+from saanphaen.workflows.core.numbers import without_exponent
 
 _PLACEHOLDER = re.compile(r"\{\{(.+?)\}\}")
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from flask_babel import gettext as _
 
-from web.core.task_forms.field_tree import MAX_ROWS
-from web.core.task_forms.schema import Field, FieldType
+from saanphaen.web.core.task_forms.field_tree import MAX_ROWS
+from saanphaen.web.core.task_forms.schema import Field, FieldType
 
 
 def too_many_rows(form_field: Field, count: int) -> str:

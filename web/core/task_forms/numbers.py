@@ -10,9 +10,9 @@ import re
 from decimal import Decimal
 from typing import Final
 
-from workflows.core.calendar.durations import CALENDAR, UNITS, Duration, read_duration
-from workflows.core.numbers import format_trimmed
-from workflows.core.typed_values.numbers import BAHT, MULTIPLIER_WORD, multiplier_of, parse_number
+from saanphaen.workflows.core.calendar.durations import CALENDAR, UNITS, Duration, read_duration
+from saanphaen.workflows.core.numbers import format_trimmed
+from saanphaen.workflows.core.typed_values.numbers import BAHT, MULTIPLIER_WORD, multiplier_of, parse_number
 
 _CHARACTER_MAP: Final = str.maketrans("๐๑๒๓๔๕๖๗๘๙−", "0123456789-", "\u200b\u200c\u200d\ufeff")
 _GROUPED: Final = re.compile(r"(?<![\d.,])\d{1,3}(?:[, ]\d{3})+(?![\d,])")

@@ -9,16 +9,16 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from web.core.task_forms.decisions import has_pinned_remarks, is_required_by_decision, needs_reason
-from web.core.task_forms.field_tree import MAX_ROWS, Evaluate, FieldNode, Tree
-from web.core.task_forms.messages import missing_message, too_many_rows
-from web.core.task_forms.record_search import Lookup, Records, look_up
-from web.core.task_forms.schema import Field, FieldType, FormSchema, Option
-from web.core.task_forms.schema_reader import read_option
-from web.core.task_forms.translation import translated_option
-from web.core.task_forms.values import RawInputs, Wrong, read_value
-from web.core.task_forms.widgets import Widgets
-from workflows.organization.translations.sources import option_texts
+from saanphaen.web.core.task_forms.decisions import has_pinned_remarks, is_required_by_decision, needs_reason
+from saanphaen.web.core.task_forms.field_tree import MAX_ROWS, Evaluate, FieldNode, Tree
+from saanphaen.web.core.task_forms.messages import missing_message, too_many_rows
+from saanphaen.web.core.task_forms.record_search import Lookup, Records, look_up
+from saanphaen.web.core.task_forms.schema import Field, FieldType, FormSchema, Option
+from saanphaen.web.core.task_forms.schema_reader import read_option
+from saanphaen.web.core.task_forms.translation import translated_option
+from saanphaen.web.core.task_forms.values import RawInputs, Wrong, read_value
+from saanphaen.web.core.task_forms.widgets import Widgets
+from saanphaen.workflows.organization.translations.sources import option_texts
 
 References = Callable[[str], Sequence[Option]]
 """Returns the options for a kind of record, such as the editions of the task's plan."""

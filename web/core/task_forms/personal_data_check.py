@@ -10,9 +10,9 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.task_forms.checks import AnswerIssue, create_issue
-from web.core.task_forms.field_tree import Tree
-from workflows.plans.access.partner_masking import PartnerMask
+from saanphaen.web.core.task_forms.checks import AnswerIssue, create_issue
+from saanphaen.web.core.task_forms.field_tree import Tree
+from saanphaen.workflows.plans.access.partner_masking import PartnerMask
 
 FOR_PARTNERS: Final = "texts_for_partners"
 """The variable through which a package enables this check in any version of a form.

@@ -20,13 +20,13 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.task_forms.values import MAX_BUDDHIST_YEAR, MIN_BUDDHIST_YEAR
-from web.core.text.formatting import date_time, long_date
-from web.core.text.years import reader_year
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.numbers import format_plain, format_trimmed
-from workflows.core.typed_values.dates import read_date
-from workflows.core.typed_values.numbers import parse_number
+from saanphaen.web.core.task_forms.values import MAX_BUDDHIST_YEAR, MIN_BUDDHIST_YEAR
+from saanphaen.web.core.text.formatting import date_time, long_date
+from saanphaen.web.core.text.years import reader_year
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.numbers import format_plain, format_trimmed
+from saanphaen.workflows.core.typed_values.dates import read_date
+from saanphaen.workflows.core.typed_values.numbers import parse_number
 
 _SHORT_YEAR_FIRST: Final = re.compile(r"^(?=[4-9]\d-\d\d-\d\d$)")  # 40 to 99 cannot be a day of the month.
 _NUMBER_LITERAL: Final = re.compile(r"[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][-+]?\d{1,4})?")

@@ -8,9 +8,9 @@ from typing import Protocol
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from web.core.task_forms.schema import Option
-from web.core.task_forms.values import RawInputs, Wrong
-from web.core.text.typed_text import clean_text
+from saanphaen.web.core.task_forms.schema import Option
+from saanphaen.web.core.task_forms.values import RawInputs, Wrong
+from saanphaen.web.core.text.typed_text import clean_text
 
 LONGEST = 100
 

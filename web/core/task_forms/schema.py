@@ -10,9 +10,9 @@ from enum import StrEnum
 from functools import cached_property, lru_cache
 from urllib.parse import quote
 
-from web.core.task_forms.checks import Check
-from web.core.task_forms.date_limits import Limit
-from workflows.processes.deploy_rules.form_patterns import SafePattern
+from saanphaen.web.core.task_forms.checks import Check
+from saanphaen.web.core.task_forms.date_limits import Limit
+from saanphaen.workflows.processes.deploy_rules.form_patterns import SafePattern
 
 CHOSEN = "chosen"  # The input name suffix that remembers which outcome button was pressed last.
 UPLOAD = "upload"  # The kind of record to which an upload field refers.

@@ -11,13 +11,13 @@ from collections.abc import Mapping, Sequence
 from decimal import Decimal
 from functools import lru_cache
 
-from web.core.task_forms.checks import read_checks
-from web.core.task_forms.date_limits import NOT_PAST, read_limits
-from web.core.task_forms.schema import UPLOAD, Field, FieldType, FormSchema, FormSchemaError, Option
-from workflows.core.form_values import rows
-from workflows.core.numbers import without_exponent
-from workflows.processes.deploy_rules.form_patterns import SafePattern
-from workflows.processes.deploy_rules.form_rules import (
+from saanphaen.web.core.task_forms.checks import read_checks
+from saanphaen.web.core.task_forms.date_limits import NOT_PAST, read_limits
+from saanphaen.web.core.task_forms.schema import UPLOAD, Field, FieldType, FormSchema, FormSchemaError, Option
+from saanphaen.workflows.core.form_values import rows
+from saanphaen.workflows.core.numbers import without_exponent
+from saanphaen.workflows.processes.deploy_rules.form_patterns import SafePattern
+from saanphaen.workflows.processes.deploy_rules.form_rules import (
     FILE_PICKER,
     FORM_FIELD_TYPE,
     IGNORED_TYPES,

@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Final
 
-from web.core.task_forms.schema import Field, FormSchema, Option
-from web.core.text.template_texts import language
-from web.core.text.translated_names import translated
+from saanphaen.web.core.task_forms.schema import Field, FormSchema, Option
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.core.text.translated_names import translated
 
 _NAME_COLUMNS: Final = frozenset(
     {

@@ -11,17 +11,29 @@ from zoneinfo import ZoneInfo
 
 from flask_babel import gettext as _
 
-from web.core.task_forms.numbers import mismatched_unit, normalize_numbers, unit_from_label
-from web.core.task_forms.schema import Field, FieldType, Option
-from web.core.text.typed_text import clean_text
-from web.core.text.value_messages import INVALID_AMOUNT, INVALID_YEAR, invalid_date_message, invalid_number_message
-from web.core.text.years import format_year, reader_year
-from workflows.core.calendar import BANGKOK
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.numbers import format_number, format_plain, format_trimmed
-from workflows.core.typed_values.email_addresses import is_email_address
-from workflows.core.typed_values.numbers import BAHT, PERCENT, PERCENT_WORD, is_money_unit, parse_baht, parse_number
-from workflows.core.typed_values.years import parse_year
+from saanphaen.web.core.task_forms.numbers import mismatched_unit, normalize_numbers, unit_from_label
+from saanphaen.web.core.task_forms.schema import Field, FieldType, Option
+from saanphaen.web.core.text.typed_text import clean_text
+from saanphaen.web.core.text.value_messages import (
+    INVALID_AMOUNT,
+    INVALID_YEAR,
+    invalid_date_message,
+    invalid_number_message,
+)
+from saanphaen.web.core.text.years import format_year, reader_year
+from saanphaen.workflows.core.calendar import BANGKOK
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.numbers import format_number, format_plain, format_trimmed
+from saanphaen.workflows.core.typed_values.email_addresses import is_email_address
+from saanphaen.workflows.core.typed_values.numbers import (
+    BAHT,
+    PERCENT,
+    PERCENT_WORD,
+    is_money_unit,
+    parse_baht,
+    parse_number,
+)
+from saanphaen.workflows.core.typed_values.years import parse_year
 
 # The submitted texts by HTML input name.
 RawInputs = Mapping[str, Sequence[str]]

@@ -10,9 +10,9 @@ from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Protocol
 
-from web.core.task_forms.checks import AnswerIssue, create_issue
-from web.core.task_forms.schema import FormSchema
-from web.core.task_forms.values import RawInputs
+from saanphaen.web.core.task_forms.checks import AnswerIssue, create_issue
+from saanphaen.web.core.task_forms.schema import FormSchema
+from saanphaen.web.core.task_forms.values import RawInputs
 
 
 @dataclass(slots=True)

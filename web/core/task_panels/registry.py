@@ -11,12 +11,12 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple, Protocol
 
-from engine import Task, TaskState
-from web.core.task_forms import Option
-from web.core.task_forms.checks import QUESTIONS
-from web.core.task_forms.widgets import Widget
-from web.core.task_panels.slots import DETAILS, Contribution
-from workflows.core.form_values import rows
+from saanphaen.engine import Task, TaskState
+from saanphaen.web.core.task_forms import Option
+from saanphaen.web.core.task_forms.checks import QUESTIONS
+from saanphaen.web.core.task_forms.widgets import Widget
+from saanphaen.web.core.task_panels.slots import DETAILS, Contribution
+from saanphaen.workflows.core.form_values import rows
 
 
 @dataclass(frozen=True, slots=True)

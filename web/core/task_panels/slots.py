@@ -17,9 +17,9 @@ from flask import current_app
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from engine import Task
-from web.core.runtime.dispatch import template_variables
-from web.core.task_panels.briefing import MAX_FACTS, Concern, Fact, Severity
+from saanphaen.engine import Task
+from saanphaen.web.core.runtime.dispatch import template_variables
+from saanphaen.web.core.task_panels.briefing import MAX_FACTS, Concern, Fact, Severity
 
 DETAILS: Final = {
     "documents": _l("Documents"),

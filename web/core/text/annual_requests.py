@@ -6,10 +6,10 @@ from collections.abc import Iterator
 
 from flask_babel import gettext as _
 
-from web.core.text.translated_names import translated
-from workflows.plans.content.objects.annual_values import Request
-from workflows.plans.content.objects.rule_facts import FLAGS
-from workflows.processes.decision_tables.contracts import PROJECT_INPUTS
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.plans.content.objects.annual_values import Request
+from saanphaen.workflows.plans.content.objects.rule_facts import FLAGS
+from saanphaen.workflows.processes.decision_tables.contracts import PROJECT_INPUTS
 
 
 def request_type(request: Request) -> str:

@@ -6,9 +6,9 @@ from functools import cache
 
 from flask_babel import gettext as _
 
-from web.core.text.template_texts import language
-from workflows.organization.geography import NATION, GeographicArea, clusters, province_of, provinces, regions
-from workflows.organization.name_order import name_order
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.workflows.organization.geography import NATION, GeographicArea, clusters, province_of, provinces, regions
+from saanphaen.workflows.organization.name_order import name_order
 
 
 def region_name(code: str) -> str:

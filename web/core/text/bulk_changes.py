@@ -8,7 +8,7 @@ from typing import Any, Final
 from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 
-from web.core.text.years import year_label
+from saanphaen.web.core.text.years import year_label
 
 CHANGES: Final = {
     "cut": _l("Cut the budget"),

@@ -6,7 +6,7 @@ import datetime as dt
 
 from flask_babel import gettext as _
 
-from web.core.text.formatting import long_date
+from saanphaen.web.core.text.formatting import long_date
 
 
 def dispatch_instruction(deadline: dt.datetime | None) -> str:

@@ -16,9 +16,9 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 
-from web.core.text.template_texts import language
-from web.core.text.translated_names import translated
-from workflows.deadlines.due_dates.escalation_policy import (
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import (
     POSITION,
     ROLE,
     EscalationAction,
@@ -26,10 +26,10 @@ from workflows.deadlines.due_dates.escalation_policy import (
     EscalationLevel,
     Until,
 )
-from workflows.notifications.kinds import Audience
-from workflows.organization.positions.lane_roles import current_lane_name, with_current_lane_names
-from workflows.organization.positions.role_names import SHIPPED_ROLE_NAMES, RoleNames, role_names
-from workflows.organization.translations.sources import translate_diagram
+from saanphaen.workflows.notifications.kinds import Audience
+from saanphaen.workflows.organization.positions.lane_roles import current_lane_name, with_current_lane_names
+from saanphaen.workflows.organization.positions.role_names import SHIPPED_ROLE_NAMES, RoleNames, role_names
+from saanphaen.workflows.organization.translations.sources import translate_diagram
 
 AUDIENCES: Final[dict[str, LazyString]] = {
     Audience.OWNER: _l("the assignee (all candidates if unclaimed)"),

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from flask_babel import gettext as _
 
-from web.core.text.areas import area_name
-from workflows.organization.geography import NATION
-from workflows.plans.models import PackageKind
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.plans.models import PackageKind
 
 
 def contents_label(kind: str, edition: int) -> str:

@@ -12,9 +12,9 @@ from typing import Final, Generic, TypeVar
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.plan_content import COUNTED_GAPS
-from workflows.plans.content.checks.finding_types import CITATION_GAPS, NO_YEARS
-from workflows.plans.content.checks.findings import ContentFinding, Gap
+from saanphaen.web.core.text.plan_content import COUNTED_GAPS
+from saanphaen.workflows.plans.content.checks.finding_types import CITATION_GAPS, NO_YEARS
+from saanphaen.workflows.plans.content.checks.findings import ContentFinding, Gap
 
 T = TypeVar("T")
 

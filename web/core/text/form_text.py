@@ -11,7 +11,7 @@ from typing import Final
 
 from markupsafe import Markup
 
-from web.core.text.typed_text import as_typed
+from saanphaen.web.core.text.typed_text import as_typed
 
 _HEADING: Final = re.compile(r" *#{1,6} +")
 _BULLET: Final = re.compile(r" *[-*] +")

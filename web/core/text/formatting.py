@@ -16,19 +16,19 @@ from flask import Flask
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from web.core.text import labels
-from web.core.text.form_text import form_text
-from web.core.text.history_folding import repeats
-from web.core.text.template_texts import install_texts, language
-from web.core.text.translated_names import translated
-from web.core.text.typed_text import as_typed, too_long_message, with_whole_places
-from web.core.text.years import install_years, uses_common_era
-from workflows.core import calendar, fiscal_years
-from workflows.core.calendar import BANGKOK, end_of, was_overdue_on_arrival
-from workflows.core.fiscal_years import buddhist_year
-from workflows.core.form_values import MAX_REASON_LENGTH, has_marker
-from workflows.core.money import format_baht
-from workflows.core.numbers import format_number, without_exponent
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.form_text import form_text
+from saanphaen.web.core.text.history_folding import repeats
+from saanphaen.web.core.text.template_texts import install_texts, language
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.text.typed_text import as_typed, too_long_message, with_whole_places
+from saanphaen.web.core.text.years import install_years, uses_common_era
+from saanphaen.workflows.core import calendar, fiscal_years
+from saanphaen.workflows.core.calendar import BANGKOK, end_of, was_overdue_on_arrival
+from saanphaen.workflows.core.fiscal_years import buddhist_year
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH, has_marker
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.core.numbers import format_number, without_exponent
 
 _ONE_WORD = re.compile(r"[^\s\x00-\x1f\x7f\\]+")
 _BARE_HOST = re.compile(r"[\w-]+(?:\.[\w-]+)+(?:/[^\s\\]*)?")

@@ -15,18 +15,18 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import SYSTEM
-from web.core.text.template_texts import language
-from web.core.text.translated_names import translated
-from workflows.core.calendar import Unit
-from workflows.organization.translations.catalogue import has_thai
-from workflows.plans.states import UPLOADED_FILE_ROLES, PlanLevel
-from workflows.processes.calendar_steps import CALENDAR_NAMES
+from saanphaen.engine import SYSTEM
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.core.calendar import Unit
+from saanphaen.workflows.organization.translations.catalogue import has_thai
+from saanphaen.workflows.plans.states import UPLOADED_FILE_ROLES, PlanLevel
+from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES
 
 if TYPE_CHECKING:
-    from workflows.plans.queries.registers import DecisionView
-    from workflows.plans.tracking.plan_status import Pending
-    from workflows.processes.cycle_dates import CycleDate
+    from saanphaen.workflows.plans.queries.registers import DecisionView
+    from saanphaen.workflows.plans.tracking.plan_status import Pending
+    from saanphaen.workflows.processes.cycle_dates import CycleDate
 
 TASK_STATES: dict[str, LazyString] = {
     "created": _l("unclaimed"),
@@ -376,7 +376,7 @@ def history_entry_label(
     The system repairs an instance only when a body withdraws a decision or agendas are merged, so those repairs get
     their own labels.
     """
-    from workflows.plans.review.agendas import AGENDAS_MERGED_AUDIT_KIND, MERGE_REASON
+    from saanphaen.workflows.plans.review.agendas import AGENDAS_MERGED_AUDIT_KIND, MERGE_REASON
 
     if kind == "instance_repaired" and actor == SYSTEM.id:
         return (
@@ -389,7 +389,7 @@ def history_entry_label(
 
 def shown_reason(reason: object) -> str:
     """Return a typed reason unchanged, and the automatic reason for giving work back in the reader's language."""
-    from workflows.deadlines.conversation.return_requests import GIVEN_BACK_REASON
+    from saanphaen.workflows.deadlines.conversation.return_requests import GIVEN_BACK_REASON
 
     return str(_("The recipient gave the work back on request") if reason == GIVEN_BACK_REASON else reason or "")
 

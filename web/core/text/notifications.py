@@ -8,11 +8,11 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.outbound.certificates import CERTIFICATE_REJECTED
-from web.core.text.certificates import describe_certificate_problem
-from web.core.text.formatting import long_date
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.states import DeliveryState
+from saanphaen.web.core.outbound.certificates import CERTIFICATE_REJECTED
+from saanphaen.web.core.text.certificates import describe_certificate_problem
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.states import DeliveryState
 
 MESSAGE_KINDS: dict[MessageKind, LazyString] = {
     MessageKind.NEW_TASK: _l("A new task, or one that comes to you from others"),

@@ -8,9 +8,9 @@ from functools import lru_cache
 from babel.dates import format_date
 from flask_babel import gettext as _
 
-from web.core.text.formatting import display_year
-from web.core.text.template_texts import language
-from workflows.data.periods import is_fiscal
+from saanphaen.web.core.text.formatting import display_year
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.workflows.data.periods import is_fiscal
 
 
 def period_label(period: str | None, kind: str = "", *, short: bool = False) -> str:

@@ -14,18 +14,26 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.formatting import join_with_and, number
-from web.core.text.imports.spreadsheets import import_field_label
-from web.core.text.years import uses_common_era
-from workflows.core.money import format_baht
-from workflows.core.numbers import format_trimmed
-from workflows.imports.readers.findings import Code
-from workflows.imports.readers.values.areas import thai_area_name
-from workflows.plans.content.checks.finding_types import CITATION_GAPS
-from workflows.plans.content.checks.findings import ContentFinding, Gap
-from workflows.plans.content.imports.lines import REMOVE, TARGETS, Doubt, Guess, ImportOutcomeState, ListKind, Value
-from workflows.plans.content.imports.preview import ProposedCell
-from workflows.plans.content.objects.values import Kind, Likeness
+from saanphaen.web.core.text.formatting import join_with_and, number
+from saanphaen.web.core.text.imports.spreadsheets import import_field_label
+from saanphaen.web.core.text.years import uses_common_era
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.core.numbers import format_trimmed
+from saanphaen.workflows.imports.readers.findings import Code
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.plans.content.checks.finding_types import CITATION_GAPS
+from saanphaen.workflows.plans.content.checks.findings import ContentFinding, Gap
+from saanphaen.workflows.plans.content.imports.lines import (
+    REMOVE,
+    TARGETS,
+    Doubt,
+    Guess,
+    ImportOutcomeState,
+    ListKind,
+    Value,
+)
+from saanphaen.workflows.plans.content.imports.preview import ProposedCell
+from saanphaen.workflows.plans.content.objects.values import Kind, Likeness
 
 SCHEMES: Final = {
     "emenscr": "eMENSCR",

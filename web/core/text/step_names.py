@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from flask_babel import gettext as _
 
-from engine import walk_from
+from saanphaen.engine import walk_from
 
 
 @dataclass(frozen=True, slots=True)

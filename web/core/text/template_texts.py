@@ -14,7 +14,7 @@ from jinja2 import pass_eval_context
 from jinja2.nodes import EvalContext
 from markupsafe import Markup, escape
 
-from workflows.core.numbers import without_exponent
+from saanphaen.workflows.core.numbers import without_exponent
 
 _TH: Final = "th"
 _THAI_LETTER: Final = re.compile("[\u0e01-\u0e2e]")

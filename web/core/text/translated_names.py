@@ -7,9 +7,9 @@ from functools import lru_cache
 from flask import current_app, g, has_app_context
 from sqlalchemy.orm import Session
 
-from web.core.text.template_texts import language
-from web.core.text.years import uses_common_era
-from workflows.organization.translations.catalogue import SHIPPED_CATALOGUE, Catalogue
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.core.text.years import uses_common_era
+from saanphaen.workflows.organization.translations.catalogue import SHIPPED_CATALOGUE, Catalogue
 
 SAMPLE_TRANSLATION = "saanphaen.sample_translation"
 """The key in `app.extensions` of the function that translates the demo's invented texts. Only the demo has one."""
@@ -23,7 +23,7 @@ def translated_sample(text: str) -> str:
 
 def load_translations(session: Session, reader_language: str) -> None:
     """Make administrators' translations available to this request. A Thai request does not need them."""
-    from workflows.organization.translations.custom import current_catalogue
+    from saanphaen.workflows.organization.translations.custom import current_catalogue
 
     if reader_language != "th":
         g.name_catalogue = current_catalogue(session)

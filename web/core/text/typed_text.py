@@ -10,7 +10,7 @@ from typing import Final
 from flask_babel import gettext as _
 from markupsafe import Markup, escape
 
-from workflows.core.thai import trimmed
+from saanphaen.workflows.core.thai import trimmed
 
 _CONTROL: Final = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\x7f]")
 _DIRECTION: Final = re.compile("[\u202a-\u202e\u2066-\u2069]")

@@ -15,8 +15,8 @@ from typing import Final
 from flask import Flask
 from flask_babel import gettext as _
 
-from web.core.text.template_texts import language
-from workflows.core.fiscal_years import to_buddhist_year, to_common_year
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year, to_common_year
 
 _COMMON_BY_BUDDHIST: Final = {str(year): str(to_common_year(year)) for year in range(2400, 2800)}
 _NUMBER: Final = re.compile(r"\d+")

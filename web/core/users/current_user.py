@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from flask_login import UserMixin
 
-from engine import Actor
+from saanphaen.engine import Actor
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,10 +13,10 @@ from typing import Protocol
 
 from sqlalchemy.orm import Session
 
-from web.core.users.current_user import Capacity
-from web.core.users.former_names import HistoricalNames
-from workflows.organization.people_search import Among
-from workflows.organization.positions.corrections import NameHistory
+from saanphaen.web.core.users.current_user import Capacity
+from saanphaen.web.core.users.former_names import HistoricalNames
+from saanphaen.workflows.organization.people_search import Among
+from saanphaen.workflows.organization.positions.corrections import NameHistory
 
 
 class DayCounter(Protocol):

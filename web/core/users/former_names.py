@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from flask_babel import gettext as _
 
-from workflows.organization.positions.corrections import NameHistory
+from saanphaen.workflows.organization.positions.corrections import NameHistory
 
 
 @dataclass(frozen=True, slots=True)

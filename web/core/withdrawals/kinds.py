@@ -9,10 +9,10 @@ from typing import Final
 from flask import Flask, abort, current_app, url_for
 from sqlalchemy.orm import Session
 
-from engine import EngineError, UnitOfWork
-from web.core.composition import Reading
-from web.core.withdrawals.notes import shown_notes
-from workflows.core.errors import DomainError
+from saanphaen.engine import EngineError, UnitOfWork
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.withdrawals.notes import shown_notes
+from saanphaen.workflows.core.errors import DomainError
 
 _EXTENSION: Final = "withdrawable_kinds"
 

@@ -6,8 +6,8 @@ import datetime as dt
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from web.core.composition import current_or_new_reading, directory
-from workflows.core.database.entry_notes.queries import EntryKey, notes_of
+from saanphaen.web.core.composition import current_or_new_reading, directory
+from saanphaen.workflows.core.database.entry_notes.queries import EntryKey, notes_of
 
 
 class ShownNote(NamedTuple):

@@ -8,16 +8,16 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from typing import Final
 
-import engine
-from engine import NotAuthorized, StateConflict, UnitOfWork
-from web.core.composition import composition, directory, trying
-from web.core.error_pages.error_handlers import http_status_for_error
-from web.core.error_pages.field_errors import describe_form_refusal
-from web.core.error_pages.user_messages import user_message
-from web.core.text.translated_names import translated
-from web.core.withdrawals.kinds import Entry
-from workflows.core.database.entry_notes.errors import NothingToWithdraw
-from workflows.core.errors import DomainError
+from saanphaen import engine
+from saanphaen.engine import NotAuthorized, StateConflict, UnitOfWork
+from saanphaen.web.core.composition import composition, directory, trying
+from saanphaen.web.core.error_pages.error_handlers import http_status_for_error
+from saanphaen.web.core.error_pages.field_errors import describe_form_refusal
+from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.withdrawals.kinds import Entry
+from saanphaen.workflows.core.database.entry_notes.errors import NothingToWithdraw
+from saanphaen.workflows.core.errors import DomainError
 
 _TRIAL_REASON: Final = "Preview of a withdrawal"
 

@@ -6,16 +6,16 @@ from flask import Blueprint, abort, flash, redirect
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import StateConflict
-from web.core.composition import reading
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Form, LongText
-from web.core.withdrawals.kinds import Entry, load_entry, take_back_url
-from web.core.withdrawals.preview import preview_withdrawal
-from workflows.core.database.ids import is_valid_id
-from workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.engine import StateConflict
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import Form, LongText
+from saanphaen.web.core.withdrawals.kinds import Entry, load_entry, take_back_url
+from saanphaen.web.core.withdrawals.preview import preview_withdrawal
+from saanphaen.workflows.core.database.ids import is_valid_id
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 
 blueprint = Blueprint("withdrawals", __name__, url_prefix="/take-back")
 set_access_heading(blueprint, "tasks")

@@ -8,10 +8,10 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 
-from web.core.inputs import ByKey, Code, Parameter
-from web.core.record_forms import Form, Text
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.data.decisions import VersionChoice, choices_for_source
+from saanphaen.web.core.inputs import ByKey, Code, Parameter
+from saanphaen.web.core.record_forms import Form, Text
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.data.decisions import VersionChoice, choices_for_source
 
 # A choice is submitted as "choice:<series id>:<period>" with "<chosen version>:<last version seen>".
 _CELL: Final = re.compile(r"(\d{1,18}):([\dQ-]{4,10})", re.ASCII)

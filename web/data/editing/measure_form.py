@@ -16,14 +16,14 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading, current_access, directory
-from web.core.record_forms import Checkbox, Choice, Day, EditForm, Form, LongText, Text, WholeNumber
-from web.core.text.formatting import long_date
-from web.core.text.translated_names import translated
-from web.data.labels import AGGREGATIONS, PERIOD_KINDS
-from workflows.data.expiry import DEFAULT_DELAY_DAYS
-from workflows.data.measures import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, current_access, directory
+from saanphaen.web.core.record_forms import Checkbox, Choice, Day, EditForm, Form, LongText, Text, WholeNumber
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.data.labels import AGGREGATIONS, PERIOD_KINDS
+from saanphaen.workflows.data.expiry import DEFAULT_DELAY_DAYS
+from saanphaen.workflows.data.measures import (
     MAX_LENGTHS,
     RANGES,
     MeasureDescription,
@@ -32,11 +32,11 @@ from workflows.data.measures import (
     possible_owners,
     recent_changes,
 )
-from workflows.data.models import Measure, MeasureChange
-from workflows.data.permissions import DataAccess, is_catalogue
-from workflows.data.states import Direction
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.organization.units import get_unit
+from saanphaen.workflows.data.models import Measure, MeasureChange
+from saanphaen.workflows.data.permissions import DataAccess, is_catalogue
+from saanphaen.workflows.data.states import Direction
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.organization.units import get_unit
 
 _LABELS: Final = {
     "name": _l("Name of the measure"),

@@ -12,22 +12,27 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from web.core.composition import Reading
-from web.core.forms.confirm_questions import OpenQuestions, Questions
-from web.core.forms.date_ranges import UNTIL_TODAY
-from web.core.inputs import Code, Parameter, Query
-from web.core.record_forms import Choice, Day, Form, Hidden, Text
-from web.core.task_forms.checks import read_confirmed_marks
-from web.core.text.formatting import display_year
-from web.data import labels
-from workflows.core.typed_values.numbers import parse_figure
-from workflows.data.errors import InvalidPeriod
-from workflows.data.manual_entry import areas_without_series, current_value, offered_series, parse_typed_period
-from workflows.data.models import Batch, Measure
-from workflows.data.observations import Observation, ObservationChange, ObservationOrigin
-from workflows.data.periods import is_fiscal, period_containing, period_kind_of, shift_period
-from workflows.data.states import Channel, Missing, Status
-from workflows.imports.readers.values.amounts import is_blank_cell
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.confirm_questions import OpenQuestions, Questions
+from saanphaen.web.core.forms.date_ranges import UNTIL_TODAY
+from saanphaen.web.core.inputs import Code, Parameter, Query
+from saanphaen.web.core.record_forms import Choice, Day, Form, Hidden, Text
+from saanphaen.web.core.task_forms.checks import read_confirmed_marks
+from saanphaen.web.core.text.formatting import display_year
+from saanphaen.web.data import labels
+from saanphaen.workflows.core.typed_values.numbers import parse_figure
+from saanphaen.workflows.data.errors import InvalidPeriod
+from saanphaen.workflows.data.manual_entry import (
+    areas_without_series,
+    current_value,
+    offered_series,
+    parse_typed_period,
+)
+from saanphaen.workflows.data.models import Batch, Measure
+from saanphaen.workflows.data.observations import Observation, ObservationChange, ObservationOrigin
+from saanphaen.workflows.data.periods import is_fiscal, period_containing, period_kind_of, shift_period
+from saanphaen.workflows.data.states import Channel, Missing, Status
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 
 
 class ValueQuery(Query):

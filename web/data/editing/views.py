@@ -15,32 +15,32 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading, current_access, directory, reading, unit_of_work
-from web.core.inputs import Action, Button
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import requires_role, signed_in
-from web.data.catalogues import current_catalogue, editable_measure
-from web.data.editing.decision_forms import SourcesForm
-from web.data.editing.measure_form import EditMeasureForm, NewMeasureForm, change_log
-from workflows.core.calendar import day_of
-from workflows.data.decisions import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, current_access, directory, reading, unit_of_work
+from saanphaen.web.core.inputs import Action, Button
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import requires_role, signed_in
+from saanphaen.web.data.catalogues import current_catalogue, editable_measure
+from saanphaen.web.data.editing.decision_forms import SourcesForm
+from saanphaen.web.data.editing.measure_form import EditMeasureForm, NewMeasureForm, change_log
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.data.decisions import (
     choose_versions,
     disagreements,
     open_disagreements,
 )
-from workflows.data.measures import (
+from saanphaen.workflows.data.measures import (
     MeasureDescription,
     add_measure,
     archive_measure,
     edit_measure,
     lock_measure,
 )
-from workflows.data.models import Batch, Measure, Series
-from workflows.data.permissions import DataAccess
-from workflows.data.recording import preview, record
+from saanphaen.workflows.data.models import Batch, Measure, Series
+from saanphaen.workflows.data.permissions import DataAccess
+from saanphaen.workflows.data.recording import preview, record
 
 PAGE_SIZE: Final = 50
 
@@ -129,7 +129,7 @@ def archive(measure_id: int) -> Response:
 @describe_route(_l("Enter a value"), expect.MEASURE_OWNERS)
 def value(measure_id: int) -> str:
     """Show the form for one value."""
-    from web.data.editing.value_form import ValueForm
+    from saanphaen.web.data.editing.value_form import ValueForm
 
     with reading() as read:
         measure = editable_measure(read, measure_id)
@@ -141,7 +141,7 @@ def value(measure_id: int) -> str:
 @describe_route(_l("Enter a value"), expect.MEASURE_OWNERS.checked)
 def save_value(measure_id: int) -> Response | tuple[str, int]:
     """Record one value, after asking about anything implausible."""
-    from web.data.editing.value_form import ValueForm, require_confirmation
+    from saanphaen.web.data.editing.value_form import ValueForm, require_confirmation
 
     with reading() as read:
         measure = editable_measure(read, measure_id)

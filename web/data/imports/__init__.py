@@ -2,6 +2,6 @@
 
 from __future__ import annotations
 
-from web.data.imports.views import blueprint
+from saanphaen.web.data.imports.views import blueprint
 
 __all__ = ["blueprint"]

@@ -16,33 +16,33 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading, current_access, present_user
-from web.core.forms.change_commands import register_value_kind
-from web.core.pagination import offset_page
-from web.core.text.imports.data_imports import COUNT_LABELS, example_sentence, import_notices
-from web.core.text.imports.spreadsheets import describe_import_finding
-from web.data import labels
-from web.data.imports.inputs import PreviewAction
-from web.data.uses import CITING_USES
-from web.imports import pages
-from web.imports.importer import ImportPage, TableImporter, current_user_office, open_upload
-from workflows.data.imports.applying import may_import
-from workflows.data.imports.jobs import ImportRunner, job_key, start_import
-from workflows.data.imports.reading import DataReader
-from workflows.data.imports.table import DataOptions, DataTable
-from workflows.data.models import Measure, Series, SeriesValue, is_current
-from workflows.data.observations import RecordingOutcome
-from workflows.data.periods import period_kind_of
-from workflows.data.permissions import DataAccess
-from workflows.data.releases.queries import releases_containing_batches
-from workflows.data.versions import lock_catalogue
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.readers.sheets import MAX_ROWS
-from workflows.imports.reading import read_table
-from workflows.imports.store import ParsedFile, options_of, outcome_of, waiting_imports
-from workflows.imports.undo import DataRecord
-from workflows.organization.approvals.undo import load_undo_record
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, current_access, present_user
+from saanphaen.web.core.forms.change_commands import register_value_kind
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.text.imports.data_imports import COUNT_LABELS, example_sentence, import_notices
+from saanphaen.web.core.text.imports.spreadsheets import describe_import_finding
+from saanphaen.web.data import labels
+from saanphaen.web.data.imports.inputs import PreviewAction
+from saanphaen.web.data.uses import CITING_USES
+from saanphaen.web.imports import pages
+from saanphaen.web.imports.importer import ImportPage, TableImporter, current_user_office, open_upload
+from saanphaen.workflows.data.imports.applying import may_import
+from saanphaen.workflows.data.imports.jobs import ImportRunner, job_key, start_import
+from saanphaen.workflows.data.imports.reading import DataReader
+from saanphaen.workflows.data.imports.table import DataOptions, DataTable
+from saanphaen.workflows.data.models import Measure, Series, SeriesValue, is_current
+from saanphaen.workflows.data.observations import RecordingOutcome
+from saanphaen.workflows.data.periods import period_kind_of
+from saanphaen.workflows.data.permissions import DataAccess
+from saanphaen.workflows.data.releases.queries import releases_containing_batches
+from saanphaen.workflows.data.versions import lock_catalogue
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.readers.sheets import MAX_ROWS
+from saanphaen.workflows.imports.reading import read_table
+from saanphaen.workflows.imports.store import ParsedFile, options_of, outcome_of, waiting_imports
+from saanphaen.workflows.imports.undo import DataRecord
+from saanphaen.workflows.organization.approvals.undo import load_undo_record
 
 MAX_FILES: Final = 30
 _CONFLICTING_OUTCOMES: Final = (RecordingOutcome.REVISED, RecordingOutcome.DISAGREES)
@@ -94,7 +94,7 @@ class DataImporter(TableImporter):
 
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
-        from web.data.imports.review import example_fields, review_import
+        from saanphaen.web.data.imports.review import example_fields, review_import
 
         job = ImportRunner.find(read.session, job_key(stored))
         if job and job.due_at:

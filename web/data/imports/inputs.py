@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from web.core.inputs import Action, Button, ByKey, Code, Many, Parameter, Query
-from web.imports.sheet_fields import CHOICE_FIELD_PREFIX
-from workflows.core.thai import tidy
+from saanphaen.web.core.inputs import Action, Button, ByKey, Code, Many, Parameter, Query
+from saanphaen.web.imports.sheet_fields import CHOICE_FIELD_PREFIX
+from saanphaen.workflows.core.thai import tidy
 
 
 class FilesQuery(Query):

@@ -12,19 +12,19 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import NotAuthorized
-from web.core.composition import Reading, present_user
-from web.core.error_pages.field_errors import specific_error_message
-from web.core.text.imports.data_imports import COUNT_LABELS, import_notices
-from web.imports.sheet import SheetPreview
-from web.imports.sheet_fields import ChoiceField
-from workflows.core.errors import DomainError
-from workflows.data.imports.applying import ImportComparison, compare
-from workflows.data.imports.table import DataTable, TableExamples
-from workflows.data.observations import ObservationChange
-from workflows.imports.models import StoredImport
-from workflows.imports.readers.findings import AMOUNT_DOUBTS
-from workflows.imports.readers.interpretation.choices import Aspect, split_key
+from saanphaen.engine import NotAuthorized
+from saanphaen.web.core.composition import Reading, present_user
+from saanphaen.web.core.error_pages.field_errors import specific_error_message
+from saanphaen.web.core.text.imports.data_imports import COUNT_LABELS, import_notices
+from saanphaen.web.imports.sheet import SheetPreview
+from saanphaen.web.imports.sheet_fields import ChoiceField
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.data.imports.applying import ImportComparison, compare
+from saanphaen.workflows.data.imports.table import DataTable, TableExamples
+from saanphaen.workflows.data.observations import ObservationChange
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.imports.readers.findings import AMOUNT_DOUBTS
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, split_key
 
 _FIELD_ORDER: Final = (Aspect.SUBJECT, Aspect.CONTEXT, Aspect.AREA, Aspect.PERIOD, Aspect.UNIT)
 

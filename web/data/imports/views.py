@@ -14,29 +14,29 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, reading, transact
-from web.core.error_pages.field_errors import specific_error_message
-from web.core.http.request_limits import takes_files
-from web.core.pagination import int_cursor
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import background, requires_role, signed_in
-from web.core.text.imports.data_imports import COUNT_LABELS
-from web.core.text.imports.interpretation import question_text
-from web.data.catalogues import current_catalogue
-from web.data.imports.importer import MAX_FILES, DataImporter
-from web.data.imports.inputs import FilesAction, FilesQuery, PreviewAction
-from web.imports import flow, pages
-from web.imports.sheet_fields import CHOICE_FIELD_PREFIX, SubmittedChoices
-from workflows.core.errors import DomainError
-from workflows.data.imports.jobs import ImportRunner, is_large, job_key
-from workflows.data.imports.progress import progress_of
-from workflows.imports.models import StoredImport
-from workflows.imports.store import choices_of, interpretation_of, options_of, require_preview
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.error_pages.field_errors import specific_error_message
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.pagination import int_cursor
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import background, requires_role, signed_in
+from saanphaen.web.core.text.imports.data_imports import COUNT_LABELS
+from saanphaen.web.core.text.imports.interpretation import question_text
+from saanphaen.web.data.catalogues import current_catalogue
+from saanphaen.web.data.imports.importer import MAX_FILES, DataImporter
+from saanphaen.web.data.imports.inputs import FilesAction, FilesQuery, PreviewAction
+from saanphaen.web.imports import flow, pages
+from saanphaen.web.imports.sheet_fields import CHOICE_FIELD_PREFIX, SubmittedChoices
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.data.imports.jobs import ImportRunner, is_large, job_key
+from saanphaen.workflows.data.imports.progress import progress_of
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.imports.store import choices_of, interpretation_of, options_of, require_preview
 
 if TYPE_CHECKING:
-    from web.data.imports.review import DataImportReview
-    from web.imports.sheet import SheetPreview
+    from saanphaen.web.data.imports.review import DataImportReview
+    from saanphaen.web.imports.sheet import SheetPreview
 
 blueprint = Blueprint("data_imports", __name__, url_prefix="/data/import")
 set_access_heading(blueprint, "data")
@@ -157,7 +157,7 @@ def _requested_import_ids() -> list[int]:
 
 def _corrected_sheet(importer: DataImporter, import_id: int) -> SheetPreview | None:
     """Return the sheet with the corrections that the form carries, if it has any."""
-    from web.imports.sheet_form import parse_submitted_choices
+    from saanphaen.web.imports.sheet_form import parse_submitted_choices
 
     action = PreviewAction()
     entries = {CHOICE_FIELD_PREFIX + key: text for key, text in action.corrections.items()}
@@ -201,7 +201,7 @@ def _files_page(importer: DataImporter, ids: list[int], errors: list[str]) -> st
 
 def _summary(read: Reading, stored: StoredImport) -> DataImportReview:
     """Return the review of a file for the overview, or the reason why it needs its own page."""
-    from web.data.imports.review import DataImportReview, review_import
+    from saanphaen.web.data.imports.review import DataImportReview, review_import
 
     if not stored.is_preview:
         return DataImportReview()

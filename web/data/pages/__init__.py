@@ -2,6 +2,6 @@
 
 from __future__ import annotations
 
-from web.data.pages.views import blueprint
+from saanphaen.web.data.pages.views import blueprint
 
 __all__ = ["blueprint"]

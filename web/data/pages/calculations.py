@@ -6,13 +6,13 @@ from typing import NamedTuple
 
 from sqlalchemy.orm import Session
 
-from web.core.inputs import Button, Code, Query
-from web.core.pagination import int_cursor
-from workflows.data.calculations.aggregation import aggregation_of
-from workflows.data.calculations.arithmetic import YearFigure
-from workflows.data.calculations.formulas import Formula
-from workflows.data.calculations.queries import calculate_figures, offered_formulas
-from workflows.data.models import Measure, Series
+from saanphaen.web.core.inputs import Button, Code, Query
+from saanphaen.web.core.pagination import int_cursor
+from saanphaen.workflows.data.calculations.aggregation import aggregation_of
+from saanphaen.workflows.data.calculations.arithmetic import YearFigure
+from saanphaen.workflows.data.calculations.formulas import Formula
+from saanphaen.workflows.data.calculations.queries import calculate_figures, offered_formulas
+from saanphaen.workflows.data.models import Measure, Series
 
 
 class CalculationQuery(Query):

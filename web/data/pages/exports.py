@@ -5,12 +5,12 @@ from __future__ import annotations
 from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
-from web.data import labels
-from web.data.pages.sentences import figure_note
-from workflows.core.spreadsheets import ExportSheet
-from workflows.data.imports.exporting import ExportedRow, exported_rows
-from workflows.data.models import Measure, Series
-from workflows.data.queries.values import batches_of, series_history
+from saanphaen.web.data import labels
+from saanphaen.web.data.pages.sentences import figure_note
+from saanphaen.workflows.core.spreadsheets import ExportSheet
+from saanphaen.workflows.data.imports.exporting import ExportedRow, exported_rows
+from saanphaen.workflows.data.models import Measure, Series
+from saanphaen.workflows.data.queries.values import batches_of, series_history
 
 
 def measure_sheet(session: Session, measure: Measure) -> ExportSheet:

@@ -15,29 +15,29 @@ from typing import Final, NamedTuple
 from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM
-from web.core.composition import directory
-from web.core.pagination import int_cursor
-from web.data import labels
-from web.data.pages import sentences
-from web.data.pages.calculations import calculations_of
-from web.data.pages.selection import area_options, selected_period, series_options
-from web.data.uses import MeasureUse
-from workflows.core.charts import BarChart
-from workflows.data.errors import MeasureNotFound
-from workflows.data.models import Batch, Measure, Series
-from workflows.data.queries import values
-from workflows.data.queries.charts import SeriesCharts, is_yearly
-from workflows.data.queries.comparisons import (
+from saanphaen.engine import SYSTEM
+from saanphaen.web.core.composition import directory
+from saanphaen.web.core.pagination import int_cursor
+from saanphaen.web.data import labels
+from saanphaen.web.data.pages import sentences
+from saanphaen.web.data.pages.calculations import calculations_of
+from saanphaen.web.data.pages.selection import area_options, selected_period, series_options
+from saanphaen.web.data.uses import MeasureUse
+from saanphaen.workflows.core.charts import BarChart
+from saanphaen.workflows.data.errors import MeasureNotFound
+from saanphaen.workflows.data.models import Batch, Measure, Series
+from saanphaen.workflows.data.queries import values
+from saanphaen.workflows.data.queries.charts import SeriesCharts, is_yearly
+from saanphaen.workflows.data.queries.comparisons import (
     AreaComparison,
     AreaFigure,
     breakdown,
     compare_areas,
     values_within_province,
 )
-from workflows.data.queries.series import count_partial_dimensions, province_around, series_in_area
-from workflows.data.queries.values import ValueVersion
-from workflows.data.states import AreaLevel
+from saanphaen.workflows.data.queries.series import count_partial_dimensions, province_around, series_in_area
+from saanphaen.workflows.data.queries.values import ValueVersion
+from saanphaen.workflows.data.states import AreaLevel
 
 _CHART_PERIODS: Final = 120
 _MAX_BARS: Final = 35  # No province has more districts.

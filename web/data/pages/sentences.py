@@ -13,16 +13,16 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 
-from web.core.text.template_texts import language
-from web.data import labels
-from workflows.data.models import Measure, Series
-from workflows.data.periods import PeriodKind, last_day
-from workflows.data.queries.values import ChangeFromPrevious, ValueVersion, exact_difference
-from workflows.data.states import AreaLevel, Status
-from workflows.organization.models import Unit
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.data import labels
+from saanphaen.workflows.data.models import Measure, Series
+from saanphaen.workflows.data.periods import PeriodKind, last_day
+from saanphaen.workflows.data.queries.values import ChangeFromPrevious, ValueVersion, exact_difference
+from saanphaen.workflows.data.states import AreaLevel, Status
+from saanphaen.workflows.organization.models import Unit
 
 if TYPE_CHECKING:
-    from workflows.data.queries.charts import SeriesCharts
+    from saanphaen.workflows.data.queries.charts import SeriesCharts
 
 LEVELS: Final = {
     AreaLevel.NATION: _l("Whole country"),
@@ -111,7 +111,7 @@ def scope(series: Series, catalogue: str) -> str:
 
 def charts_of(measure: Measure, series: Series) -> SeriesCharts:
     """Return the charts of a series. Each of their numbers links to its source."""
-    from workflows.data.queries.charts import ChartLabels, SeriesCharts
+    from saanphaen.workflows.data.queries.charts import ChartLabels, SeriesCharts
 
     page = url_for("data.measure", measure_id=measure.id)
     wording = ChartLabels(

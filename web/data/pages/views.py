@@ -13,30 +13,30 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, current_access, reading
-from web.core.http.downloads import download_sheet
-from web.core.inputs import Code, Query, SearchText
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import requires_role, signed_in
-from web.data import labels
-from web.data.catalogues import READER_ROLES, current_catalogue, visible_measure
-from web.data.pages import sentences
-from web.data.pages.selection import MeasureQuery, selected_period, selected_series, series_options
-from web.data.uses import MEASURE_USES
-from workflows.core.calendar import day_of
-from workflows.data.decisions import open_disagreements
-from workflows.data.expiry import is_expired
-from workflows.data.permissions import DataAccess
-from workflows.data.queries.catalogue import MeasureFilter, find_measures, owners_in, readable_catalogues
-from workflows.data.queries.comparisons import map_figures, map_periods
-from workflows.data.queries.series import province_around, series_in_area
-from workflows.data.queries.summaries import MeasureWithSeries, summarise_measures
-from workflows.data.queries.values import batches_of
-from workflows.data.releases.queries import outdated_measures
-from workflows.organization.models import Unit
-from workflows.organization.name_order import name_order
+from saanphaen.web.core.composition import Reading, current_access, reading
+from saanphaen.web.core.http.downloads import download_sheet
+from saanphaen.web.core.inputs import Code, Query, SearchText
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import requires_role, signed_in
+from saanphaen.web.data import labels
+from saanphaen.web.data.catalogues import READER_ROLES, current_catalogue, visible_measure
+from saanphaen.web.data.pages import sentences
+from saanphaen.web.data.pages.selection import MeasureQuery, selected_period, selected_series, series_options
+from saanphaen.web.data.uses import MEASURE_USES
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.data.decisions import open_disagreements
+from saanphaen.workflows.data.expiry import is_expired
+from saanphaen.workflows.data.permissions import DataAccess
+from saanphaen.workflows.data.queries.catalogue import MeasureFilter, find_measures, owners_in, readable_catalogues
+from saanphaen.workflows.data.queries.comparisons import map_figures, map_periods
+from saanphaen.workflows.data.queries.series import province_around, series_in_area
+from saanphaen.workflows.data.queries.summaries import MeasureWithSeries, summarise_measures
+from saanphaen.workflows.data.queries.values import batches_of
+from saanphaen.workflows.data.releases.queries import outdated_measures
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.name_order import name_order
 
 blueprint = Blueprint("data", __name__, url_prefix="/data")
 set_access_heading(blueprint, "data")
@@ -118,7 +118,7 @@ def profile() -> str:
 @describe_route(_l("A measure's values and sources"), expect.MEASURE_READERS)
 def show_measure(measure_id: int) -> str:
     """Show one value of a measure, by default the latest total."""
-    from web.data.pages.indicator import series_context
+    from saanphaen.web.data.pages.indicator import series_context
 
     with reading() as read:
         measure = visible_measure(read, measure_id)
@@ -173,7 +173,7 @@ def show_map(measure_id: int) -> str:
 @describe_route(_l("Download a measure's values"), expect.MEASURE_READERS)
 def export(measure_id: int) -> Response:
     """Download the values of one series, or without `series` of the whole measure."""
-    from web.data.pages.exports import measure_sheet, series_sheet
+    from saanphaen.web.data.pages.exports import measure_sheet, series_sheet
 
     with reading() as read:
         measure = visible_measure(read, measure_id)

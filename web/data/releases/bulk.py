@@ -16,19 +16,19 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
-from web.core.composition import Reading, current_access, reading
-from web.core.inputs import Code, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import requires_role
-from web.core.task_forms import BoundForm
-from web.data.catalogues import READER_ROLES
-from web.data.releases.forms import BulkReleaseForm
-from web.data.releases.submission import MeasureSubmission
-from workflows.data.models import Measure
-from workflows.data.permissions import DataAccess
-from workflows.data.releases.preview import default_terms, was_released
-from workflows.data.releases.queries import find_release
+from saanphaen.web.core.composition import Reading, current_access, reading
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.core.task_forms import BoundForm
+from saanphaen.web.data.catalogues import READER_ROLES
+from saanphaen.web.data.releases.forms import BulkReleaseForm
+from saanphaen.web.data.releases.submission import MeasureSubmission
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.data.permissions import DataAccess
+from saanphaen.workflows.data.releases.preview import default_terms, was_released
+from saanphaen.workflows.data.releases.queries import find_release
 
 blueprint = Blueprint("bulk_releases", __name__, url_prefix="/data/releases")
 set_access_heading(blueprint, "data")

@@ -16,17 +16,17 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import object_session
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading
-from web.core.inputs import Button, ByKey, Code
-from web.core.record_forms import Checkbox, Choice, EditForm, Group, LongText, Text
-from web.core.record_forms.field_set import FieldOptions
-from workflows.data.measures import MAX_LENGTHS, lock_measure
-from workflows.data.models import Batch, Measure
-from workflows.data.releases.description import MAX_LINE_LENGTH, MAX_TEXT_LENGTH, OBJECTIVES
-from workflows.data.releases.models import Release
-from workflows.data.releases.preview import default_terms, was_released
-from workflows.data.releases.sources import stated_source, unsourced_batches
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.inputs import Button, ByKey, Code
+from saanphaen.web.core.record_forms import Checkbox, Choice, EditForm, Group, LongText, Text
+from saanphaen.web.core.record_forms.field_set import FieldOptions
+from saanphaen.workflows.data.measures import MAX_LENGTHS, lock_measure
+from saanphaen.workflows.data.models import Batch, Measure
+from saanphaen.workflows.data.releases.description import MAX_LINE_LENGTH, MAX_TEXT_LENGTH, OBJECTIVES
+from saanphaen.workflows.data.releases.models import Release
+from saanphaen.workflows.data.releases.preview import default_terms, was_released
+from saanphaen.workflows.data.releases.sources import stated_source, unsourced_batches
 
 _PREFILLED: Final[FieldOptions] = {"folded": True, "stays_folded": True}
 _COLUMN_CODE: Final = re.compile(r"[\w.-]+", re.ASCII)

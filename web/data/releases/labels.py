@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from flask_babel import gettext as _
 
-from web.data.labels import number_text, reason_label, status_label
-from workflows.data.releases.description import ReleaseDescription
-from workflows.data.releases.queries import PublicValue
-from workflows.data.releases.suppression import HIDDEN
-from workflows.data.states import Status
+from saanphaen.web.data.labels import number_text, reason_label, status_label
+from saanphaen.workflows.data.releases.description import ReleaseDescription
+from saanphaen.workflows.data.releases.queries import PublicValue
+from saanphaen.workflows.data.releases.suppression import HIDDEN
+from saanphaen.workflows.data.states import Status
 
 
 def value_note(value: PublicValue) -> str:

@@ -13,18 +13,18 @@ from flask import flash, render_template
 from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
-from web.core.error_pages.user_messages import user_message
-from web.core.forms.confirm_effects import sent_again
-from web.core.pagination import Page, offset_page
-from web.data.releases import labels
-from web.data.releases.forms import TermsForm
-from workflows.data.errors import InvalidField, MeasureExists
-from workflows.data.measures import name_key
-from workflows.data.models import Measure
-from workflows.data.releases.description import ReleaseTerms
-from workflows.data.releases.errors import NothingToRelease, ReleaseTooLarge, RowsAreIndividuals
-from workflows.data.releases.preview import ReleasePreview
-from workflows.data.releases.proposals import ProposedRelease, propose_release, release_all
+from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.forms.confirm_effects import sent_again
+from saanphaen.web.core.pagination import Page, offset_page
+from saanphaen.web.data.releases import labels
+from saanphaen.web.data.releases.forms import TermsForm
+from saanphaen.workflows.data.errors import InvalidField, MeasureExists
+from saanphaen.workflows.data.measures import name_key
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.data.releases.description import ReleaseTerms
+from saanphaen.workflows.data.releases.errors import NothingToRelease, ReleaseTooLarge, RowsAreIndividuals
+from saanphaen.workflows.data.releases.preview import ReleasePreview
+from saanphaen.workflows.data.releases.proposals import ProposedRelease, propose_release, release_all
 
 
 class MeasureSubmission:

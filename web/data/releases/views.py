@@ -9,19 +9,19 @@ from flask.typing import ResponseReturnValue
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
-from web.core.composition import Reading, current_or_new_reading, directory, reading
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.withdrawals.views import take_back
-from web.data.catalogues import editable_measure
-from web.data.releases.forms import ReleaseForm
-from web.data.releases.submission import MeasureSubmission
-from workflows.data.models import Measure
-from workflows.data.releases import commands
-from workflows.data.releases.models import Release
-from workflows.data.releases.preview import default_terms
-from workflows.data.releases.queries import find_release
+from saanphaen.web.core.composition import Reading, current_or_new_reading, directory, reading
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.withdrawals.views import take_back
+from saanphaen.web.data.catalogues import editable_measure
+from saanphaen.web.data.releases.forms import ReleaseForm
+from saanphaen.web.data.releases.submission import MeasureSubmission
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.data.releases import commands
+from saanphaen.workflows.data.releases.models import Release
+from saanphaen.workflows.data.releases.preview import default_terms
+from saanphaen.workflows.data.releases.queries import find_release
 
 blueprint = Blueprint("data_releases", __name__, url_prefix="/data/measures/<int:measure_id>")
 set_access_heading(blueprint, "data")

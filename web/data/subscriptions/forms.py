@@ -5,15 +5,15 @@ from __future__ import annotations
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading, directory
-from web.core.inputs import Action, Button, ByKey, Code, Many, Parameter, Query
-from web.core.record_forms import Choice, EditForm, Form, Text
-from web.data.subscriptions.labels import SCHEDULES
-from workflows.data.permissions import access_of
-from workflows.data.subscriptions.models import Subscription
-from workflows.data.subscriptions.queries import managed_subscription, possible_owners
-from workflows.data.subscriptions.urls import MAX_URL_LENGTH
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.inputs import Action, Button, ByKey, Code, Many, Parameter, Query
+from saanphaen.web.core.record_forms import Choice, EditForm, Form, Text
+from saanphaen.web.data.subscriptions.labels import SCHEDULES
+from saanphaen.workflows.data.permissions import access_of
+from saanphaen.workflows.data.subscriptions.models import Subscription
+from saanphaen.workflows.data.subscriptions.queries import managed_subscription, possible_owners
+from saanphaen.workflows.data.subscriptions.urls import MAX_URL_LENGTH
 
 
 class ScheduleForm(EditForm[Subscription]):

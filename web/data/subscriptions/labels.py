@@ -9,10 +9,10 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
-from workflows.data.subscriptions.errors import SubscriptionFailureCode
-from workflows.imports.readers.errors import FileUnreadable, SizeLimit, UnreadableReason, too_large
-from workflows.imports.readers.sheets import MAX_COLUMNS, MAX_FILE_BYTES, MAX_ROWS
+from saanphaen.web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
+from saanphaen.workflows.data.subscriptions.errors import SubscriptionFailureCode
+from saanphaen.workflows.imports.readers.errors import FileUnreadable, SizeLimit, UnreadableReason, too_large
+from saanphaen.workflows.imports.readers.sheets import MAX_COLUMNS, MAX_FILE_BYTES, MAX_ROWS
 
 SCHEDULES: Final = {1: _l("Every day"), 7: _l("Every week"), 30: _l("Every 30 days"), 0: _l("Only on request")}
 _FAILURES: Final[Mapping[str, LazyString]] = {
@@ -66,7 +66,7 @@ _FAILURES: Final[Mapping[str, LazyString]] = {
 
 def failure_text(failure: str, detail: str = "", name: str = "") -> str:
     """Return the cause and the remedy of a failure. `name` is the name of the file or dataset."""
-    from workflows.data.subscriptions.fetching import MAX_TABLES
+    from saanphaen.workflows.data.subscriptions.fetching import MAX_TABLES
 
     if failure == SubscriptionFailureCode.UNREADABLE:
         reason, *limit = detail.split()  # such as "too_large rows 50000"

@@ -8,10 +8,10 @@ from string import punctuation
 from typing import Final
 from urllib.parse import quote, urlsplit
 
-from web.core.outbound import http_client
-from workflows.data.subscriptions.ckan import CkanResponse
-from workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
-from workflows.data.subscriptions.urls import MAX_URL_LENGTH
+from saanphaen.web.core.outbound import http_client
+from saanphaen.workflows.data.subscriptions.ckan import CkanResponse
+from saanphaen.workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
+from saanphaen.workflows.data.subscriptions.urls import MAX_URL_LENGTH
 
 _IDLE_SECONDS: Final = 30.0
 _HEADERS: Final = {"User-Agent": "Saanphaen", "Accept": "*/*"}

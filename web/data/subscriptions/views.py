@@ -14,21 +14,28 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, composition, current_access, current_or_new_reading, reading, transact
-from web.core.http.post_redirect_get import keep_page
-from web.core.pagination import PAGE_SIZE, Page, int_cursor, offset_page, page_number
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import background, requires_role, signed_in
-from web.data.catalogues import CatalogueChoice, current_catalogue
-from web.data.imports.importer import MAX_FILES
-from web.data.subscriptions import labels
-from web.data.subscriptions.forms import DatasetSearch, PickerQuery, ScheduleForm, SubscriptionAction
-from workflows.data.permissions import DataAccess
-from workflows.data.subscriptions import queries
-from workflows.data.subscriptions.errors import CatalogueFailed
-from workflows.data.subscriptions.models import Subscription
-from workflows.data.subscriptions.urls import parse_address
+from saanphaen.web.core.composition import (
+    Reading,
+    composition,
+    current_access,
+    current_or_new_reading,
+    reading,
+    transact,
+)
+from saanphaen.web.core.http.post_redirect_get import keep_page
+from saanphaen.web.core.pagination import PAGE_SIZE, Page, int_cursor, offset_page, page_number
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import background, requires_role, signed_in
+from saanphaen.web.data.catalogues import CatalogueChoice, current_catalogue
+from saanphaen.web.data.imports.importer import MAX_FILES
+from saanphaen.web.data.subscriptions import labels
+from saanphaen.web.data.subscriptions.forms import DatasetSearch, PickerQuery, ScheduleForm, SubscriptionAction
+from saanphaen.workflows.data.permissions import DataAccess
+from saanphaen.workflows.data.subscriptions import queries
+from saanphaen.workflows.data.subscriptions.errors import CatalogueFailed
+from saanphaen.workflows.data.subscriptions.models import Subscription
+from saanphaen.workflows.data.subscriptions.urls import parse_address
 
 _SEARCH_SECONDS: Final = 20.0
 
@@ -62,7 +69,7 @@ def progress() -> str:
 @describe_route(_l("Subscribe to datasets"), expect.PLANNING_OFFICES.checked)
 def add() -> Response | tuple[str, int]:
     """Show the datasets at an address, or subscribe to the selected ones."""
-    from workflows.data.subscriptions import commands
+    from saanphaen.workflows.data.subscriptions import commands
 
     with reading() as read:
         unit = _managed_catalogue(read)
@@ -102,7 +109,7 @@ def show(subscription_id: int) -> str:
 @describe_route(_l("Check, change or end a subscription"), expect.PRIVATE_TO_PLANNERS)
 def change(subscription_id: int) -> Response | tuple[str, int]:
     """Unsubscribe, save the schedule or decide on a table. Without any of these, check for changes now."""
-    from workflows.data.subscriptions import commands
+    from saanphaen.workflows.data.subscriptions import commands
 
     action = SubscriptionAction()
     if action.unsubscribe:
@@ -138,7 +145,7 @@ def subscription_of_import(import_id: int) -> dict[str, object] | None:
 
 
 def _save_schedule(subscription_id: int) -> Response | tuple[str, int]:
-    from workflows.data.subscriptions import commands
+    from saanphaen.workflows.data.subscriptions import commands
 
     with reading() as read:
         subscription = queries.managed_subscription(read.session, subscription_id, current_access(DataAccess))
@@ -161,9 +168,9 @@ def _managed_catalogue(read: Reading) -> str:
 
 def _render_dataset_picker(unit: str, sent: DatasetSearch, selected: dict[str, str], errors: Sequence[str] = ()) -> str:
     """Query the CKAN site in the form, and render the datasets to choose from."""
-    from web.data.subscriptions.transport import CheckedTransport
-    from workflows.data.subscriptions.ckan import Ckan
-    from workflows.data.subscriptions.datasets import json_text
+    from saanphaen.web.data.subscriptions.transport import CheckedTransport
+    from saanphaen.workflows.data.subscriptions.ckan import Ckan
+    from saanphaen.workflows.data.subscriptions.datasets import json_text
 
     address = parse_address(sent.address)
     ckan = Ckan(address.site, CheckedTransport(composition().settings.ckan_hosts), seconds=_SEARCH_SECONDS)
@@ -218,7 +225,7 @@ def _subscription_page(template: str, subscription_id: int, form: ScheduleForm |
 
 def _status_context(read: Reading, subscriptions: Sequence[Subscription]) -> dict[str, Any]:
     """Return the template context with the subscriptions' tables, running jobs and waiting previews."""
-    from workflows.data.subscriptions.job import SubscriptionRefresher
+    from saanphaen.workflows.data.subscriptions.job import SubscriptionRefresher
 
     ids = [subscription.id for subscription in subscriptions]
     jobs = SubscriptionRefresher.running(read.session, *ids)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from web.deadlines.analytics import cases, exports  # noqa: F401  # They add their routes to the blueprint.
-from web.deadlines.analytics.views import blueprint
+from saanphaen.web.deadlines.analytics import cases, exports  # noqa: F401  # They add their routes to the blueprint.
+from saanphaen.web.deadlines.analytics.views import blueprint
 
 __all__ = ["blueprint"]

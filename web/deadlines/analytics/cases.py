@@ -11,21 +11,28 @@ from flask import abort, render_template
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import Reading, composition, reading, update_analytics
-from web.core.inputs import Code, OneOf, Parameter, Query
-from web.core.pagination import PAGE_SIZE, offset_page, page_number
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.text.areas import area_name
-from web.core.text.escalation import describe_timing
-from web.core.text.template_texts import language
-from web.deadlines.analytics import labels
-from web.deadlines.analytics.filters import filter_fields, read_filters
-from web.deadlines.analytics.views import blueprint
-from workflows.deadlines.analytics import CasePage, Selection, Subset, escalation_cases, path_cases, step_cases
-from workflows.organization.positions.titles import unit_name
-from workflows.organization.units import unit_names
+from saanphaen.web.core.composition import Reading, composition, reading, update_analytics
+from saanphaen.web.core.inputs import Code, OneOf, Parameter, Query
+from saanphaen.web.core.pagination import PAGE_SIZE, offset_page, page_number
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.escalation import describe_timing
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.deadlines.analytics import labels
+from saanphaen.web.deadlines.analytics.filters import filter_fields, read_filters
+from saanphaen.web.deadlines.analytics.views import blueprint
+from saanphaen.workflows.deadlines.analytics import (
+    CasePage,
+    Selection,
+    Subset,
+    escalation_cases,
+    path_cases,
+    step_cases,
+)
+from saanphaen.workflows.organization.positions.titles import unit_name
+from saanphaen.workflows.organization.units import unit_names
 
 
 class FigureQuery(Query):

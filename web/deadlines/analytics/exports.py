@@ -9,19 +9,19 @@ from typing import Final
 from flask import Response, abort
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import reading, update_analytics
-from web.core.http.downloads import download
-from web.core.inputs import Parameter, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.runtime.cpu_slots import heavy_computation
-from web.core.text.escalation import diagram_for_reader
-from web.core.text.translated_names import translated
-from web.core.text.years import export_years
-from web.deadlines.analytics.filters import read_filters
-from web.deadlines.analytics.views import blueprint
-from workflows.deadlines.analytics import event_log
+from saanphaen.web.core.composition import reading, update_analytics
+from saanphaen.web.core.http.downloads import download
+from saanphaen.web.core.inputs import Parameter, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.runtime.cpu_slots import heavy_computation
+from saanphaen.web.core.text.escalation import diagram_for_reader
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.text.years import export_years
+from saanphaen.web.deadlines.analytics.filters import read_filters
+from saanphaen.web.deadlines.analytics.views import blueprint
+from saanphaen.workflows.deadlines.analytics import event_log
 
 _MEDIA_TYPES: Final = {"xes": "application/xml", "csv": "text/csv"}
 

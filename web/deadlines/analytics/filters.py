@@ -11,19 +11,19 @@ from urllib.parse import urlencode
 from flask import abort, current_app
 from flask_babel import gettext as _
 
-from engine import ProcessDefinition
-from web.core.composition import Reading, present_user
-from web.core.http.url_cache import cached_url_for
-from web.core.inputs import Code, Parameter, Query
-from web.core.pagination import int_cursor
-from web.core.permissions.route_guards import may_open
-from web.core.permissions.visibility import sight
-from web.core.text.areas import area_name, region_name
-from web.core.text.translated_names import translated
-from workflows.deadlines.analytics import Selection, filter_choices, visible_processes
-from workflows.deadlines.impact.diagrams import definitions
-from workflows.organization.geography import clusters
-from workflows.organization.name_order import name_order
+from saanphaen.engine import ProcessDefinition
+from saanphaen.web.core.composition import Reading, present_user
+from saanphaen.web.core.http.url_cache import cached_url_for
+from saanphaen.web.core.inputs import Code, Parameter, Query
+from saanphaen.web.core.pagination import int_cursor
+from saanphaen.web.core.permissions.route_guards import may_open
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.text.areas import area_name, region_name
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.deadlines.analytics import Selection, filter_choices, visible_processes
+from saanphaen.workflows.deadlines.impact.diagrams import definitions
+from saanphaen.workflows.organization.geography import clusters
+from saanphaen.workflows.organization.name_order import name_order
 
 _FILTERS: Final = ("version", "cycle", "region", "unit")
 

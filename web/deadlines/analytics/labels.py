@@ -9,7 +9,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 
-from workflows.deadlines.analytics import Spread, Subset
+from saanphaen.workflows.deadlines.analytics import Spread, Subset
 
 TABS: Final = {
     "heatmap": _l("Time per step"),

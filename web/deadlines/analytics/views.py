@@ -11,19 +11,19 @@ from flask import Blueprint, render_template
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import ElementKind, Process
-from web.core.composition import reading, update_analytics
-from web.core.display.stages import labelled_stages
-from web.core.inputs import OneOf, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.text.escalation import describe_timing
-from web.core.text.translated_names import translated
-from web.deadlines.analytics import labels
-from web.deadlines.analytics.filters import Filters, filter_fields, read_filters
-from web.deadlines.analytics.labels import days
-from workflows.deadlines.analytics import (
+from saanphaen.engine import ElementKind, Process
+from saanphaen.web.core.composition import reading, update_analytics
+from saanphaen.web.core.display.stages import labelled_stages
+from saanphaen.web.core.inputs import OneOf, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.escalation import describe_timing
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.deadlines.analytics import labels
+from saanphaen.web.deadlines.analytics.filters import Filters, filter_fields, read_filters
+from saanphaen.web.deadlines.analytics.labels import days
+from saanphaen.workflows.deadlines.analytics import (
     ACTION_DAYS,
     StepKind,
     StepReport,

@@ -9,16 +9,16 @@ from dataclasses import dataclass, field
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from engine import Task
-from web.core.composition import Reading, directory
-from web.core.permissions.partner_masking import partner_mask_for
-from web.core.text import labels
-from web.core.text.formatting import long_date
-from web.core.withdrawals.kinds import take_back_url
-from web.core.withdrawals.notes import ShownNote, shown_notes
-from workflows.deadlines.conversation.models import ENTRY_KIND, CaseFile, CaseNote, NoteKind
-from workflows.deadlines.conversation.permissions import may_read_content, may_withdraw
-from workflows.deadlines.conversation.queries import files_of
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.permissions.partner_masking import partner_mask_for
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.withdrawals.kinds import take_back_url
+from saanphaen.web.core.withdrawals.notes import ShownNote, shown_notes
+from saanphaen.workflows.deadlines.conversation.models import ENTRY_KIND, CaseFile, CaseNote, NoteKind
+from saanphaen.workflows.deadlines.conversation.permissions import may_read_content, may_withdraw
+from saanphaen.workflows.deadlines.conversation.queries import files_of
 
 
 @dataclass(slots=True)

@@ -10,22 +10,22 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from typing_extensions import override
 
-from engine import Task, UnitOfWork
-from web.core.composition import Reading
-from web.core.forms.people_picker import People, people_in
-from web.core.inputs import RecordId
-from web.core.permissions.partner_masking import partner_mask_for
-from web.core.record_forms import Choice, Day, Form, LongText, Search, Upload
-from web.core.text import labels
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.deadlines.conversation.commands import MAX_TEXT_LENGTH, add_comment, ask_colleague
-from workflows.deadlines.conversation.permissions import colleagues_of
-from workflows.deadlines.conversation.time_requests import request_time
-from workflows.deadlines.overview import Cause
-from workflows.organization.approvals.commands import Attachment
-from workflows.organization.roles import group
-from workflows.organization.supervision import is_outside_office
-from workflows.processes.tasks.assignment import reassign_task
+from saanphaen.engine import Task, UnitOfWork
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.people_picker import People, people_in
+from saanphaen.web.core.inputs import RecordId
+from saanphaen.web.core.permissions.partner_masking import partner_mask_for
+from saanphaen.web.core.record_forms import Choice, Day, Form, LongText, Search, Upload
+from saanphaen.web.core.text import labels
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.deadlines.conversation.commands import MAX_TEXT_LENGTH, add_comment, ask_colleague
+from saanphaen.workflows.deadlines.conversation.permissions import colleagues_of
+from saanphaen.workflows.deadlines.conversation.time_requests import request_time
+from saanphaen.workflows.deadlines.overview import Cause
+from saanphaen.workflows.organization.approvals.commands import Attachment
+from saanphaen.workflows.organization.roles import group
+from saanphaen.workflows.organization.supervision import is_outside_office
+from saanphaen.workflows.processes.tasks.assignment import reassign_task
 
 _NOT_MASKED: Final = _l("Personal data in this is not hidden from partners.")
 _SHOWN_IN_FULL: Final = _l("Your colleague sees all of this, including any personal data.")

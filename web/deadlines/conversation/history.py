@@ -9,16 +9,16 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import Reading, directory
-from web.core.display.due_date_explanations import with_grants_in_words
-from web.core.permissions.partner_masking import hides_entry_author, mask_for_partner_by_key
-from web.core.text import labels
-from web.core.text.escalation import describe_escalation_action, describe_timing
-from web.core.text.formatting import long_date
-from web.core.users.former_names import HistoricalNames
-from web.processes.tasks.page_sections.history_and_diagram import HistoryLine
-from workflows.deadlines.due_dates import DeadlineEventKind, DeadlineHistoryEntry, DeadlineView
-from workflows.deadlines.due_dates.escalation_policy import EscalationAction, EscalationActionKind
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.display.due_date_explanations import with_grants_in_words
+from saanphaen.web.core.permissions.partner_masking import hides_entry_author, mask_for_partner_by_key
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.escalation import describe_escalation_action, describe_timing
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.users.former_names import HistoricalNames
+from saanphaen.web.processes.tasks.page_sections.history_and_diagram import HistoryLine
+from saanphaen.workflows.deadlines.due_dates import DeadlineEventKind, DeadlineHistoryEntry, DeadlineView
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import EscalationAction, EscalationActionKind
 
 EVENT_MESSAGES: Final[dict[str, LazyString]] = {
     DeadlineEventKind.OPENED: _l("The task opened, due on %(due)s."),

@@ -10,34 +10,34 @@ from flask import url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from engine import EngineError, InstanceNotActive, NotAuthorized, Task, TaskFollowed, TaskNotFound, TaskState
-from web.core.composition import Reading, composition, directory
-from web.core.error_pages.field_errors import describe_form_refusal
-from web.core.permissions.partner_masking import hidden_office_label, is_anothers_opinion, is_partner_by_key
-from web.core.permissions.visibility import may_open_task, sight
-from web.core.task_panels.registry import Panels, TaskSubject
-from web.core.task_panels.slots import Contribution
-from web.deadlines.conversation.entries import NoteEntry, describe_notes
-from web.deadlines.conversation.forms import CommentForm
-from web.deadlines.conversation.history import describe_deadline_history
-from web.processes.tasks.assignees import describe_task_holders
-from web.processes.tasks.page_sections.history_and_diagram import HistoryLine, RecentHistory, task_history
-from web.processes.tasks.withdrawal_offer import describe_obstacle
-from workflows.core.calendar import end_of
-from workflows.core.errors import DomainError
-from workflows.core.lazy_property import lazy_property
-from workflows.deadlines.conversation import queries, time_rules
-from workflows.deadlines.conversation.models import CaseNote, NoteKind
-from workflows.deadlines.conversation.permissions import TASK_SIDE, Participant, participant_in
-from workflows.deadlines.conversation.return_requests import find_unreturnable_task, why_not_give_back
-from workflows.deadlines.conversation.time_rules import Extension, TimeRule
-from workflows.deadlines.due_dates import DeadlineEventKind, DeadlineView, find_deadline
-from workflows.deadlines.impact.results import SafeDate
-from workflows.deadlines.overview import find_visible_units
-from workflows.deadlines.overview.worklist import task_of_deadline
-from workflows.organization.authority import Authority
-from workflows.organization.positions.capacities import Directory, filter_filled_positions, split_capacity
-from workflows.organization.roles import unit_of
+from saanphaen.engine import EngineError, InstanceNotActive, NotAuthorized, Task, TaskFollowed, TaskNotFound, TaskState
+from saanphaen.web.core.composition import Reading, composition, directory
+from saanphaen.web.core.error_pages.field_errors import describe_form_refusal
+from saanphaen.web.core.permissions.partner_masking import hidden_office_label, is_anothers_opinion, is_partner_by_key
+from saanphaen.web.core.permissions.visibility import may_open_task, sight
+from saanphaen.web.core.task_panels.registry import Panels, TaskSubject
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.deadlines.conversation.entries import NoteEntry, describe_notes
+from saanphaen.web.deadlines.conversation.forms import CommentForm
+from saanphaen.web.deadlines.conversation.history import describe_deadline_history
+from saanphaen.web.processes.tasks.assignees import describe_task_holders
+from saanphaen.web.processes.tasks.page_sections.history_and_diagram import HistoryLine, RecentHistory, task_history
+from saanphaen.web.processes.tasks.withdrawal_offer import describe_obstacle
+from saanphaen.workflows.core.calendar import end_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.lazy_property import lazy_property
+from saanphaen.workflows.deadlines.conversation import queries, time_rules
+from saanphaen.workflows.deadlines.conversation.models import CaseNote, NoteKind
+from saanphaen.workflows.deadlines.conversation.permissions import TASK_SIDE, Participant, participant_in
+from saanphaen.workflows.deadlines.conversation.return_requests import find_unreturnable_task, why_not_give_back
+from saanphaen.workflows.deadlines.conversation.time_rules import Extension, TimeRule
+from saanphaen.workflows.deadlines.due_dates import DeadlineEventKind, DeadlineView, find_deadline
+from saanphaen.workflows.deadlines.impact.results import SafeDate
+from saanphaen.workflows.deadlines.overview import find_visible_units
+from saanphaen.workflows.deadlines.overview.worklist import task_of_deadline
+from saanphaen.workflows.organization.authority import Authority
+from saanphaen.workflows.organization.positions.capacities import Directory, filter_filled_positions, split_capacity
+from saanphaen.workflows.organization.roles import unit_of
 
 RECENT_ENTRIES: Final = 15
 _POLICY: Final = Authority(Directory())

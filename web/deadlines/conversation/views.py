@@ -8,25 +8,25 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from engine import NotAuthorized, StateConflict
-from web.core.composition import Reading, reading, transact
-from web.core.http.request_limits import takes_files
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Form
-from web.core.stored_files import damaged_file_response, open_stored, send_bytes
-from web.core.text.formatting import long_date
-from web.deadlines.conversation import forms
-from web.deadlines.conversation.entries import describe_notes
-from web.deadlines.conversation.thread import TaskThread, describe_give_back_refusal, visible_thread
-from workflows.deadlines.conversation import return_requests
-from workflows.deadlines.conversation.commands import answer_question
-from workflows.deadlines.conversation.errors import NoteAlreadyAnswered
-from workflows.deadlines.conversation.models import NoteKind
-from workflows.deadlines.conversation.queries import find_answer, readable_note
-from workflows.deadlines.conversation.time_requests import decline_time, grant_time
-from workflows.deadlines.conversation.time_rules import Extension
+from saanphaen.engine import NotAuthorized, StateConflict
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import Form
+from saanphaen.web.core.stored_files import damaged_file_response, open_stored, send_bytes
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.deadlines.conversation import forms
+from saanphaen.web.deadlines.conversation.entries import describe_notes
+from saanphaen.web.deadlines.conversation.thread import TaskThread, describe_give_back_refusal, visible_thread
+from saanphaen.workflows.deadlines.conversation import return_requests
+from saanphaen.workflows.deadlines.conversation.commands import answer_question
+from saanphaen.workflows.deadlines.conversation.errors import NoteAlreadyAnswered
+from saanphaen.workflows.deadlines.conversation.models import NoteKind
+from saanphaen.workflows.deadlines.conversation.queries import find_answer, readable_note
+from saanphaen.workflows.deadlines.conversation.time_requests import decline_time, grant_time
+from saanphaen.workflows.deadlines.conversation.time_rules import Extension
 
 blueprint = Blueprint("conversation", __name__)
 set_access_heading(blueprint, "tasks")

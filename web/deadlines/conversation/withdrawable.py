@@ -8,12 +8,12 @@ from flask import url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from web.core.composition import Reading
-from web.core.withdrawals.kinds import Entry, Withdrawable
-from web.deadlines.conversation.entries import describe_notes
-from workflows.deadlines.conversation.commands import withdraw_note
-from workflows.deadlines.conversation.models import ENTRY_KIND, NoteKind
-from workflows.deadlines.conversation.queries import readable_note
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.withdrawals.kinds import Entry, Withdrawable
+from saanphaen.web.deadlines.conversation.entries import describe_notes
+from saanphaen.workflows.deadlines.conversation.commands import withdraw_note
+from saanphaen.workflows.deadlines.conversation.models import ENTRY_KIND, NoteKind
+from saanphaen.workflows.deadlines.conversation.queries import readable_note
 
 
 def _load_note(read: Reading, note_id: int) -> Entry:

@@ -2,6 +2,6 @@
 
 from __future__ import annotations
 
-from web.deadlines.due_dates.views import blueprint
+from saanphaen.web.deadlines.due_dates.views import blueprint
 
 __all__ = ["blueprint"]

@@ -13,25 +13,25 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading
-from web.core.forms.date_ranges import DUE_DATE_LIMITS, ISSUED_DATE_LIMITS
-from web.core.record_forms import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.date_ranges import DUE_DATE_LIMITS, ISSUED_DATE_LIMITS
+from saanphaen.web.core.record_forms import (
     Choice,
     Day,
     EditForm,
     LongText,
     Text,
 )
-from web.core.text.formatting import long_date
-from web.deadlines.due_dates.labels import ORDERS
-from workflows.core.errors import DomainError
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.deadlines.conversation.time_requests import extend_by_order
-from workflows.deadlines.due_dates import DeadlineState, DeadlineView, find_deadline
-from workflows.deadlines.due_dates.errors import OrderRefused
-from workflows.deadlines.due_dates.extensions import MAX_EXTENSION, Order, OrderKind, Orders
-from workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.deadlines.due_dates.labels import ORDERS
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.deadlines.conversation.time_requests import extend_by_order
+from saanphaen.workflows.deadlines.due_dates import DeadlineState, DeadlineView, find_deadline
+from saanphaen.workflows.deadlines.due_dates.errors import OrderRefused
+from saanphaen.workflows.deadlines.due_dates.extensions import MAX_EXTENSION, Order, OrderKind, Orders
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 
 _ORDERS_BY_STATE: Final = {
     DeadlineState.RUNNING: (OrderKind.EXTEND, OrderKind.PAUSE),

@@ -7,8 +7,8 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from workflows.deadlines.due_dates import DeadlineState
-from workflows.deadlines.due_dates.extensions import OrderKind
+from saanphaen.workflows.deadlines.due_dates import DeadlineState
+from saanphaen.workflows.deadlines.due_dates.extensions import OrderKind
 
 STATES: Final[dict[str, LazyString]] = {
     DeadlineState.RUNNING: _l("time is running"),

@@ -10,24 +10,24 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import NotAuthorized, Task
-from web.core.composition import Reading, composition, directory, reading
-from web.core.display.due_date_explanations import due_date_context
-from web.core.display.skipped_tasks import skipped_tasks
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import may_open_task, readable_task
-from web.core.text.escalation import describe_timing
-from web.deadlines.conversation.thread import TaskThread
-from web.deadlines.due_dates.forms import OrderForm
-from web.deadlines.due_dates.labels import STATES
-from workflows.core.calendar import late_from
-from workflows.deadlines.conversation.queries import find_delay
-from workflows.deadlines.due_dates import DeadlineView, find_deadline, upcoming_escalations
-from workflows.organization.authority import Authority, may_read_all_deadlines
-from workflows.organization.positions.capacities import Directory
-from workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.engine import NotAuthorized, Task
+from saanphaen.web.core.composition import Reading, composition, directory, reading
+from saanphaen.web.core.display.due_date_explanations import due_date_context
+from saanphaen.web.core.display.skipped_tasks import skipped_tasks
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.permissions.visibility import may_open_task, readable_task
+from saanphaen.web.core.text.escalation import describe_timing
+from saanphaen.web.deadlines.conversation.thread import TaskThread
+from saanphaen.web.deadlines.due_dates.forms import OrderForm
+from saanphaen.web.deadlines.due_dates.labels import STATES
+from saanphaen.workflows.core.calendar import late_from
+from saanphaen.workflows.deadlines.conversation.queries import find_delay
+from saanphaen.workflows.deadlines.due_dates import DeadlineView, find_deadline, upcoming_escalations
+from saanphaen.workflows.organization.authority import Authority, may_read_all_deadlines
+from saanphaen.workflows.organization.positions.capacities import Directory
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 
 _POLICY: Final = Authority(Directory())
 blueprint = Blueprint("clocks", __name__, url_prefix="/clocks")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from web.deadlines.escalation import dry_run  # noqa: F401 - Importing it registers its route.
-from web.deadlines.escalation.views import blueprint
+from saanphaen.web.deadlines.escalation import dry_run  # noqa: F401 - Importing it registers its route.
+from saanphaen.web.deadlines.escalation.views import blueprint
 
 __all__ = ["blueprint"]

@@ -8,19 +8,19 @@ from typing import Final
 from flask import render_template
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import Reading, composition, directory, reading
-from web.core.inputs import Code, Parameter, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.installation_scope import served_area_choices
-from web.core.permissions.route_guards import requires_admin_or_auditor
-from web.core.text.escalation import describe_audience, describe_timing
-from web.core.text.formatting import bangkok_date
-from web.deadlines.escalation.views import blueprint
-from workflows.core.calendar import read_calendar
-from workflows.deadlines.due_dates import OrganizationPositions
-from workflows.organization.geography import NATION, areas_or_nation
-from workflows.organization.units import unit_names
+from saanphaen.web.core.composition import Reading, composition, directory, reading
+from saanphaen.web.core.inputs import Code, Parameter, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.installation_scope import served_area_choices
+from saanphaen.web.core.permissions.route_guards import requires_admin_or_auditor
+from saanphaen.web.core.text.escalation import describe_audience, describe_timing
+from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.web.deadlines.escalation.views import blueprint
+from saanphaen.workflows.core.calendar import read_calendar
+from saanphaen.workflows.deadlines.due_dates import OrganizationPositions
+from saanphaen.workflows.organization.geography import NATION, areas_or_nation
+from saanphaen.workflows.organization.units import unit_names
 
 DAYS_AHEAD: Final = 11
 _MAX_DAYS_AHEAD: Final = 366
@@ -38,7 +38,7 @@ class DryRunQuery(Query):
 @describe_route(_l("Preview recipients for a date"), expect.ADMINS_AND_AUDITORS)
 def ahead() -> str:
     """Show who would be notified on a day if nothing changed. The default is the next working day."""
-    from workflows.deadlines.due_dates.escalation_forecast import forecast_reminders
+    from saanphaen.workflows.deadlines.due_dates.escalation_forecast import forecast_reminders
 
     with reading() as read:
         today = bangkok_date(read.now)

@@ -14,10 +14,10 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading
-from web.core.permissions.installation_scope import served_area_choices
-from web.core.record_forms import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.permissions.installation_scope import served_area_choices
+from saanphaen.web.core.record_forms import (
     Checkbox,
     Checklist,
     Choice,
@@ -29,15 +29,22 @@ from web.core.record_forms import (
     Text,
     WholeNumber,
 )
-from web.core.text.escalation import AUDIENCES, CHANNELS, UNTIL, current_role_names, describe_levels, role_display_name
-from web.core.text.translated_names import translated
-from web.deadlines.escalation.page import NEW, step_titles
-from workflows.core.errors import DomainError
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.deadlines.due_dates import read_escalation_policies
-from workflows.deadlines.due_dates.errors import LadderRefused
-from workflows.deadlines.due_dates.escalation_commands import AssignPolicy, SavePolicy
-from workflows.deadlines.due_dates.escalation_policy import (
+from saanphaen.web.core.text.escalation import (
+    AUDIENCES,
+    CHANNELS,
+    UNTIL,
+    current_role_names,
+    describe_levels,
+    role_display_name,
+)
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.deadlines.escalation.page import NEW, step_titles
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.deadlines.due_dates import read_escalation_policies
+from saanphaen.workflows.deadlines.due_dates.errors import LadderRefused
+from saanphaen.workflows.deadlines.due_dates.escalation_commands import AssignPolicy, SavePolicy
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import (
     MAX_LEVEL_DAYS,
     MAX_REPETITIONS,
     POSITION,
@@ -48,12 +55,12 @@ from workflows.deadlines.due_dates.escalation_policy import (
     EscalationPolicy,
     Until,
 )
-from workflows.deadlines.due_dates.escalation_policy_changes import HIGHEST_PRIORITY
-from workflows.deadlines.due_dates.escalation_policy_lookup import EscalationPolicies, PolicyTarget
-from workflows.notifications.kinds import Audience
-from workflows.organization.geography import NATION
-from workflows.organization.roles import READ_ONLY_ROLES
-from workflows.organization.safeguards.last_administrator import lock_administration
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_changes import HIGHEST_PRIORITY
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import EscalationPolicies, PolicyTarget
+from saanphaen.workflows.notifications.kinds import Audience
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.roles import READ_ONLY_ROLES
+from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
 
 
 class LevelRow(FieldSet):

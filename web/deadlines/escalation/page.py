@@ -15,19 +15,19 @@ from flask import render_template
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from web.core.composition import Reading
-from web.core.display.change_authors import describe_authors
-from web.core.display.diagrams import steps_of
-from web.core.record_forms import Form
-from web.core.text.areas import area_name
-from web.core.text.escalation import LevelDescription, describe_levels, role_display_name
-from web.core.text.translated_names import translated
-from web.processes.text.choices import MAX_CHOICES
-from workflows.deadlines.due_dates import read_escalation_policies
-from workflows.deadlines.due_dates.escalation_defaults import DEFAULT
-from workflows.deadlines.due_dates.escalation_policy import EscalationPolicy, parse_levels
-from workflows.deadlines.due_dates.escalation_policy_lookup import EscalationPolicies, PolicyTarget
-from workflows.deadlines.due_dates.models import EscalationPolicyRevision, EscalationPolicyVersion
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.display.change_authors import describe_authors
+from saanphaen.web.core.display.diagrams import steps_of
+from saanphaen.web.core.record_forms import Form
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.escalation import LevelDescription, describe_levels, role_display_name
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.text.choices import MAX_CHOICES
+from saanphaen.workflows.deadlines.due_dates import read_escalation_policies
+from saanphaen.workflows.deadlines.due_dates.escalation_defaults import DEFAULT
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import EscalationPolicy, parse_levels
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import EscalationPolicies, PolicyTarget
+from saanphaen.workflows.deadlines.due_dates.models import EscalationPolicyRevision, EscalationPolicyVersion
 
 # Takes the place of a name in the URL of the form for a new policy.
 NEW: Final = "new"

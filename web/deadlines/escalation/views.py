@@ -11,19 +11,19 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, reading
-from web.core.forms.change_commands import register_change_command, register_value_kind
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
-from web.core.text.escalation import describe_levels, describe_timing
-from web.core.text.translated_names import translated
-from web.deadlines.escalation.forms import AssignmentForm, EditPolicyForm, NewPolicyForm
-from web.deadlines.escalation.page import NEW, index_page, render_policy_page, step_titles
-from workflows.deadlines.due_dates import read_escalation_policies
-from workflows.deadlines.due_dates.escalation_commands import SavePolicy
-from workflows.deadlines.due_dates.escalation_policy import EscalationPolicy, parse_levels
-from workflows.organization.roles import ADMINISTRATOR
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.forms.change_commands import register_change_command, register_value_kind
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
+from saanphaen.web.core.text.escalation import describe_levels, describe_timing
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.deadlines.escalation.forms import AssignmentForm, EditPolicyForm, NewPolicyForm
+from saanphaen.web.deadlines.escalation.page import NEW, index_page, render_policy_page, step_titles
+from saanphaen.workflows.deadlines.due_dates import read_escalation_policies
+from saanphaen.workflows.deadlines.due_dates.escalation_commands import SavePolicy
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import EscalationPolicy, parse_levels
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
 
 blueprint = Blueprint("ladders", __name__, url_prefix="/ladders")
 set_access_heading(blueprint, "administration")

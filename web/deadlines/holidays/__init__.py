@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from web.deadlines.holidays import (  # noqa: F401
+from saanphaen.web.deadlines.holidays import (  # noqa: F401
     change_history,
     edit,
     imports,
     working_hours,
 )
-from web.deadlines.holidays.views import blueprint
+from saanphaen.web.deadlines.holidays.views import blueprint
 
 __all__ = ["blueprint"]

@@ -8,26 +8,26 @@ from collections.abc import Sequence
 from flask import abort, render_template
 from flask_babel import lazy_gettext as _l
 
-from engine import SYSTEM
-from web.core.composition import Reading, reading
-from web.core.display.change_authors import describe_authors
-from web.core.pagination import cursor_page, int_cursor, offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import background, opens, requires_role, signed_in
-from web.core.text.areas import area_name
-from web.deadlines.holidays.moved_due_dates import recalculate_briefly
-from web.deadlines.holidays.views import blueprint
-from workflows.core.calendar import read_calendar
-from workflows.core.calendar.queries import Revision, holidays_changed_in, revisions
-from workflows.deadlines.recalculation.queries import (
+from saanphaen.engine import SYSTEM
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.display.change_authors import describe_authors
+from saanphaen.web.core.pagination import cursor_page, int_cursor, offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import background, opens, requires_role, signed_in
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.deadlines.holidays.moved_due_dates import recalculate_briefly
+from saanphaen.web.deadlines.holidays.views import blueprint
+from saanphaen.workflows.core.calendar import read_calendar
+from saanphaen.workflows.core.calendar.queries import Revision, holidays_changed_in, revisions
+from saanphaen.workflows.deadlines.recalculation.queries import (
     find_recalculation,
     list_moved_deadlines,
     moved_units,
     recalculations_by_revision,
 )
-from workflows.organization.geography import NATION
-from workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
 
 REVISIONS_PER_PAGE = 20
 DEADLINES_PER_PAGE = 50

@@ -7,22 +7,26 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import reading
-from web.core.inputs import Code, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.core.record_forms import (
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.core.record_forms import (
     Form,
 )
-from web.core.text.formatting import short_date
-from web.deadlines.holidays.forms import HolidayForm, WithdrawalForm
-from web.deadlines.holidays.moved_due_dates import MovedDueDates, apply_calendar_change, preview_moved_due_dates
-from web.deadlines.holidays.views import blueprint
-from workflows.core.calendar import CalendarChange
-from workflows.core.calendar.errors import HolidayNotFound, HolidayRefused
-from workflows.core.calendar.queries import StoredHoliday, get_holiday
-from workflows.organization.roles import ADMINISTRATOR
+from saanphaen.web.core.text.formatting import short_date
+from saanphaen.web.deadlines.holidays.forms import HolidayForm, WithdrawalForm
+from saanphaen.web.deadlines.holidays.moved_due_dates import (
+    MovedDueDates,
+    apply_calendar_change,
+    preview_moved_due_dates,
+)
+from saanphaen.web.deadlines.holidays.views import blueprint
+from saanphaen.workflows.core.calendar import CalendarChange
+from saanphaen.workflows.core.calendar.errors import HolidayNotFound, HolidayRefused
+from saanphaen.workflows.core.calendar.queries import StoredHoliday, get_holiday
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
 
 
 class NewHolidayQuery(Query):

@@ -10,21 +10,21 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading
-from web.core.forms.date_ranges import ISSUED_DATE_LIMITS, limit_years_from_today
-from web.core.inputs import Parameter
-from web.core.permissions.installation_scope import served_area_choices
-from web.core.record_forms import Choice, Day, EditForm, Form, LongText, Text, TimeOfDay
-from web.core.record_forms.field_set import DisplayText
-from web.core.text.formatting import short_date
-from web.core.text.labels import HOLIDAY_KINDS
-from workflows.core.calendar import DEFAULT_HOURS, CalendarChange, HolidayKind, Hours, SeedHoliday
-from workflows.core.calendar.commands import announced_until_now
-from workflows.core.calendar.queries import StoredHoliday, holidays_between
-from workflows.deadlines.holidays.commands import ChangeCalendar
-from workflows.organization.geography import NATION
-from workflows.organization.safeguards.last_administrator import lock_administration
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.date_ranges import ISSUED_DATE_LIMITS, limit_years_from_today
+from saanphaen.web.core.inputs import Parameter
+from saanphaen.web.core.permissions.installation_scope import served_area_choices
+from saanphaen.web.core.record_forms import Choice, Day, EditForm, Form, LongText, Text, TimeOfDay
+from saanphaen.web.core.record_forms.field_set import DisplayText
+from saanphaen.web.core.text.formatting import short_date
+from saanphaen.web.core.text.labels import HOLIDAY_KINDS
+from saanphaen.workflows.core.calendar import DEFAULT_HOURS, CalendarChange, HolidayKind, Hours, SeedHoliday
+from saanphaen.workflows.core.calendar.commands import announced_until_now
+from saanphaen.workflows.core.calendar.queries import StoredHoliday, holidays_between
+from saanphaen.workflows.deadlines.holidays.commands import ChangeCalendar
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
 
 MAX_TEXT_LENGTH: Final = 200
 # A date over 30 years away is refused, and one over 5 years away must be confirmed.

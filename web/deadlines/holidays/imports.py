@@ -21,44 +21,44 @@ from typing_extensions import override
 from werkzeug.datastructures import MultiDict
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading, reading, transact
-from web.core.http.post_redirect_get import keep_page
-from web.core.inputs import Action, Button, Parameter
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.installation_scope import served_area_choices
-from web.core.permissions.route_guards import opens, requires_role
-from web.core.record_forms import Form, Text
-from web.core.text.areas import area_name, find_area
-from web.core.text.imports.causes import file_notices
-from web.core.text.typed_text import TooMuchText, too_long_message, validate_text_length
-from web.deadlines.holidays.moved_due_dates import preview_moved_due_dates, recalculate_briefly
-from web.deadlines.holidays.views import blueprint
-from web.imports import flow, pages
-from web.imports.importer import TABLE_ENDINGS, ImportPage, TableImporter, UploadOptions, current_user_office
-from workflows.core.calendar import CalendarChange, SeedHoliday
-from workflows.core.calendar.errors import HolidayRefused
-from workflows.core.calendar.gaps import new_shipped_holidays
-from workflows.core.calendar.queries import holidays_between
-from workflows.deadlines.holidays.commands import ChangeCalendar
-from workflows.deadlines.holidays.exports import as_csv
-from workflows.deadlines.holidays.imports import HolidayLine, HolidayProblem, decode, open_holidays
-from workflows.deadlines.holidays.stored_imports import HolidayReader, load_holidays
-from workflows.deadlines.recalculation.commands import FIRST_DAY, LAST_DAY, MAX_NAME_LENGTH
-from workflows.imports.drafts import draft_of, record_keys, update_draft
-from workflows.imports.errors import PreviewOutdated, QuestionsOpen
-from workflows.imports.models import ImportKind, ImportState, StoredImport
-from workflows.imports.readers.errors import FileUnreadable, SizeLimit, UnreadableReason, too_large
-from workflows.imports.readers.findings import Code
-from workflows.imports.readers.personal_numbers import mask_numbers
-from workflows.imports.reading import read_table
-from workflows.imports.store import ParsedFile, choices_of, options_of, outcome_of, require_preview
-from workflows.organization.approvals.commands import ChangeCommand
-from workflows.organization.approvals.lifecycle import RequestOutdated
-from workflows.organization.geography import NATION, areas_of_code
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.organization.structure.installation_scope import served_holiday_areas
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.http.post_redirect_get import keep_page
+from saanphaen.web.core.inputs import Action, Button, Parameter
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.installation_scope import served_area_choices
+from saanphaen.web.core.permissions.route_guards import opens, requires_role
+from saanphaen.web.core.record_forms import Form, Text
+from saanphaen.web.core.text.areas import area_name, find_area
+from saanphaen.web.core.text.imports.causes import file_notices
+from saanphaen.web.core.text.typed_text import TooMuchText, too_long_message, validate_text_length
+from saanphaen.web.deadlines.holidays.moved_due_dates import preview_moved_due_dates, recalculate_briefly
+from saanphaen.web.deadlines.holidays.views import blueprint
+from saanphaen.web.imports import flow, pages
+from saanphaen.web.imports.importer import TABLE_ENDINGS, ImportPage, TableImporter, UploadOptions, current_user_office
+from saanphaen.workflows.core.calendar import CalendarChange, SeedHoliday
+from saanphaen.workflows.core.calendar.errors import HolidayRefused
+from saanphaen.workflows.core.calendar.gaps import new_shipped_holidays
+from saanphaen.workflows.core.calendar.queries import holidays_between
+from saanphaen.workflows.deadlines.holidays.commands import ChangeCalendar
+from saanphaen.workflows.deadlines.holidays.exports import as_csv
+from saanphaen.workflows.deadlines.holidays.imports import HolidayLine, HolidayProblem, decode, open_holidays
+from saanphaen.workflows.deadlines.holidays.stored_imports import HolidayReader, load_holidays
+from saanphaen.workflows.deadlines.recalculation.commands import FIRST_DAY, LAST_DAY, MAX_NAME_LENGTH
+from saanphaen.workflows.imports.drafts import draft_of, record_keys, update_draft
+from saanphaen.workflows.imports.errors import PreviewOutdated, QuestionsOpen
+from saanphaen.workflows.imports.models import ImportKind, ImportState, StoredImport
+from saanphaen.workflows.imports.readers.errors import FileUnreadable, SizeLimit, UnreadableReason, too_large
+from saanphaen.workflows.imports.readers.findings import Code
+from saanphaen.workflows.imports.readers.personal_numbers import mask_numbers
+from saanphaen.workflows.imports.reading import read_table
+from saanphaen.workflows.imports.store import ParsedFile, choices_of, options_of, outcome_of, require_preview
+from saanphaen.workflows.organization.approvals.commands import ChangeCommand
+from saanphaen.workflows.organization.approvals.lifecycle import RequestOutdated
+from saanphaen.workflows.organization.geography import NATION, areas_of_code
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.organization.structure.installation_scope import served_holiday_areas
 
 PROBLEM_MESSAGES: Mapping[HolidayProblem, LazyString] = {
     HolidayProblem.NO_DATE: _l("No valid date was found. Write it as 13/4/2027 or 2027-04-13."),

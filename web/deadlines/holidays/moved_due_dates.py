@@ -12,25 +12,25 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM
-from web.core.composition import Reading, transact
-from web.core.forms.change_commands import register_change_command, register_value_kind, submit_change
-from web.core.forms.confirm_effects import Shown, told_effects
-from web.core.text.areas import area_choices, area_name
-from web.core.text.labels import HOLIDAY_KINDS
-from web.core.text.template_texts import language
-from web.imports.undo import present_undo
-from workflows.core.calendar import CalendarChange
-from workflows.deadlines.holidays.commands import ChangeCalendar, newest_revision
-from workflows.deadlines.holidays.undo import UndoHolidayImport
-from workflows.deadlines.recalculation import MovedDeadline, preview
-from workflows.install import recounting
-from workflows.organization.approvals.lifecycle import RequestOutdated
-from workflows.organization.positions.titles import unit_name
-from workflows.organization.structure.calendar_areas import areas_of
-from workflows.organization.units import unit_names
-from workflows.plans.process.action_preview import Effect, Effects, SideEffectKind
-from workflows.plans.schedule.rescheduling import cycle_deadlines_on_days
+from saanphaen.engine import SYSTEM
+from saanphaen.web.core.composition import Reading, transact
+from saanphaen.web.core.forms.change_commands import register_change_command, register_value_kind, submit_change
+from saanphaen.web.core.forms.confirm_effects import Shown, told_effects
+from saanphaen.web.core.text.areas import area_choices, area_name
+from saanphaen.web.core.text.labels import HOLIDAY_KINDS
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.imports.undo import present_undo
+from saanphaen.workflows.core.calendar import CalendarChange
+from saanphaen.workflows.deadlines.holidays.commands import ChangeCalendar, newest_revision
+from saanphaen.workflows.deadlines.holidays.undo import UndoHolidayImport
+from saanphaen.workflows.deadlines.recalculation import MovedDeadline, preview
+from saanphaen.workflows.install import recounting
+from saanphaen.workflows.organization.approvals.lifecycle import RequestOutdated
+from saanphaen.workflows.organization.positions.titles import unit_name
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.organization.units import unit_names
+from saanphaen.workflows.plans.process.action_preview import Effect, Effects, SideEffectKind
+from saanphaen.workflows.plans.schedule.rescheduling import cycle_deadlines_on_days
 
 INLINE_RECALCULATION_SECONDS = 1.0  # The worker or the next request does the rest.
 _FIELDS = {

@@ -10,23 +10,23 @@ from flask import Blueprint, Response, render_template
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import reading
-from web.core.http import downloads
-from web.core.inputs import Code, OneOf, Parameter, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.installation_scope import own_unit, served_area_choices
-from web.core.permissions.route_guards import opens, signed_in
-from web.core.text.areas import area_name
-from web.core.text.formatting import bangkok_date
-from workflows.core.calendar import HolidayKind, read_calendar, year_date_range
-from workflows.core.calendar.gaps import new_shipped_holidays
-from workflows.core.calendar.queries import StoredHoliday, holidays_between
-from workflows.core.calendar.shipped_holidays import FIRST_YEAR
-from workflows.core.fiscal_years import fiscal_year, to_buddhist_year
-from workflows.deadlines.holidays.exports import as_csv, as_icalendar
-from workflows.organization.geography import NATION, areas_or_nation
-from workflows.organization.structure.installation_scope import served_holiday_areas
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.http import downloads
+from saanphaen.web.core.inputs import Code, OneOf, Parameter, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.installation_scope import own_unit, served_area_choices
+from saanphaen.web.core.permissions.route_guards import opens, signed_in
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.workflows.core.calendar import HolidayKind, read_calendar, year_date_range
+from saanphaen.workflows.core.calendar.gaps import new_shipped_holidays
+from saanphaen.workflows.core.calendar.queries import StoredHoliday, holidays_between
+from saanphaen.workflows.core.calendar.shipped_holidays import FIRST_YEAR
+from saanphaen.workflows.core.fiscal_years import fiscal_year, to_buddhist_year
+from saanphaen.workflows.deadlines.holidays.exports import as_csv, as_icalendar
+from saanphaen.workflows.organization.geography import NATION, areas_or_nation
+from saanphaen.workflows.organization.structure.installation_scope import served_holiday_areas
 
 YEARS_AHEAD = 6
 blueprint = Blueprint("holidays", __name__, url_prefix="/holidays")

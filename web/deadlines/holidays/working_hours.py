@@ -7,31 +7,31 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, reading
-from web.core.http.preferences import select_locale
-from web.core.inputs import Parameter, QueryOrAction
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.installation_scope import served_area_choices
-from web.core.permissions.route_guards import requires_role
-from web.core.record_forms import (
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.http.preferences import select_locale
+from saanphaen.web.core.inputs import Parameter, QueryOrAction
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.installation_scope import served_area_choices
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.core.record_forms import (
     Form,
 )
-from web.core.text.areas import area_choices, area_name
-from web.deadlines.holidays.forms import AnnouncedForm, HoursForm
-from web.deadlines.holidays.moved_due_dates import (
+from saanphaen.web.core.text.areas import area_choices, area_name
+from saanphaen.web.deadlines.holidays.forms import AnnouncedForm, HoursForm
+from saanphaen.web.deadlines.holidays.moved_due_dates import (
     MovedDueDates,
     apply_calendar_change,
     preview_moved_due_dates,
     recalculate_briefly,
 )
-from web.deadlines.holidays.views import blueprint
-from workflows.core.calendar import DEFAULT_HOURS
-from workflows.core.calendar.queries import working_hours_in_force
-from workflows.organization.geography import provinces
-from workflows.organization.positions.titles import unit_name
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.organization.units import unit_names, units_below
+from saanphaen.web.deadlines.holidays.views import blueprint
+from saanphaen.workflows.core.calendar import DEFAULT_HOURS
+from saanphaen.workflows.core.calendar.queries import working_hours_in_force
+from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.organization.positions.titles import unit_name
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.organization.units import unit_names, units_below
 
 
 class HoursQuery(QueryOrAction):

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from web.deadlines.overview import (  # noqa: F401  # they add their pages to the blueprint
+from saanphaen.web.deadlines.overview import (  # noqa: F401  # they add their pages to the blueprint
     calendar,
     due_date,
     exports,
     on_time_rates,
 )
-from web.deadlines.overview.views import blueprint
+from saanphaen.web.deadlines.overview.views import blueprint
 
 __all__ = ["blueprint"]

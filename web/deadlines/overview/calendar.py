@@ -10,24 +10,24 @@ from flask import render_template, url_for
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from web.core.composition import Reading, composition, reading
-from web.core.http.preferences import select_locale
-from web.core.inputs import Parameter, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.partner_masking import hidden_office_label, hides_entry_author
-from web.core.permissions.route_guards import signed_in
-from web.core.text.formatting import bangkok_date
-from web.core.text.translated_names import translated
-from web.deadlines.overview.filters import DeadlineFilters, current_visible_units, unit_holidays_lookup
-from web.deadlines.overview.views import area_filter_choices, blueprint
-from workflows.core.calendar import DaysOff, day_of
-from workflows.deadlines.due_dates.states import DeadlineState
-from workflows.deadlines.overview import DueDay, DueStep, due_days, month_after, steps_due
-from workflows.deadlines.overview.month import MAX_LISTED_STEPS
-from workflows.organization.geography import NATION
-from workflows.organization.positions.titles import unit_name
-from workflows.organization.units import unit_names
+from saanphaen.web.core.composition import Reading, composition, reading
+from saanphaen.web.core.http.preferences import select_locale
+from saanphaen.web.core.inputs import Parameter, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.partner_masking import hidden_office_label, hides_entry_author
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.deadlines.overview.filters import DeadlineFilters, current_visible_units, unit_holidays_lookup
+from saanphaen.web.deadlines.overview.views import area_filter_choices, blueprint
+from saanphaen.workflows.core.calendar import DaysOff, day_of
+from saanphaen.workflows.deadlines.due_dates.states import DeadlineState
+from saanphaen.workflows.deadlines.overview import DueDay, DueStep, due_days, month_after, steps_due
+from saanphaen.workflows.deadlines.overview.month import MAX_LISTED_STEPS
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.positions.titles import unit_name
+from saanphaen.workflows.organization.units import unit_names
 
 MAX_STEPS_PER_DAY = 3
 """The most due dates that a day in the grid lists. If there are more, it shows their number."""

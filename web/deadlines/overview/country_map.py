@@ -11,11 +11,11 @@ from collections.abc import Iterable
 from flask import url_for
 from flask_babel import gettext as _
 
-from web.core.text.areas import area_name
-from web.core.text.formatting import describe_received_overdue
-from workflows.core.charts import Area, AreaMap, Category
-from workflows.deadlines.overview import DeadlineBoardRow, VisibleUnits
-from workflows.organization.roles import UnitKind
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.formatting import describe_received_overdue
+from saanphaen.workflows.core.charts import Area, AreaMap, Category
+from saanphaen.workflows.deadlines.overview import DeadlineBoardRow, VisibleUnits
+from saanphaen.workflows.organization.roles import UnitKind
 
 MIN_PROVINCES = 2
 WEEK = 5

@@ -15,37 +15,42 @@ from flask_babel import ngettext
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading, reading, transact
-from web.core.display.due_date_explanations import render_due_date_explanation
-from web.core.http.preferences import safe_local_url
-from web.core.inputs import Action, Code
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.partner_masking import mask_for_partner_by_key
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.display.due_date_explanations import render_due_date_explanation
+from saanphaen.web.core.http.preferences import safe_local_url
+from saanphaen.web.core.inputs import Action, Code
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.partner_masking import mask_for_partner_by_key
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import (
     Choice,
     EditForm,
     LongText,
 )
-from web.core.text import labels
-from web.deadlines.conversation.forms import CommentForm
-from web.deadlines.conversation.thread import TaskThread
-from web.deadlines.conversation.views import render_thread_form
-from web.deadlines.overview.filters import current_visible_units, may_act, unit_holidays_lookup
-from web.deadlines.overview.list_rows import build_deadline_rows
-from web.deadlines.overview.views import blueprint, deadline_url_prefix
-from workflows.core.errors import DomainError
-from workflows.deadlines.conversation.commands import lock_conversation
-from workflows.deadlines.conversation.permissions import TASK_SIDE
-from workflows.deadlines.conversation.queries import find_task_without_groups
-from workflows.deadlines.conversation.time_requests import explain_delay
-from workflows.deadlines.due_dates import find_deadline
-from workflows.deadlines.overview import Cause, Lateness, WorkItem, find_work_item, remind
-from workflows.deadlines.overview.delay_causes import MAX_NOTE_LENGTH
-from workflows.deadlines.overview.errors import AlreadyReminded, CauseRefused, DeadlineNotFound, NobodyToRemind
-from workflows.deadlines.overview.worklist import task_of_deadline
+from saanphaen.web.core.text import labels
+from saanphaen.web.deadlines.conversation.forms import CommentForm
+from saanphaen.web.deadlines.conversation.thread import TaskThread
+from saanphaen.web.deadlines.conversation.views import render_thread_form
+from saanphaen.web.deadlines.overview.filters import current_visible_units, may_act, unit_holidays_lookup
+from saanphaen.web.deadlines.overview.list_rows import build_deadline_rows
+from saanphaen.web.deadlines.overview.views import blueprint, deadline_url_prefix
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.deadlines.conversation.commands import lock_conversation
+from saanphaen.workflows.deadlines.conversation.permissions import TASK_SIDE
+from saanphaen.workflows.deadlines.conversation.queries import find_task_without_groups
+from saanphaen.workflows.deadlines.conversation.time_requests import explain_delay
+from saanphaen.workflows.deadlines.due_dates import find_deadline
+from saanphaen.workflows.deadlines.overview import Cause, Lateness, WorkItem, find_work_item, remind
+from saanphaen.workflows.deadlines.overview.delay_causes import MAX_NOTE_LENGTH
+from saanphaen.workflows.deadlines.overview.errors import (
+    AlreadyReminded,
+    CauseRefused,
+    DeadlineNotFound,
+    NobodyToRemind,
+)
+from saanphaen.workflows.deadlines.overview.worklist import task_of_deadline
 
 
 class Reminder(Action):

@@ -9,23 +9,23 @@ from flask import Response
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import Reading, composition, reading
-from web.core.http.downloads import download_sheet
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.task_panels.registry import TaskSubject
-from web.core.text import labels
-from web.core.text.formatting import bangkok_date, describe_received_overdue, month_name
-from web.core.text.translated_names import translated
-from web.core.text.years import export_years
-from web.deadlines.overview.calendar import CalendarQuery
-from web.deadlines.overview.filters import DeadlineFilters, current_visible_units, unit_holidays_lookup
-from web.deadlines.overview.list_rows import build_deadline_rows
-from web.deadlines.overview.views import blueprint, place_title
-from workflows.core.calendar import was_overdue_on_arrival
-from workflows.core.spreadsheets import ExportSheet, Value
-from workflows.deadlines.overview import (
+from saanphaen.web.core.composition import Reading, composition, reading
+from saanphaen.web.core.http.downloads import download_sheet
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.task_panels.registry import TaskSubject
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.formatting import bangkok_date, describe_received_overdue, month_name
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.text.years import export_years
+from saanphaen.web.deadlines.overview.calendar import CalendarQuery
+from saanphaen.web.deadlines.overview.filters import DeadlineFilters, current_visible_units, unit_holidays_lookup
+from saanphaen.web.deadlines.overview.list_rows import build_deadline_rows
+from saanphaen.web.deadlines.overview.views import blueprint, place_title
+from saanphaen.workflows.core.calendar import was_overdue_on_arrival
+from saanphaen.workflows.core.spreadsheets import ExportSheet, Value
+from saanphaen.workflows.deadlines.overview import (
     DueStep,
     Lateness,
     Outlook,
@@ -40,8 +40,8 @@ from workflows.deadlines.overview import (
     sums_by_cause,
     worklist,
 )
-from workflows.deadlines.overview.worklist import MAX_EXPORTED_ROWS
-from workflows.organization.roles import UnitKind
+from saanphaen.workflows.deadlines.overview.worklist import MAX_EXPORTED_ROWS
+from saanphaen.workflows.organization.roles import UnitKind
 
 
 @blueprint.get("/<any(late, calendar, map, rates, causes):part>.<any(csv, xlsx):kind>")

@@ -9,17 +9,17 @@ from functools import cache
 from flask_login import current_user
 from sqlalchemy.orm import Session
 
-from web.core.composition import Reading
-from web.core.inputs import Code, Many, OneOf, Query
-from web.core.pagination import page_number
-from web.core.permissions.visibility import sight
-from web.core.text.areas import is_within
-from workflows.core.calendar import DaysOff, read_calendar
-from workflows.deadlines.overview import COLUMNS, Lateness, VisibleUnits, find_visible_units
-from workflows.deadlines.overview.board import NonWorkingDaysLookup
-from workflows.organization.authority import may_act_for_unit
-from workflows.organization.geography import areas_or_nation
-from workflows.organization.positions.capacities import Directory
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.inputs import Code, Many, OneOf, Query
+from saanphaen.web.core.pagination import page_number
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.text.areas import is_within
+from saanphaen.workflows.core.calendar import DaysOff, read_calendar
+from saanphaen.workflows.deadlines.overview import COLUMNS, Lateness, VisibleUnits, find_visible_units
+from saanphaen.workflows.deadlines.overview.board import NonWorkingDaysLookup
+from saanphaen.workflows.organization.authority import may_act_for_unit
+from saanphaen.workflows.organization.geography import areas_or_nation
+from saanphaen.workflows.organization.positions.capacities import Directory
 
 MAX_COLLAPSED_GROUPS = 60
 _COLUMNS = frozenset(column.code for column in COLUMNS)

@@ -12,11 +12,11 @@ from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 from markupsafe import Markup
 
-from web.core.http.assets import icon
-from web.core.text.formatting import describe_received_overdue
-from web.core.text.template_texts import language
-from workflows.deadlines.overview import DeadlineBoardRow, Lateness, Rate
-from workflows.plans.rules.steps import PlanStage
+from saanphaen.web.core.http.assets import icon
+from saanphaen.web.core.text.formatting import describe_received_overdue
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.workflows.deadlines.overview import DeadlineBoardRow, Lateness, Rate
+from saanphaen.workflows.plans.rules.steps import PlanStage
 
 LATENESS_STYLES: Final = {Lateness.LATE: "late", Lateness.SOON: "due-soon", Lateness.ON_TIME: "on-time"}
 _ICONS: Final = {

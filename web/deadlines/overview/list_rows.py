@@ -8,19 +8,19 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import HistoryEntry
-from web.core.composition import Reading, composition, directory
-from web.core.http.preferences import select_locale
-from web.core.permissions.partner_masking import hidden_office_label, hides_entry_author, is_partner_by_key
-from web.core.text import labels
-from web.core.text.formatting import short_date
-from workflows.core.calendar import day_of, read_calendar
-from workflows.deadlines.impact.results import SafeDate
-from workflows.deadlines.impact.safe_dates import task_safe_dates
-from workflows.deadlines.overview import Outlook, WorkItem, forecast_steps
-from workflows.organization.geography import NATION
-from workflows.organization.positions.titles import unit_name
-from workflows.organization.units import unit_names
+from saanphaen.engine import HistoryEntry
+from saanphaen.web.core.composition import Reading, composition, directory
+from saanphaen.web.core.http.preferences import select_locale
+from saanphaen.web.core.permissions.partner_masking import hidden_office_label, hides_entry_author, is_partner_by_key
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.formatting import short_date
+from saanphaen.workflows.core.calendar import day_of, read_calendar
+from saanphaen.workflows.deadlines.impact.results import SafeDate
+from saanphaen.workflows.deadlines.impact.safe_dates import task_safe_dates
+from saanphaen.workflows.deadlines.overview import Outlook, WorkItem, forecast_steps
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.positions.titles import unit_name
+from saanphaen.workflows.organization.units import unit_names
 
 USER_ACTION_KINDS: Final = (
     "task_created",

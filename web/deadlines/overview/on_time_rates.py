@@ -5,19 +5,24 @@ from __future__ import annotations
 from flask import render_template
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import Reading, reading
-from web.core.inputs import OneOf, Query
-from web.core.pagination import UncountedPage
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.text.areas import cluster_name, region_name
-from web.core.text.labels import COUNTED_CAUSES
-from web.deadlines.overview.filters import DeadlineFilters, current_visible_units, may_act, unit_holidays_lookup
-from web.deadlines.overview.labels import RateCellFormatter
-from web.deadlines.overview.list_rows import build_deadline_rows
-from web.deadlines.overview.views import area_filter_choices, blueprint, place_name, place_title
-from workflows.deadlines.overview import (
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.inputs import OneOf, Query
+from saanphaen.web.core.pagination import UncountedPage
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.areas import cluster_name, region_name
+from saanphaen.web.core.text.labels import COUNTED_CAUSES
+from saanphaen.web.deadlines.overview.filters import (
+    DeadlineFilters,
+    current_visible_units,
+    may_act,
+    unit_holidays_lookup,
+)
+from saanphaen.web.deadlines.overview.labels import RateCellFormatter
+from saanphaen.web.deadlines.overview.list_rows import build_deadline_rows
+from saanphaen.web.deadlines.overview.views import area_filter_choices, blueprint, place_name, place_title
+from saanphaen.workflows.deadlines.overview import (
     Lateness,
     Rate,
     VisibleUnits,
@@ -27,7 +32,7 @@ from workflows.deadlines.overview import (
     sums_by_cause,
     worklist,
 )
-from workflows.deadlines.overview.on_time_rates import count_arrived_overdue
+from saanphaen.workflows.deadlines.overview.on_time_rates import count_arrived_overdue
 
 
 class CauseQuery(Query):

@@ -15,18 +15,23 @@ from flask import Blueprint, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import reading
-from web.core.http.preferences import select_locale
-from web.core.pagination import UncountedPage
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.text.areas import cluster_name, is_within, region_name
-from web.deadlines.overview.country_map import delay_map
-from web.deadlines.overview.filters import DeadlineFilters, current_visible_units, may_act, unit_holidays_lookup
-from web.deadlines.overview.labels import BoardCellFormatter
-from web.deadlines.overview.list_rows import build_deadline_rows
-from workflows.deadlines.overview import (
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.http.preferences import select_locale
+from saanphaen.web.core.pagination import UncountedPage
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.areas import cluster_name, is_within, region_name
+from saanphaen.web.deadlines.overview.country_map import delay_map
+from saanphaen.web.deadlines.overview.filters import (
+    DeadlineFilters,
+    current_visible_units,
+    may_act,
+    unit_holidays_lookup,
+)
+from saanphaen.web.deadlines.overview.labels import BoardCellFormatter
+from saanphaen.web.deadlines.overview.list_rows import build_deadline_rows
+from saanphaen.workflows.deadlines.overview import (
     DeadlineBoard,
     DeadlineBoardRow,
     DeadlineBoardUnit,
@@ -35,7 +40,7 @@ from workflows.deadlines.overview import (
     deadline_board,
     worklist,
 )
-from workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.roles import UnitKind
 
 blueprint = Blueprint("deadlines", __name__, url_prefix="/deadlines")
 set_access_heading(blueprint, "deadlines")

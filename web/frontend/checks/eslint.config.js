@@ -1,5 +1,5 @@
 // @ts-check
-// `python -m web.release.script_checks` passes this file to ESLint, so its patterns start at the repository's root.
+// `python -m saanphaen.web.release.script_checks` passes this file to ESLint, so its patterns start at the repository's root.
 import js from "@eslint/js";
 import globals from "globals";
 

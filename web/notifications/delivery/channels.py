@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Final
 
-from web.core.config.settings import Settings
-from web.notifications.delivery.http_transports import LineTransport, Webhook
-from web.notifications.delivery.transports import Mail, Transport
-from web.notifications.delivery.web_push import Push
-from workflows.notifications.channels import Channel
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.notifications.delivery.http_transports import LineTransport, Webhook
+from saanphaen.web.notifications.delivery.transports import Mail, Transport
+from saanphaen.web.notifications.delivery.web_push import Push
+from saanphaen.workflows.notifications.channels import Channel
 
 # For each channel, the test whether it is configured, and the factory of its transport.
 _TRANSPORTS: Final[Mapping[Channel, tuple[Callable[[Settings], bool], Callable[[Settings], Transport]]]] = {

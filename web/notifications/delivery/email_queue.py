@@ -14,13 +14,13 @@ from flask_babel import force_locale
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import DatabaseUnavailable, ProcessEngine, UnitOfWork
-from web.core.config.settings import Settings
-from web.core.encryption import SealBroken
-from web.core.outbound.smtp import MAX_SUBMIT_TIME, MailRefused, MailUnavailable, connected
-from workflows.core.jobs import uncertain_attempts
-from workflows.core.jobs.backoff import DEFAULT_BACKOFF, Backoff
-from workflows.core.jobs.runner import Runner
+from saanphaen.engine import DatabaseUnavailable, ProcessEngine, UnitOfWork
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.encryption import SealBroken
+from saanphaen.web.core.outbound.smtp import MAX_SUBMIT_TIME, MailRefused, MailUnavailable, connected
+from saanphaen.workflows.core.jobs import uncertain_attempts
+from saanphaen.workflows.core.jobs.backoff import DEFAULT_BACKOFF, Backoff
+from saanphaen.workflows.core.jobs.runner import Runner
 
 _LEASE: Final = 2 * MAX_SUBMIT_TIME
 _MAX_UNCERTAIN_ATTEMPTS: Final = 3  # for an email that may have arrived

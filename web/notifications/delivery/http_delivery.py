@@ -9,11 +9,18 @@ from http import HTTPStatus
 from typing import Final
 from urllib.parse import urlsplit
 
-from web.core.outbound.http_client import TOTAL_TIMEOUT, AddressForbidden, HttpResponse, NoAnswer, NotReached, post
-from web.notifications.delivery.transports import DeliveryTarget, Refused, Unreachable
-from workflows.notifications.preference_commands import MAX_ADDRESSES
+from saanphaen.web.core.outbound.http_client import (
+    TOTAL_TIMEOUT,
+    AddressForbidden,
+    HttpResponse,
+    NoAnswer,
+    NotReached,
+    post,
+)
+from saanphaen.web.notifications.delivery.transports import DeliveryTarget, Refused, Unreachable
+from saanphaen.workflows.notifications.preference_commands import MAX_ADDRESSES
 
-log = logging.getLogger("web.notifications.http_delivery")
+log = logging.getLogger(__name__)
 
 MAX_SEND_DURATION: Final = dt.timedelta(seconds=TOTAL_TIMEOUT * MAX_ADDRESSES)
 """The longest time that sending one message to all of a person's addresses can take."""

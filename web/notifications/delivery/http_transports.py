@@ -13,22 +13,28 @@ from contextlib import contextmanager, suppress
 from functools import partial
 from typing import Any, Final
 
-from engine import Clock, SystemClock
-from web.core.config.settings import Settings
-from web.core.encryption import SealBroken, cipher_for_settings
-from web.core.text.truncation import truncate, utf16_length
-from web.notifications.delivery.http_delivery import (
+from saanphaen.engine import Clock, SystemClock
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.encryption import SealBroken, cipher_for_settings
+from saanphaen.web.core.text.truncation import truncate, utf16_length
+from saanphaen.web.notifications.delivery.http_delivery import (
     MAX_SEND_DURATION,
     BatchHttpClient,
     require_accepted,
     send_to_targets,
 )
-from web.notifications.delivery.line_api import MAX_TEXT_LENGTH, LineApi, LineError, in_external_browser
-from web.notifications.delivery.transports import ENCRYPTION_PURPOSES, Deliver, DeliveryTarget, Refused, Unreachable
-from web.notifications.messages.email_rendering import RenderedMessage
-from web.notifications.messages.new_task_texts import reason_of
-from workflows.notifications.channels import Channel
-from workflows.notifications.delivery.line_quota import QUOTA_EXHAUSTED
+from saanphaen.web.notifications.delivery.line_api import MAX_TEXT_LENGTH, LineApi, LineError, in_external_browser
+from saanphaen.web.notifications.delivery.transports import (
+    ENCRYPTION_PURPOSES,
+    Deliver,
+    DeliveryTarget,
+    Refused,
+    Unreachable,
+)
+from saanphaen.web.notifications.messages.email_rendering import RenderedMessage
+from saanphaen.web.notifications.messages.new_task_texts import reason_of
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.delivery.line_quota import QUOTA_EXHAUSTED
 
 _SECRET_BYTES: Final = 32
 _SIGNED_PREFIX: Final = "whsec_"

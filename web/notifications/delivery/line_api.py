@@ -9,10 +9,10 @@ from http import HTTPStatus
 from typing import Final
 from urllib.parse import urlsplit
 
-from web.core.config.settings import Settings
-from web.core.outbound.http_client import STEP_TIMEOUT, TOTAL_TIMEOUT, AddressForbidden, NoAnswer, request
-from web.core.text.truncation import truncate
-from workflows.notifications.delivery.line_quota import QUOTA_EXHAUSTED
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.outbound.http_client import STEP_TIMEOUT, TOTAL_TIMEOUT, AddressForbidden, NoAnswer, request
+from saanphaen.web.core.text.truncation import truncate
+from saanphaen.workflows.notifications.delivery.line_quota import QUOTA_EXHAUSTED
 
 MAX_TEXT_LENGTH: Final = 5_000  # UTF-16 code units
 _REPLY_TIMEOUT: Final = 3.0  # seconds; LINE is waiting for the response to its own request

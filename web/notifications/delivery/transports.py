@@ -11,10 +11,10 @@ from typing import Final, Protocol
 
 from werkzeug.urls import iri_to_uri
 
-from web.core.config.settings import Settings
-from web.core.outbound.smtp import MAX_SUBMIT_TIME, MailRefused, MailUnavailable, compose_email, connected
-from web.notifications.messages.email_rendering import RenderedMessage
-from workflows.notifications.channels import Channel
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.outbound.smtp import MAX_SUBMIT_TIME, MailRefused, MailUnavailable, compose_email, connected
+from saanphaen.web.notifications.messages.email_rendering import RenderedMessage
+from saanphaen.workflows.notifications.channels import Channel
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,19 +12,25 @@ from pathlib import Path
 from typing import Final
 from urllib.parse import urlsplit
 
-from engine import Clock, SystemClock
-from web.core.config.settings import Settings
-from web.core.encryption import SealBroken, cipher_for_settings
-from web.core.text.truncation import truncate
-from web.notifications.delivery.http_delivery import (
+from saanphaen.engine import Clock, SystemClock
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.encryption import SealBroken, cipher_for_settings
+from saanphaen.web.core.text.truncation import truncate
+from saanphaen.web.notifications.delivery.http_delivery import (
     MAX_SEND_DURATION,
     BatchHttpClient,
     require_accepted,
     send_to_targets,
 )
-from web.notifications.delivery.transports import ENCRYPTION_PURPOSES, Deliver, DeliveryTarget, Refused, Unreachable
-from web.notifications.messages.email_rendering import RenderedMessage
-from workflows.notifications.channels import Channel
+from saanphaen.web.notifications.delivery.transports import (
+    ENCRYPTION_PURPOSES,
+    Deliver,
+    DeliveryTarget,
+    Refused,
+    Unreachable,
+)
+from saanphaen.web.notifications.messages.email_rendering import RenderedMessage
+from saanphaen.workflows.notifications.channels import Channel
 
 MAX_TEXT_LENGTH: Final = 500
 _MAX_TITLE_LENGTH: Final = 300  # Title and text together fit the 4 kB limit of push services.

@@ -21,16 +21,16 @@ from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import DatabaseUnavailable, ProcessEngine
-from web.core.encryption import SealBroken
-from web.notifications.delivery.transports import Deliver, DeliveryTarget, Refused, Transport, Unreachable
-from web.notifications.messages.account_emails import render_account_email
-from web.notifications.messages.email_rendering import RenderedMessage, render_parcel
-from web.organization.accounts.models import closed_accounts_query
-from workflows.core.jobs.backoff import Backoff
-from workflows.core.jobs.runner import Runner
-from workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
-from workflows.notifications.delivery.dispatch import (
+from saanphaen.engine import DatabaseUnavailable, ProcessEngine
+from saanphaen.web.core.encryption import SealBroken
+from saanphaen.web.notifications.delivery.transports import Deliver, DeliveryTarget, Refused, Transport, Unreachable
+from saanphaen.web.notifications.messages.account_emails import render_account_email
+from saanphaen.web.notifications.messages.email_rendering import RenderedMessage, render_parcel
+from saanphaen.web.organization.accounts.models import closed_accounts_query
+from saanphaen.workflows.core.jobs.backoff import Backoff
+from saanphaen.workflows.core.jobs.runner import Runner
+from saanphaen.workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
+from saanphaen.workflows.notifications.delivery.dispatch import (
     Parcel,
     close_channel,
     drop_parcel,
@@ -45,13 +45,13 @@ from workflows.notifications.delivery.dispatch import (
     record_reached_addresses,
     release_parcels,
 )
-from workflows.notifications.delivery.line_quota import QUOTA_EXHAUSTED, reroute
-from workflows.notifications.delivery.log import encode_failure
-from workflows.notifications.kinds import is_security_notice, is_sent_after_departure
-from workflows.notifications.models import Address
-from workflows.organization.models import Person
+from saanphaen.workflows.notifications.delivery.line_quota import QUOTA_EXHAUSTED, reroute
+from saanphaen.workflows.notifications.delivery.log import encode_failure
+from saanphaen.workflows.notifications.kinds import is_security_notice, is_sent_after_departure
+from saanphaen.workflows.notifications.models import Address
+from saanphaen.workflows.organization.models import Person
 
-log = logging.getLogger("web.notifications.worker")
+log = logging.getLogger(__name__)
 
 _DATABASE_RETRY_DELAY: Final = 2.0  # seconds
 _LEASE_MARGIN: Final = dt.timedelta(seconds=30)

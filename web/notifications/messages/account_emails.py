@@ -15,23 +15,23 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user, login_user
 
-from web.core.composition import Reading, composition, directory
-from web.core.encryption import current_cipher
-from web.core.text.formatting import long_date, weekday_date
-from web.notifications.messages.email_rendering import RenderedMessage, recipient_as_user
-from web.notifications.messages.template_language import (
+from saanphaen.web.core.composition import Reading, composition, directory
+from saanphaen.web.core.encryption import current_cipher
+from saanphaen.web.core.text.formatting import long_date, weekday_date
+from saanphaen.web.notifications.messages.email_rendering import RenderedMessage, recipient_as_user
+from saanphaen.web.notifications.messages.template_language import (
     MessageTemplate,
     TemplatePart,
     fill_placeholders,
     find_template,
     parts_of,
 )
-from web.organization.accounts.first_working_day import upcoming_position_of
-from web.organization.accounts.invites.sign_in_methods import SignInMethods
-from workflows.notifications.delivery.confidential_emails import encryption_purpose
-from workflows.notifications.delivery.dispatch import Parcel
-from workflows.notifications.kinds import MessageKind
-from workflows.organization.authority import administers
+from saanphaen.web.organization.accounts.first_working_day import upcoming_position_of
+from saanphaen.web.organization.accounts.invites.sign_in_methods import SignInMethods
+from saanphaen.workflows.notifications.delivery.confidential_emails import encryption_purpose
+from saanphaen.workflows.notifications.delivery.dispatch import Parcel
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.organization.authority import administers
 
 RECIPIENT_EXPLANATIONS: Final[Mapping[MessageKind, LazyString]] = {
     MessageKind.INVITATION: _l("You are receiving this email because an account has been created for you."),

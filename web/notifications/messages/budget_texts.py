@@ -9,12 +9,12 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.areas import area_name
-from web.core.text.formatting import long_date
-from web.core.text.years import format_year
-from web.notifications.messages.new_task_texts import shorten_to_line
-from workflows.core.form_values import as_day, mapping, number, text
-from workflows.core.money import format_baht
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.text.years import format_year
+from saanphaen.web.notifications.messages.new_task_texts import shorten_to_line
+from saanphaen.workflows.core.form_values import as_day, mapping, number, text
+from saanphaen.workflows.core.money import format_baht
 
 _EVENTS: Final[Mapping[str, LazyString]] = {
     "screening": _l("Screening has rejected, reduced or put in reserve a request of your office."),

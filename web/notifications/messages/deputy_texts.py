@@ -15,24 +15,24 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import Reading, directory
-from web.core.display.acting_orders import cover_gap_message_for_absentee, cover_gap_message_for_office
-from web.core.display.provenance import describe_provenance_for_staff
-from web.core.display.skipped_tasks import skipped_by_label
-from web.core.permissions.partner_masking import partner_mask_for
-from web.core.text.formatting import date_time, long_date, period
-from web.core.text.labels import shown_reason
-from web.core.text.template_texts import language
-from web.core.text.translated_names import translated
-from workflows.core.form_values import number, text
-from workflows.core.thai import canonical
-from workflows.notifications.kinds import PROCESS_MESSAGE_KINDS, AccountChangeKind, MessageKind
-from workflows.notifications.messages import NotificationMessage
-from workflows.organization.models import ActingOrder
-from workflows.organization.positions.acting_orders import ActingKind, displayed_acting_kind
-from workflows.organization.positions.capacities import split_capacity
-from workflows.organization.positions.titles import acting_title
-from workflows.plans.queries.skipped_decisions import skip_by_decision_id, skips_for_keys
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.display.acting_orders import cover_gap_message_for_absentee, cover_gap_message_for_office
+from saanphaen.web.core.display.provenance import describe_provenance_for_staff
+from saanphaen.web.core.display.skipped_tasks import skipped_by_label
+from saanphaen.web.core.permissions.partner_masking import partner_mask_for
+from saanphaen.web.core.text.formatting import date_time, long_date, period
+from saanphaen.web.core.text.labels import shown_reason
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.core.form_values import number, text
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.notifications.kinds import PROCESS_MESSAGE_KINDS, AccountChangeKind, MessageKind
+from saanphaen.workflows.notifications.messages import NotificationMessage
+from saanphaen.workflows.organization.models import ActingOrder
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind, displayed_acting_kind
+from saanphaen.workflows.organization.positions.capacities import split_capacity
+from saanphaen.workflows.organization.positions.titles import acting_title
+from saanphaen.workflows.plans.queries.skipped_decisions import skip_by_decision_id, skips_for_keys
 
 DELEGATION_KINDS: Final = frozenset({MessageKind.ACTED_FOR, MessageKind.WAY_IN})
 _PERSON_FACTS: Final = ("person", "by", "approved_by", "away")

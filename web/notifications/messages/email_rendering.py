@@ -16,17 +16,17 @@ from flask_babel import force_locale, ngettext
 from flask_babel import gettext as _
 from flask_login import current_user, login_user
 
-from engine import TaskNotFound
-from web.core.composition import Reading, composition, directory
-from web.core.task_panels.registry import TaskSubject
-from web.core.text.formatting import bangkok_date, long_date
-from web.core.text.translated_names import load_translations
-from web.core.text.truncation import truncate, utf16_length
-from web.core.users.current_user import SignedIn
-from web.notifications.messages.deputy_texts import DELEGATION_KINDS, with_display_names
-from web.notifications.messages.escalation_texts import Escalation, describe_escalation
-from web.notifications.messages.new_task_texts import reason_of, summarize_new_tasks, with_task_count
-from web.notifications.messages.sentences import (
+from saanphaen.engine import TaskNotFound
+from saanphaen.web.core.composition import Reading, composition, directory
+from saanphaen.web.core.task_panels.registry import TaskSubject
+from saanphaen.web.core.text.formatting import bangkok_date, long_date
+from saanphaen.web.core.text.translated_names import load_translations
+from saanphaen.web.core.text.truncation import truncate, utf16_length
+from saanphaen.web.core.users.current_user import SignedIn
+from saanphaen.web.notifications.messages.deputy_texts import DELEGATION_KINDS, with_display_names
+from saanphaen.web.notifications.messages.escalation_texts import Escalation, describe_escalation
+from saanphaen.web.notifications.messages.new_task_texts import reason_of, summarize_new_tasks, with_task_count
+from saanphaen.web.notifications.messages.sentences import (
     KINDS_WITH_REASON,
     OWNER,
     NotificationView,
@@ -35,7 +35,7 @@ from web.notifications.messages.sentences import (
     due_of,
     is_owner,
 )
-from web.notifications.messages.template_language import (
+from saanphaen.web.notifications.messages.template_language import (
     MessageTemplate,
     TemplatePart,
     fill_placeholders,
@@ -43,14 +43,14 @@ from web.notifications.messages.template_language import (
     parts_of,
     shipped_text,
 )
-from workflows.notifications.channels import Channel
-from workflows.notifications.delivery.dispatch import Parcel
-from workflows.notifications.kinds import PROCESS_MESSAGE_KINDS, MessageKind, NewTaskCause
-from workflows.notifications.messages import NotificationMessage
-from workflows.notifications.template_syntax import DIGEST, NEW_TASKS
-from workflows.notifications.templates import MESSAGE
-from workflows.organization.approvals.notices import NOT_INDEPENDENT
-from workflows.organization.custom_cases import parse_case_key
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.delivery.dispatch import Parcel
+from saanphaen.workflows.notifications.kinds import PROCESS_MESSAGE_KINDS, MessageKind, NewTaskCause
+from saanphaen.workflows.notifications.messages import NotificationMessage
+from saanphaen.workflows.notifications.template_syntax import DIGEST, NEW_TASKS
+from saanphaen.workflows.notifications.templates import MESSAGE
+from saanphaen.workflows.organization.approvals.notices import NOT_INDEPENDENT
+from saanphaen.workflows.organization.custom_cases import parse_case_key
 
 MAX_LIST_LINES: Final = 100
 """The maximum number of lines in an email's list. Further items are only counted."""

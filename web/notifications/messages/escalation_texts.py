@@ -11,31 +11,31 @@ from typing import Final, NamedTuple
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from engine import Task
-from web.core.composition import Reading, directory, present_user
-from web.core.permissions.partner_masking import hidden_office_label, hides_opinion_author, partner_mask_for
-from web.core.task_panels.registry import TaskSubject
-from web.core.text import labels
-from web.core.text.formatting import bangkok_date, describe_received_overdue, join_with_and, long_date
-from web.core.text.translated_names import translated
-from web.notifications.messages.sentences import due_of
-from workflows.core.calendar import was_overdue_on_arrival
-from workflows.core.form_values import number, text
-from workflows.deadlines.conversation.models import CaseNote
-from workflows.deadlines.conversation.permissions import participant_in
-from workflows.deadlines.conversation.queries import find_delay
-from workflows.deadlines.conversation.time_rules import find_safe_date
-from workflows.deadlines.due_dates import DeadlineState, OrganizationPositions
-from workflows.deadlines.due_dates.escalation_forecast import next_escalation
-from workflows.deadlines.due_dates.models import TaskDeadline
-from workflows.deadlines.overview.models import ARRIVED_OVERDUE_CAUSE, DelayCause
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import NotificationMessage
-from workflows.organization.directory.position_holders import CachedPositions
-from workflows.organization.safeguards.excluded_people import (
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, directory, present_user
+from saanphaen.web.core.permissions.partner_masking import hidden_office_label, hides_opinion_author, partner_mask_for
+from saanphaen.web.core.task_panels.registry import TaskSubject
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.formatting import bangkok_date, describe_received_overdue, join_with_and, long_date
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.notifications.messages.sentences import due_of
+from saanphaen.workflows.core.calendar import was_overdue_on_arrival
+from saanphaen.workflows.core.form_values import number, text
+from saanphaen.workflows.deadlines.conversation.models import CaseNote
+from saanphaen.workflows.deadlines.conversation.permissions import participant_in
+from saanphaen.workflows.deadlines.conversation.queries import find_delay
+from saanphaen.workflows.deadlines.conversation.time_rules import find_safe_date
+from saanphaen.workflows.deadlines.due_dates import DeadlineState, OrganizationPositions
+from saanphaen.workflows.deadlines.due_dates.escalation_forecast import next_escalation
+from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.workflows.deadlines.overview.models import ARRIVED_OVERDUE_CAUSE, DelayCause
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import NotificationMessage
+from saanphaen.workflows.organization.directory.position_holders import CachedPositions
+from saanphaen.workflows.organization.safeguards.excluded_people import (
     excluded_people,
 )
-from workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 
 _MAX_NAMED: Final = 3
 

@@ -13,16 +13,16 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text import labels
-from web.core.text.areas import area_name
-from web.core.text.formatting import weekday_date
-from web.notifications.messages.new_task_texts import shorten_to_line
-from workflows.core.form_values import as_day, mapping, number, text
-from workflows.notifications.kinds import RequestChange, TaskRemoval
-from workflows.plans.content.offers.events import Scope
-from workflows.plans.content.offers.queries import OfferState
-from workflows.plans.content.storage.removed_offers import OfferFate
-from workflows.plans.review.agendas import MERGE_REASON
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.formatting import weekday_date
+from saanphaen.web.notifications.messages.new_task_texts import shorten_to_line
+from saanphaen.workflows.core.form_values import as_day, mapping, number, text
+from saanphaen.workflows.notifications.kinds import RequestChange, TaskRemoval
+from saanphaen.workflows.plans.content.offers.events import Scope
+from saanphaen.workflows.plans.content.offers.queries import OfferState
+from saanphaen.workflows.plans.content.storage.removed_offers import OfferFate
+from saanphaen.workflows.plans.review.agendas import MERGE_REASON
 
 _REMOVAL_TEXTS: Final[Mapping[str, LazyString]] = {
     TaskRemoval.WITHDRAWN: _l("%(task)s was cancelled. No further action is needed."),

@@ -11,11 +11,11 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.formatting import format_due_date
-from web.core.text.labels import shown_reason
-from web.core.text.truncation import truncate
-from workflows.notifications.kinds import NewTaskCause
-from workflows.notifications.messages import NotificationMessage
+from saanphaen.web.core.text.formatting import format_due_date
+from saanphaen.web.core.text.labels import shown_reason
+from saanphaen.web.core.text.truncation import truncate
+from saanphaen.workflows.notifications.kinds import NewTaskCause
+from saanphaen.workflows.notifications.messages import NotificationMessage
 
 _QUOTED_REASON_LENGTH: Final = 160
 """Lists truncate a reason to this length with an ellipsis. The email contains the full reason."""

@@ -13,16 +13,16 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text import labels
-from web.core.text.dispatch import dispatch_instruction
-from web.core.text.formatting import weekday_date
-from web.core.text.years import format_year
-from web.notifications.messages.new_task_texts import format_reason_note, shorten_to_line
-from workflows.core.form_values import day, number, rows, text
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.plans.rules.correction_notes import CORRECTION_ADDED
-from workflows.plans.states import DocumentState, InputState
-from workflows.plans.tracking.decision_notifications import MissedCutoff, NextAction, RelatedPlanAction
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.dispatch import dispatch_instruction
+from saanphaen.web.core.text.formatting import weekday_date
+from saanphaen.web.core.text.years import format_year
+from saanphaen.web.notifications.messages.new_task_texts import format_reason_note, shorten_to_line
+from saanphaen.workflows.core.form_values import day, number, rows, text
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.plans.rules.correction_notes import CORRECTION_ADDED
+from saanphaen.workflows.plans.states import DocumentState, InputState
+from saanphaen.workflows.plans.tracking.decision_notifications import MissedCutoff, NextAction, RelatedPlanAction
 
 _WITHOUT_A_BODY: dict[str, LazyString] = {
     DocumentState.ANNOUNCED: _l("The plan of %(unit)s has been announced."),

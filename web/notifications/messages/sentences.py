@@ -15,14 +15,14 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.display.acting_orders import no_signer_message
-from web.core.display.instance_labels import INCIDENT_MESSAGES
-from web.core.task_panels.registry import TaskSubject
-from web.core.text.formatting import bangkok_date, describe_received_overdue, format_due_date, weekday_date
-from web.core.text.notifications import LINE_QUOTA_ADVICE, describe_clock_jump
-from web.notifications.messages.budget_texts import describe_budget_event
-from web.notifications.messages.deputy_texts import describe_account_change, describe_substitution
-from web.notifications.messages.event_texts import (
+from saanphaen.web.core.display.acting_orders import no_signer_message
+from saanphaen.web.core.display.instance_labels import INCIDENT_MESSAGES
+from saanphaen.web.core.task_panels.registry import TaskSubject
+from saanphaen.web.core.text.formatting import bangkok_date, describe_received_overdue, format_due_date, weekday_date
+from saanphaen.web.core.text.notifications import LINE_QUOTA_ADVICE, describe_clock_jump
+from saanphaen.web.notifications.messages.budget_texts import describe_budget_event
+from saanphaen.web.notifications.messages.deputy_texts import describe_account_change, describe_substitution
+from saanphaen.web.notifications.messages.event_texts import (
     describe_answered_opinions,
     describe_budget_cut,
     describe_content_comment,
@@ -35,17 +35,17 @@ from web.notifications.messages.event_texts import (
     describe_waiting_opinions,
     summarize_proposals,
 )
-from web.notifications.messages.new_task_texts import (
+from saanphaen.web.notifications.messages.new_task_texts import (
     describe_new_task,
     format_reason_note,
     new_task_headline,
 )
-from web.notifications.messages.result_texts import describe_plan_result, result_headline
-from workflows.core.numbers import without_exponent
-from workflows.notifications.channels import Channel
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import NotificationMessage
-from workflows.organization.approvals.notices import NOT_INDEPENDENT
+from saanphaen.web.notifications.messages.result_texts import describe_plan_result, result_headline
+from saanphaen.workflows.core.numbers import without_exponent
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import NotificationMessage
+from saanphaen.workflows.organization.approvals.notices import NOT_INDEPENDENT
 
 OWNER = "owner"
 KINDS_WITH_REASON = frozenset(

@@ -20,10 +20,10 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from engine import NotFound
-from web.core.composition import Reading
-from workflows.notifications.template_syntax import BLOCK_LINE, PLACEHOLDER, InvalidTemplate, check_template
-from workflows.notifications.templates import newest_wording
+from saanphaen.engine import NotFound
+from saanphaen.web.core.composition import Reading
+from saanphaen.workflows.notifications.template_syntax import BLOCK_LINE, PLACEHOLDER, InvalidTemplate, check_template
+from saanphaen.workflows.notifications.templates import newest_wording
 
 INLINE_PLACEHOLDERS: Final[Mapping[str, LazyString]] = {
     "person": _l("the recipient's name"),
@@ -109,7 +109,7 @@ def _text_in_version(read: Reading, definition: int, name: str, language: str) -
 @cache
 def shipped_text(name: str, language: str) -> MessageTemplate:
     """Return a template as it is shipped. Kinds without their own template use the shared one."""
-    content = (files("web.notifications") / "texts" / template_file_name(name, language)).read_bytes()
+    content = (files("saanphaen.web.notifications") / "texts" / template_file_name(name, language)).read_bytes()
     return read_text(content, f"{name}/{language}/0")
 
 

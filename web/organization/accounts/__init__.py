@@ -18,49 +18,59 @@ from flask import Flask, current_app, g, request
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import SYSTEM, ConcurrentUpdate, DatabaseUnavailable
-from web.core.composition import EXTENSION, Composition, Reading, composition, directory, reading, unit_of_work
-from web.core.http.extensions import login_manager
-from web.core.http.preferences import select_locale
-from web.core.http.prefetch import prefetch_for_view
-from web.core.permissions.route_guards import is_background
-from web.core.text.escalation import load_role_names
-from web.core.text.translated_names import load_translations
-from web.core.users.current_user import Capacity, SignedIn
-from web.organization.accounts.account_log import access_by_others_query, admissions_query
-from web.organization.accounts.address_changes import StoredAccounts
-from web.organization.accounts.admin_views import blueprint as admin_blueprint
-from web.organization.accounts.authentication.forgotten_password import blueprint as forgotten_password_blueprint
-from web.organization.accounts.authentication.provider_sign_in import blueprint as provider_sign_in_blueprint
-from web.organization.accounts.authentication.set_password import blueprint as set_password_blueprint
-from web.organization.accounts.authentication.sign_in import blueprint as sign_in_blueprint
-from web.organization.accounts.credentials import sessions
-from web.organization.accounts.credentials.permissions_stamp import (
+from saanphaen.engine import SYSTEM, ConcurrentUpdate, DatabaseUnavailable
+from saanphaen.web.core.composition import (
+    EXTENSION,
+    Composition,
+    Reading,
+    composition,
+    directory,
+    reading,
+    unit_of_work,
+)
+from saanphaen.web.core.http.extensions import login_manager
+from saanphaen.web.core.http.preferences import select_locale
+from saanphaen.web.core.http.prefetch import prefetch_for_view
+from saanphaen.web.core.permissions.route_guards import is_background
+from saanphaen.web.core.text.escalation import load_role_names
+from saanphaen.web.core.text.translated_names import load_translations
+from saanphaen.web.core.users.current_user import Capacity, SignedIn
+from saanphaen.web.organization.accounts.account_log import access_by_others_query, admissions_query
+from saanphaen.web.organization.accounts.address_changes import StoredAccounts
+from saanphaen.web.organization.accounts.admin_views import blueprint as admin_blueprint
+from saanphaen.web.organization.accounts.authentication.forgotten_password import (
+    blueprint as forgotten_password_blueprint,
+)
+from saanphaen.web.organization.accounts.authentication.provider_sign_in import blueprint as provider_sign_in_blueprint
+from saanphaen.web.organization.accounts.authentication.set_password import blueprint as set_password_blueprint
+from saanphaen.web.organization.accounts.authentication.sign_in import blueprint as sign_in_blueprint
+from saanphaen.web.organization.accounts.credentials import sessions
+from saanphaen.web.organization.accounts.credentials.permissions_stamp import (
     compute_permissions_stamp,
     default_capacity_of,
     needs_second_factor,
 )
-from web.organization.accounts.credentials.sessions import CONFIRMED_FOR, EndReason, OpenSession, SignInStage
-from web.organization.accounts.first_working_day import upcoming_position_of
-from web.organization.accounts.identities import may_use_password
-from web.organization.accounts.invitation_commands import welcome_appointed
-from web.organization.accounts.invites.views import blueprint as invites_blueprint
-from web.organization.accounts.models import can_sign_in_query, closed_accounts_query
-from web.organization.accounts.my_account.identities import blueprint as identities_blueprint
-from web.organization.accounts.my_account.password import blueprint as password_blueprint
-from web.organization.accounts.my_account.sessions import blueprint as sessions_blueprint
-from web.organization.accounts.my_account.two_factor import blueprint as two_factor_blueprint
-from web.organization.accounts.security_log import log_security_event
-from workflows.notifications.messages import prefetch_unread_count, unread_count
-from workflows.organization.positions.successions import positions_recorded_since, was_transferred
-from workflows.organization.safeguards.account_status import ADMISSIONS
-from workflows.organization.safeguards.closed_accounts import register_closed_accounts_query
-from workflows.organization.safeguards.last_administrator import protect_last_administrator
-from workflows.organization.safeguards.two_person_rule import set_single_administrator
-from workflows.organization.staffing.accounts import connect_accounts
-from workflows.plans.signing.account_access import register_access_event_query
+from saanphaen.web.organization.accounts.credentials.sessions import CONFIRMED_FOR, EndReason, OpenSession, SignInStage
+from saanphaen.web.organization.accounts.first_working_day import upcoming_position_of
+from saanphaen.web.organization.accounts.identities import may_use_password
+from saanphaen.web.organization.accounts.invitation_commands import welcome_appointed
+from saanphaen.web.organization.accounts.invites.views import blueprint as invites_blueprint
+from saanphaen.web.organization.accounts.models import can_sign_in_query, closed_accounts_query
+from saanphaen.web.organization.accounts.my_account.identities import blueprint as identities_blueprint
+from saanphaen.web.organization.accounts.my_account.password import blueprint as password_blueprint
+from saanphaen.web.organization.accounts.my_account.sessions import blueprint as sessions_blueprint
+from saanphaen.web.organization.accounts.my_account.two_factor import blueprint as two_factor_blueprint
+from saanphaen.web.organization.accounts.security_log import log_security_event
+from saanphaen.workflows.notifications.messages import prefetch_unread_count, unread_count
+from saanphaen.workflows.organization.positions.successions import positions_recorded_since, was_transferred
+from saanphaen.workflows.organization.safeguards.account_status import ADMISSIONS
+from saanphaen.workflows.organization.safeguards.closed_accounts import register_closed_accounts_query
+from saanphaen.workflows.organization.safeguards.last_administrator import protect_last_administrator
+from saanphaen.workflows.organization.safeguards.two_person_rule import set_single_administrator
+from saanphaen.workflows.organization.staffing.accounts import connect_accounts
+from saanphaen.workflows.plans.signing.account_access import register_access_event_query
 
-log = structlog.get_logger("web.accounts")
+log = structlog.get_logger(__name__)
 _STAFFING: Final = "staffing"
 """The blueprint of the pages on which users change who holds which position."""
 BLUEPRINTS = (

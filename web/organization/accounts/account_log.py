@@ -12,10 +12,10 @@ from typing import Final
 
 from sqlalchemy import Select, select
 
-from engine import SYSTEM, UnitOfWork
-from web.organization.accounts.models import Account, AccountAction, OneTimeLink
-from workflows.notifications.kinds import AccountChangeKind
-from workflows.organization.approvals.change_queries import approver_of_running_change
+from saanphaen.engine import SYSTEM, UnitOfWork
+from saanphaen.web.organization.accounts.models import Account, AccountAction, OneTimeLink
+from saanphaen.workflows.notifications.kinds import AccountChangeKind
+from saanphaen.workflows.organization.approvals.change_queries import approver_of_running_change
 
 
 class AccountActionKind(StrEnum):

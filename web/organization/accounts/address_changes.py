@@ -10,25 +10,25 @@ from dataclasses import dataclass, replace
 from sqlalchemy import delete, select, update
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork
-from web.core.config.settings import Settings
-from web.organization.accounts.credentials import two_factor
-from web.organization.accounts.credentials.one_time_links import Purpose, end_links
-from web.organization.accounts.credentials.sessions import EndReason, end_all_sessions
-from web.organization.accounts.invites.invitations import IssuedLink, issue_links
-from web.organization.accounts.invites.link_emails import has_mail, queue_link_emails
-from web.organization.accounts.models import Account, Identity, OneTimeLink, are_open
-from web.organization.accounts.owner_notifications import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.organization.accounts.credentials import two_factor
+from saanphaen.web.organization.accounts.credentials.one_time_links import Purpose, end_links
+from saanphaen.web.organization.accounts.credentials.sessions import EndReason, end_all_sessions
+from saanphaen.web.organization.accounts.invites.invitations import IssuedLink, issue_links
+from saanphaen.web.organization.accounts.invites.link_emails import has_mail, queue_link_emails
+from saanphaen.web.organization.accounts.models import Account, Identity, OneTimeLink, are_open
+from saanphaen.web.organization.accounts.owner_notifications import (
     log_and_notify_owners,
     people_using_accounts,
     report_email_changes,
 )
-from web.organization.accounts.sign_in_names import sign_in_names_of
-from workflows.notifications.delivery.confidential_emails import cancel_queued_emails
-from workflows.notifications.kinds import AccountChangeKind
-from workflows.notifications.models import Delivery
-from workflows.organization.approvals.unit_staff import invited_by_unit
-from workflows.organization.staffing.accounts import AccountUpdates, Welcome, connected_accounts
+from saanphaen.web.organization.accounts.sign_in_names import sign_in_names_of
+from saanphaen.workflows.notifications.delivery.confidential_emails import cancel_queued_emails
+from saanphaen.workflows.notifications.kinds import AccountChangeKind
+from saanphaen.workflows.notifications.models import Delivery
+from saanphaen.workflows.organization.approvals.unit_staff import invited_by_unit
+from saanphaen.workflows.organization.staffing.accounts import AccountUpdates, Welcome, connected_accounts
 
 
 @dataclass(frozen=True, slots=True)

@@ -22,20 +22,20 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading, composition, directory, reading, transact
-from web.core.forms.change_commands import submit_change
-from web.core.inputs import Action, Code, Parameter, Query, SearchText
-from web.core.pagination import cursor_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import requires_role
-from web.core.record_forms import Form, LongText
-from web.core.text.notifications import DELIVERY_STATES, MESSAGE_KINDS, describe_delivery_failure
-from web.organization.accounts import identities, service
-from web.organization.accounts.account_log import AccountActionKind, log_account_action
-from web.organization.accounts.command_texts import account_error_message, report_account_change
-from web.organization.accounts.commands import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, composition, directory, reading, transact
+from saanphaen.web.core.forms.change_commands import submit_change
+from saanphaen.web.core.inputs import Action, Code, Parameter, Query, SearchText
+from saanphaen.web.core.pagination import cursor_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.core.record_forms import Form, LongText
+from saanphaen.web.core.text.notifications import DELIVERY_STATES, MESSAGE_KINDS, describe_delivery_failure
+from saanphaen.web.organization.accounts import identities, service
+from saanphaen.web.organization.accounts.account_log import AccountActionKind, log_account_action
+from saanphaen.web.organization.accounts.command_texts import account_error_message, report_account_change
+from saanphaen.web.organization.accounts.commands import (
     AccountChangeRefused,
     AccountCommand,
     IssueSignInSlip,
@@ -44,32 +44,36 @@ from web.organization.accounts.commands import (
     UnlinkIdentity,
     closing_actions,
 )
-from web.organization.accounts.credentials import lockout, sessions, two_factor
-from web.organization.accounts.credentials.permissions_stamp import needs_second_factor
-from web.organization.accounts.credentials.sessions import EndReason
-from web.organization.accounts.invites.invitations import IssuedLink, issue_links
-from web.organization.accounts.invites.invitees import Invitee, find_invitees
-from web.organization.accounts.invites.link_emails import has_mail, queue_link_emails
-from web.organization.accounts.invites.views import MAX_CODE_LENGTH, confirm_local_links
-from web.organization.accounts.models import Account
-from web.organization.accounts.my_account.sessions import END_REASON_LABELS, MAX_LISTED_ENDED_SESSIONS, SessionChoice
-from web.organization.accounts.reauthentication import requires_reauthentication
-from web.organization.accounts.security_log import log_security_event
-from web.organization.accounts.sign_in_names import address_of_person, sign_in_names_of
-from workflows.core.database.ids import MAX_ID, is_valid_id
-from workflows.core.errors import DomainError
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.notifications.channels import Channel
-from workflows.notifications.delivery.log import notification_facts_by_id
-from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, MessageKind
-from workflows.notifications.models import Delivery
-from workflows.notifications.states import DeliveryState
-from workflows.organization.errors import AdministratorNeeded
-from workflows.organization.people_search import Among, Others
-from workflows.organization.positions.capacities import capacities_of_any
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.organization.safeguards.last_administrator import is_appointed_administrator
-from workflows.organization.search_index import MAX_QUERY_LENGTH
+from saanphaen.web.organization.accounts.credentials import lockout, sessions, two_factor
+from saanphaen.web.organization.accounts.credentials.permissions_stamp import needs_second_factor
+from saanphaen.web.organization.accounts.credentials.sessions import EndReason
+from saanphaen.web.organization.accounts.invites.invitations import IssuedLink, issue_links
+from saanphaen.web.organization.accounts.invites.invitees import Invitee, find_invitees
+from saanphaen.web.organization.accounts.invites.link_emails import has_mail, queue_link_emails
+from saanphaen.web.organization.accounts.invites.views import MAX_CODE_LENGTH, confirm_local_links
+from saanphaen.web.organization.accounts.models import Account
+from saanphaen.web.organization.accounts.my_account.sessions import (
+    END_REASON_LABELS,
+    MAX_LISTED_ENDED_SESSIONS,
+    SessionChoice,
+)
+from saanphaen.web.organization.accounts.reauthentication import requires_reauthentication
+from saanphaen.web.organization.accounts.security_log import log_security_event
+from saanphaen.web.organization.accounts.sign_in_names import address_of_person, sign_in_names_of
+from saanphaen.workflows.core.database.ids import MAX_ID, is_valid_id
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.delivery.log import notification_facts_by_id
+from saanphaen.workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, MessageKind
+from saanphaen.workflows.notifications.models import Delivery
+from saanphaen.workflows.notifications.states import DeliveryState
+from saanphaen.workflows.organization.errors import AdministratorNeeded
+from saanphaen.workflows.organization.people_search import Among, Others
+from saanphaen.workflows.organization.positions.capacities import capacities_of_any
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.organization.safeguards.last_administrator import is_appointed_administrator
+from saanphaen.workflows.organization.search_index import MAX_QUERY_LENGTH
 
 MAX_EMAILS_SHOWN: Final = 5
 _ADVICE_BY_DELIVERY_STATE: Final[dict[DeliveryState, LazyString]] = {

@@ -14,21 +14,21 @@ from typing import Final
 from flask import request, session
 from flask_wtf.csrf import generate_csrf
 
-from engine import UnitOfWork
-from web.core.composition import composition, directory
-from web.core.http.preferences import JUST_CHOSEN, resolve_sign_in_language, set_session_language
-from web.core.permissions.visibility import count_work
-from web.core.users.current_user import Capacity
-from web.organization.accounts.credentials import sessions, two_factor
-from web.organization.accounts.credentials.permissions_stamp import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import composition, directory
+from saanphaen.web.core.http.preferences import JUST_CHOSEN, resolve_sign_in_language, set_session_language
+from saanphaen.web.core.permissions.visibility import count_work
+from saanphaen.web.core.users.current_user import Capacity
+from saanphaen.web.organization.accounts.credentials import sessions, two_factor
+from saanphaen.web.organization.accounts.credentials.permissions_stamp import (
     compute_permissions_stamp,
     default_capacity_of,
     needs_second_factor,
 )
-from web.organization.accounts.credentials.sessions import EndReason, SignInStage
-from web.organization.accounts.models import Account
-from web.organization.accounts.sign_in_names import reserve_email_for_sign_in
-from workflows.organization.authority import administers
+from saanphaen.web.organization.accounts.credentials.sessions import EndReason, SignInStage
+from saanphaen.web.organization.accounts.models import Account
+from saanphaen.web.organization.accounts.sign_in_names import reserve_email_for_sign_in
+from saanphaen.workflows.organization.authority import administers
 
 # The order matters, because most browsers also name the browsers that they derive from.
 _BROWSERS: Final = (

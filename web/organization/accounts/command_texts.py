@@ -11,11 +11,11 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from web.core.composition import Reading
-from web.core.display.people import with_positions
-from web.core.error_pages.user_messages import user_message
-from web.core.forms.change_commands import register_change_command, register_value_kind
-from web.organization.accounts.commands import (
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.display.people import with_positions
+from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.forms.change_commands import register_change_command, register_value_kind
+from saanphaen.web.organization.accounts.commands import (
     AccountChangeRefused,
     AccountCommand,
     IssueSignInSlip,
@@ -23,14 +23,14 @@ from web.organization.accounts.commands import (
     SetAccountClosed,
     UnlinkIdentity,
 )
-from web.organization.accounts.invitation_commands import InvitePeople
-from web.organization.accounts.invites.invitations import IssuedLink
-from web.organization.accounts.invites.views import slips_page
-from web.organization.accounts.security_log import log_security_event
-from web.organization.accounts.service import get_account
-from workflows.core.errors import DomainError
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.organization.errors import AdministratorNeeded
+from saanphaen.web.organization.accounts.invitation_commands import InvitePeople
+from saanphaen.web.organization.accounts.invites.invitations import IssuedLink
+from saanphaen.web.organization.accounts.invites.views import slips_page
+from saanphaen.web.organization.accounts.security_log import log_security_event
+from saanphaen.web.organization.accounts.service import get_account
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.organization.errors import AdministratorNeeded
 
 _LABELS: Final[Mapping[str, LazyString]] = {
     "account": _l("Account"),

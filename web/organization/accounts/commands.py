@@ -13,23 +13,23 @@ from typing import ClassVar, TypeVar
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.organization.accounts import identities, owner_notifications, service
-from web.organization.accounts.account_log import AccountActionKind, log_account_action
-from web.organization.accounts.address_changes import account_settings
-from web.organization.accounts.credentials import two_factor
-from web.organization.accounts.invites.invitations import IssuedLink, issue_links
-from web.organization.accounts.models import Account
-from workflows.core.errors import N_, DomainError
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.notifications.kinds import AccountChangeKind
-from workflows.organization.approvals.commands import ChangeCommand
-from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
-from workflows.organization.approvals.unit_staff import StaffConcern
-from workflows.organization.positions.capacities import capacities_of_any
-from workflows.organization.safeguards.last_administrator import is_appointed_administrator
-from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
-from workflows.organization.staffing.rules import StaffingRules
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.organization.accounts import identities, owner_notifications, service
+from saanphaen.web.organization.accounts.account_log import AccountActionKind, log_account_action
+from saanphaen.web.organization.accounts.address_changes import account_settings
+from saanphaen.web.organization.accounts.credentials import two_factor
+from saanphaen.web.organization.accounts.invites.invitations import IssuedLink, issue_links
+from saanphaen.web.organization.accounts.models import Account
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.notifications.kinds import AccountChangeKind
+from saanphaen.workflows.organization.approvals.commands import ChangeCommand
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
+from saanphaen.workflows.organization.approvals.unit_staff import StaffConcern
+from saanphaen.workflows.organization.positions.capacities import capacities_of_any
+from saanphaen.workflows.organization.safeguards.last_administrator import is_appointed_administrator
+from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from saanphaen.workflows.organization.staffing.rules import StaffingRules
 
 Result = TypeVar("Result")
 

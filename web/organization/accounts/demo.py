@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from web.organization.accounts import service
-from workflows.simulation.replay.people import people
+from saanphaen.web.organization.accounts import service
+from saanphaen.workflows.simulation.replay.people import people
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 
 def create_demo_accounts(engine: ProcessEngine) -> int:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from web.core.composition import Reading, directory
-from web.core.users.current_user import Capacity, UpcomingPosition
-from workflows.organization.directory.staff import next_appointment_of
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.users.current_user import Capacity, UpcomingPosition
+from saanphaen.workflows.organization.directory.staff import next_appointment_of
 
 
 def upcoming_position_of(read: Reading, person_id: str, capacities: Sequence[Capacity]) -> UpcomingPosition | None:

@@ -12,15 +12,15 @@ from dataclasses import dataclass, field
 from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
-from web.core.config.settings import Settings
-from web.organization.accounts.credentials.one_time_links import Purpose
-from web.organization.accounts.credentials.sessions import EndReason, end_all_sessions
-from web.organization.accounts.credentials.subject_hashes import stored_subject_forms
-from web.organization.accounts.models import Account, Identity
-from web.organization.accounts.service import create_account
-from web.organization.accounts.sign_in_names import has_not_left, new_account_numbers
-from workflows.organization.models import Person
-from workflows.organization.safeguards.last_administrator import record_loss_of_sign_in
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.organization.accounts.credentials.one_time_links import Purpose
+from saanphaen.web.organization.accounts.credentials.sessions import EndReason, end_all_sessions
+from saanphaen.web.organization.accounts.credentials.subject_hashes import stored_subject_forms
+from saanphaen.web.organization.accounts.models import Account, Identity
+from saanphaen.web.organization.accounts.service import create_account
+from saanphaen.web.organization.accounts.sign_in_names import has_not_left, new_account_numbers
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.organization.safeguards.last_administrator import record_loss_of_sign_in
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

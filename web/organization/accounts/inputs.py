@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from web.core.http.preferences import safe_page_url
-from web.core.inputs import Action, Code, QueryOrAction
+from saanphaen.web.core.http.preferences import safe_page_url
+from saanphaen.web.core.inputs import Action, Code, QueryOrAction
 
 
 class Credentials(Action):

@@ -15,34 +15,34 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.forms.change_commands import submit_change_in
-from web.organization.accounts.account_log import AccountActionKind, log_account_action
-from web.organization.accounts.address_changes import account_settings
-from web.organization.accounts.commands import AccountChangeRefused, own_account
-from web.organization.accounts.credentials.one_time_links import Purpose
-from web.organization.accounts.invites.invitations import IssuedLink, invite
-from web.organization.accounts.invites.invitees import Invitee
-from web.organization.accounts.invites.link_emails import has_mail, queue_link_emails
-from web.organization.accounts.invites.requests import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.forms.change_commands import submit_change_in
+from saanphaen.web.organization.accounts.account_log import AccountActionKind, log_account_action
+from saanphaen.web.organization.accounts.address_changes import account_settings
+from saanphaen.web.organization.accounts.commands import AccountChangeRefused, own_account
+from saanphaen.web.organization.accounts.credentials.one_time_links import Purpose
+from saanphaen.web.organization.accounts.invites.invitations import IssuedLink, invite
+from saanphaen.web.organization.accounts.invites.invitees import Invitee
+from saanphaen.web.organization.accounts.invites.link_emails import has_mail, queue_link_emails
+from saanphaen.web.organization.accounts.invites.requests import (
     INVITE_PEOPLE,
     close_fulfilled_requests,
     uninvited_or_unused,
     waiting_invitations,
 )
-from web.organization.accounts.models import Account, OneTimeLink
-from web.organization.accounts.owner_notifications import people_using_accounts
-from workflows.notifications.staff_departures import notify_of_appointment
-from workflows.organization.approvals import changes
-from workflows.organization.approvals.change_queries import approver_of_running_change
-from workflows.organization.approvals.commands import ChangeCommand
-from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
-from workflows.organization.approvals.notices import approvers
-from workflows.organization.authority import administers
-from workflows.organization.models import Person, PositionAppointment
-from workflows.organization.safeguards.last_administrator import appointed_administrators
-from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
-from workflows.organization.staffing.rules import StaffingRules
+from saanphaen.web.organization.accounts.models import Account, OneTimeLink
+from saanphaen.web.organization.accounts.owner_notifications import people_using_accounts
+from saanphaen.workflows.notifications.staff_departures import notify_of_appointment
+from saanphaen.workflows.organization.approvals import changes
+from saanphaen.workflows.organization.approvals.change_queries import approver_of_running_change
+from saanphaen.workflows.organization.approvals.commands import ChangeCommand
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
+from saanphaen.workflows.organization.approvals.notices import approvers
+from saanphaen.workflows.organization.authority import administers
+from saanphaen.workflows.organization.models import Person, PositionAppointment
+from saanphaen.workflows.organization.safeguards.last_administrator import appointed_administrators
+from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from saanphaen.workflows.organization.staffing.rules import StaffingRules
 
 
 @dataclass(frozen=True)

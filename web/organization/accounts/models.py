@@ -21,8 +21,8 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from engine import Base, UtcDateTime
-from workflows.organization.models import MomentExpression, Person
+from saanphaen.engine import Base, UtcDateTime
+from saanphaen.workflows.organization.models import MomentExpression, Person
 
 BIG = BigInteger().with_variant(Integer(), "sqlite")
 

@@ -8,15 +8,15 @@ from collections.abc import Collection
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, UnitOfWork
-from web.organization.accounts import service
-from web.organization.accounts.account_log import AccountActionKind, log_account_action
-from web.organization.accounts.models import Account
-from web.organization.accounts.unattended_tasks import notify_of_unattended_tasks
-from workflows.notifications.kinds import AccountChangeKind, MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.organization.approvals.change_queries import approver_of_running_change
-from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from saanphaen.engine import SYSTEM, UnitOfWork
+from saanphaen.web.organization.accounts import service
+from saanphaen.web.organization.accounts.account_log import AccountActionKind, log_account_action
+from saanphaen.web.organization.accounts.models import Account
+from saanphaen.web.organization.accounts.unattended_tasks import notify_of_unattended_tasks
+from saanphaen.workflows.notifications.kinds import AccountChangeKind, MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.organization.approvals.change_queries import approver_of_running_change
+from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 
 
 def people_using_accounts(session: Session, persons: Collection[str]) -> set[str]:

@@ -15,18 +15,18 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 from flask_login import current_user
 
-from engine import SYSTEM, UnitOfWork
-from web.core.composition import composition, reading, transact
-from web.core.encryption import SealBroken, current_cipher
-from web.core.http.preferences import safe_page_url
-from web.core.http.submitted_forms import PROOF, TRANSIENT_FIELDS, form_source_url
-from web.core.inputs import Action, Parameter
-from web.core.runtime.cpu_slots import heavy_computation
-from web.organization.accounts import browser_session, identities, service
-from web.organization.accounts.credentials import lockout, sessions, two_factor
-from web.organization.accounts.credentials.lockout import wait_in_minutes
-from web.organization.accounts.credentials.password_hashing import matches_password_hash
-from web.organization.accounts.security_log import log_security_event, log_security_warning
+from saanphaen.engine import SYSTEM, UnitOfWork
+from saanphaen.web.core.composition import composition, reading, transact
+from saanphaen.web.core.encryption import SealBroken, current_cipher
+from saanphaen.web.core.http.preferences import safe_page_url
+from saanphaen.web.core.http.submitted_forms import PROOF, TRANSIENT_FIELDS, form_source_url
+from saanphaen.web.core.inputs import Action, Parameter
+from saanphaen.web.core.runtime.cpu_slots import heavy_computation
+from saanphaen.web.organization.accounts import browser_session, identities, service
+from saanphaen.web.organization.accounts.credentials import lockout, sessions, two_factor
+from saanphaen.web.organization.accounts.credentials.lockout import wait_in_minutes
+from saanphaen.web.organization.accounts.credentials.password_hashing import matches_password_hash
+from saanphaen.web.organization.accounts.security_log import log_security_event, log_security_warning
 
 View = TypeVar("View", bound=Callable[..., Any])
 

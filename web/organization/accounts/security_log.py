@@ -8,9 +8,9 @@ from typing import Any, Final
 import structlog
 from flask import request
 
-from web.core.composition import composition
+from saanphaen.web.core.composition import composition
 
-log = structlog.get_logger("web.security")
+log = structlog.get_logger(__name__)
 _HASH_LENGTH: Final = 16
 
 

@@ -8,15 +8,15 @@ from collections.abc import Sequence
 from sqlalchemy import and_, insert, or_, select, tuple_
 from sqlalchemy.orm import Session
 
-from web.organization.accounts.credentials import two_factor
-from web.organization.accounts.credentials.one_time_links import end_links
-from web.organization.accounts.credentials.sessions import EndReason, end_all_sessions
-from web.organization.accounts.models import Account, PasswordRequest, are_open
-from workflows.organization.models import Person, SearchableText
-from workflows.organization.people_search import index_contains_words
-from workflows.organization.positions.role_names import role_names
-from workflows.organization.safeguards.last_administrator import record_loss_of_sign_in
-from workflows.organization.search_index import split_search_words
+from saanphaen.web.organization.accounts.credentials import two_factor
+from saanphaen.web.organization.accounts.credentials.one_time_links import end_links
+from saanphaen.web.organization.accounts.credentials.sessions import EndReason, end_all_sessions
+from saanphaen.web.organization.accounts.models import Account, PasswordRequest, are_open
+from saanphaen.workflows.organization.models import Person, SearchableText
+from saanphaen.workflows.organization.people_search import index_contains_words
+from saanphaen.workflows.organization.positions.role_names import role_names
+from saanphaen.workflows.organization.safeguards.last_administrator import record_loss_of_sign_in
+from saanphaen.workflows.organization.search_index import split_search_words
 
 _MAX_LOGIN_LENGTH = 100
 AS_NUMBER = str.maketrans("๐๑๒๓๔๕๖๗๘๙", "0123456789", " ")

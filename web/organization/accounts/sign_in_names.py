@@ -17,9 +17,9 @@ from typing import Final
 from sqlalchemy import ColumnElement, and_, func, or_, select, union_all
 from sqlalchemy.orm import Session
 
-from web.organization.accounts.models import Account, are_open
-from web.organization.accounts.service import AS_NUMBER, clean_login
-from workflows.organization.models import Person
+from saanphaen.web.organization.accounts.models import Account, are_open
+from saanphaen.web.organization.accounts.service import AS_NUMBER, clean_login
+from saanphaen.workflows.organization.models import Person
 
 # no leading zero, because spreadsheets remove it
 _MIN_NUMBER = 100_000

@@ -11,21 +11,21 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from engine import TaskFilter
-from web.organization.accounts.models import Account, can_sign_in_query
-from workflows.notifications.new_tasks.unassignable import (
+from saanphaen.engine import TaskFilter
+from saanphaen.web.organization.accounts.models import Account, can_sign_in_query
+from saanphaen.workflows.notifications.new_tasks.unassignable import (
     is_before_any_plan,
     may_be_answered_on_paper,
     notify_locked_out_tasks,
     people_named_by_task,
 )
-from workflows.organization.directory.vacancies import filter_existing_positions
-from workflows.organization.positions.capacities import capacities_of, filter_active_people, holders_of_any
+from saanphaen.workflows.organization.directory.vacancies import filter_existing_positions
+from saanphaen.workflows.organization.positions.capacities import capacities_of, filter_active_people, holders_of_any
 
 if TYPE_CHECKING:
     import datetime as dt
 
-    from engine import Task, UnitOfWork
+    from saanphaen.engine import Task, UnitOfWork
 
 BATCH_SIZE: Final = 500  # positions or tasks per query
 

@@ -8,9 +8,9 @@ from typing import Any, Final, TypeVar
 
 from flask_babel import LazyString
 
-from web.core.composition import Reading
-from web.core.task_panels.briefing import Concern
-from workflows.organization.approvals.commands import Command
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.task_panels.briefing import Concern
+from saanphaen.workflows.organization.approvals.commands import Command
 
 C = TypeVar("C", bound=Command)
 

@@ -12,18 +12,18 @@ from flask_login import current_user
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from engine import ConcurrentUpdate, UnitOfWork
-from web.core.composition import Reading, reading, transact, trying
-from web.core.error_pages.field_errors import INVALID_INPUT_ERRORS
-from web.core.inputs import Parameter, Query
-from web.core.record_forms import Form
-from web.organization.approvals.descriptions import describe
-from web.organization.approvals.refusals import MARK_REFUSAL
-from workflows.core.errors import DomainError
-from workflows.organization.approvals.commands import Command, command_of
-from workflows.organization.approvals.models import RequestState
-from workflows.organization.approvals.queries import get_request, may_read, waiting_request_ids
-from workflows.organization.approvals.requests import rehearse, submit
+from saanphaen.engine import ConcurrentUpdate, UnitOfWork
+from saanphaen.web.core.composition import Reading, reading, transact, trying
+from saanphaen.web.core.error_pages.field_errors import INVALID_INPUT_ERRORS
+from saanphaen.web.core.inputs import Parameter, Query
+from saanphaen.web.core.record_forms import Form
+from saanphaen.web.organization.approvals.descriptions import describe
+from saanphaen.web.organization.approvals.refusals import MARK_REFUSAL
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.approvals.commands import Command, command_of
+from saanphaen.workflows.organization.approvals.models import RequestState
+from saanphaen.workflows.organization.approvals.queries import get_request, may_read, waiting_request_ids
+from saanphaen.workflows.organization.approvals.requests import rehearse, submit
 
 C = TypeVar("C", bound=Command)
 FORM_ID: Final = "command-form"

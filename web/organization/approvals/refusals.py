@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Final
 
-from engine import EngineError
-from web.core.task_forms import BoundForm
-from workflows.core.errors import DomainError
-from workflows.core.hooks import Hook
+from saanphaen.engine import EngineError
+from saanphaen.web.core.task_forms import BoundForm
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.hooks import Hook
 
 MARK_REFUSAL: Final = Hook[Callable[[DomainError | EngineError, BoundForm | None], list[str]]]("mark refusal")
 """Marks the field that an error is about, and returns the messages that belong to no field.

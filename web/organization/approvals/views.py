@@ -14,29 +14,29 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import NotAuthorized
-from web.core.composition import Reading, directory, reading, transact
-from web.core.error_pages.user_messages import user_message
-from web.core.http.downloads import continues_download
-from web.core.inputs import Action, Code, Parameter, Query
-from web.core.pagination import CursorPage, int_cursor
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Form, LongText
-from web.core.stored_files import damaged_file_response, open_stored, send_bytes
-from web.organization.approvals.descriptions import HEADINGS, describe
-from web.organization.approvals.refusals import MARK_REFUSAL
-from workflows.administration.exchange.submissions import corrected_entries
-from workflows.core.errors import DomainError
-from workflows.core.files.kinds import PDF
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.organization.approvals import queries, requests
-from workflows.organization.approvals.commands import command_of
-from workflows.organization.approvals.lifecycle import RequestAnswered
-from workflows.organization.approvals.models import ApprovalFile, ApprovalRequest, RequestState
-from workflows.organization.safeguards.last_administrator import can_sign_in
-from workflows.plans.access.read_log import FileAccessMethod, record_scan_read
+from saanphaen.engine import NotAuthorized
+from saanphaen.web.core.composition import Reading, directory, reading, transact
+from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.http.downloads import continues_download
+from saanphaen.web.core.inputs import Action, Code, Parameter, Query
+from saanphaen.web.core.pagination import CursorPage, int_cursor
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import Form, LongText
+from saanphaen.web.core.stored_files import damaged_file_response, open_stored, send_bytes
+from saanphaen.web.organization.approvals.descriptions import HEADINGS, describe
+from saanphaen.web.organization.approvals.refusals import MARK_REFUSAL
+from saanphaen.workflows.administration.exchange.submissions import corrected_entries
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.files.kinds import PDF
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.organization.approvals import queries, requests
+from saanphaen.workflows.organization.approvals.commands import command_of
+from saanphaen.workflows.organization.approvals.lifecycle import RequestAnswered
+from saanphaen.workflows.organization.approvals.models import ApprovalFile, ApprovalRequest, RequestState
+from saanphaen.workflows.organization.safeguards.last_administrator import can_sign_in
+from saanphaen.workflows.plans.access.read_log import FileAccessMethod, record_scan_read
 
 blueprint = Blueprint("confirmations", __name__, url_prefix="/confirmations")
 set_access_heading(blueprint, "plans")

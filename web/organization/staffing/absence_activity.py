@@ -10,17 +10,17 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from web.core.composition import Reading, composition, directory
-from web.core.display.acting_orders import acting_order_description
-from web.core.permissions.visibility import may_open_task
-from web.core.task_panels.registry import TaskSubject
-from workflows.organization.delegation.absences import orders_for_absences
-from workflows.organization.directory.staff import terms_of_person
-from workflows.organization.models import Absence, ActingOrder
-from workflows.organization.positions.capacities import split_capacity
-from workflows.plans.editions.task_edition import editions_for_task
-from workflows.plans.queries.acting_steps import StepDoneOnBehalf, list_substitute_steps
-from workflows.plans.queries.letters import letter_number_of_task
+from saanphaen.web.core.composition import Reading, composition, directory
+from saanphaen.web.core.display.acting_orders import acting_order_description
+from saanphaen.web.core.permissions.visibility import may_open_task
+from saanphaen.web.core.task_panels.registry import TaskSubject
+from saanphaen.workflows.organization.delegation.absences import orders_for_absences
+from saanphaen.workflows.organization.directory.staff import terms_of_person
+from saanphaen.workflows.organization.models import Absence, ActingOrder
+from saanphaen.workflows.organization.positions.capacities import split_capacity
+from saanphaen.workflows.plans.editions.task_edition import editions_for_task
+from saanphaen.workflows.plans.queries.acting_steps import StepDoneOnBehalf, list_substitute_steps
+from saanphaen.workflows.plans.queries.letters import letter_number_of_task
 
 MAX_STEPS_SHOWN: Final = 20
 _NEVER: Final = dt.datetime.max.replace(tzinfo=dt.UTC)

@@ -9,12 +9,12 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.composition import Reading, directory
-from web.core.text.formatting import period
-from web.organization.staffing.substitutes import describe_acting_order
-from workflows.organization.delegation.absences import absences_of, orders_for_absences, positions_held_by
-from workflows.organization.models import Absence
-from workflows.plans.queries.acting_steps import list_substitute_steps
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.text.formatting import period
+from saanphaen.web.organization.staffing.substitutes import describe_acting_order
+from saanphaen.workflows.organization.delegation.absences import absences_of, orders_for_absences, positions_held_by
+from saanphaen.workflows.organization.models import Absence
+from saanphaen.workflows.plans.queries.acting_steps import list_substitute_steps
 
 _RECENT: Final = dt.timedelta(days=14)
 

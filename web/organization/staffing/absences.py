@@ -18,39 +18,42 @@ from flask_login import current_user
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading, directory, reading, transact
-from web.core.display.acting_orders import cover_gap_message_for_absentee
-from web.core.forms.date_ranges import ISSUED_DATE_LIMITS, limit_years_from_today
-from web.core.forms.people_picker import People, holders_of
-from web.core.inputs import Parameter, QueryOrAction
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, directory, reading, transact
+from saanphaen.web.core.display.acting_orders import cover_gap_message_for_absentee
+from saanphaen.web.core.forms.date_ranges import ISSUED_DATE_LIMITS, limit_years_from_today
+from saanphaen.web.core.forms.people_picker import People, holders_of
+from saanphaen.web.core.inputs import Parameter, QueryOrAction
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import (
     Day,
     Form,
     LongText,
     Search,
     Text,
 )
-from web.core.task_forms.date_limits import DAYS_PER_YEAR
-from web.core.text.formatting import bangkok_date
-from web.organization.staffing.absence_notices import describe_substitute, recent_absences
-from web.organization.staffing.barred_signers import barred_signer_warnings, warnings_about_eligible_substitutes
-from web.organization.staffing.forms import (
+from saanphaen.web.core.task_forms.date_limits import DAYS_PER_YEAR
+from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.web.organization.staffing.absence_notices import describe_substitute, recent_absences
+from saanphaen.web.organization.staffing.barred_signers import (
+    barred_signer_warnings,
+    warnings_about_eligible_substitutes,
+)
+from saanphaen.web.organization.staffing.forms import (
     EndTermForm,
     conflicting_order_message,
     eligibility_end_message,
 )
-from web.organization.staffing.permissions import may_staff
-from web.organization.staffing.substitutes import describe_acting_order
-from web.organization.staffing.views import blueprint
-from workflows.core.errors import DomainError
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.core.thai import canonical
-from workflows.notifications.acting_orders import notify_of_early_end, notify_of_order
-from workflows.organization.delegation.absences import (
+from saanphaen.web.organization.staffing.permissions import may_staff
+from saanphaen.web.organization.staffing.substitutes import describe_acting_order
+from saanphaen.web.organization.staffing.views import blueprint
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.notifications.acting_orders import notify_of_early_end, notify_of_order
+from saanphaen.workflows.organization.delegation.absences import (
     absences_ended_by_return,
     absences_of,
     coverable_positions,
@@ -63,11 +66,11 @@ from workflows.organization.delegation.absences import (
     record_absence,
     uncovered_positions,
 )
-from workflows.organization.errors import AbsenceRefused, OrderRefused, PeriodRefused, UnknownRecord
-from workflows.organization.models import Absence
-from workflows.organization.positions.dates import end_of_day, last_day, start_of_day
-from workflows.organization.positions.substitutes import eligible_now_or_later
-from workflows.organization.roles import role_of, split_group
+from saanphaen.workflows.organization.errors import AbsenceRefused, OrderRefused, PeriodRefused, UnknownRecord
+from saanphaen.workflows.organization.models import Absence
+from saanphaen.workflows.organization.positions.dates import end_of_day, last_day, start_of_day
+from saanphaen.workflows.organization.positions.substitutes import eligible_now_or_later
+from saanphaen.workflows.organization.roles import role_of, split_group
 
 # The form field at which to show each `why` code of a refused absence.
 _FIELD_BY_REASON: Final = {
@@ -302,7 +305,7 @@ def _current_absence(read: Reading, absences_not_ended: Sequence[Absence]) -> Ab
 
 
 def _page(read: Reading, form: AbsenceForm) -> str:
-    from web.organization.staffing.absence_activity import substitute_activities
+    from saanphaen.web.organization.staffing.absence_activity import substitute_activities
 
     person_id = current_user.person_id
     absences = absences_of(read.session, person_id)

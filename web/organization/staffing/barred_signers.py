@@ -6,10 +6,10 @@ from collections.abc import Collection
 
 from flask_babel import gettext as _
 
-from web.core.composition import Reading, directory
-from workflows.organization.positions.capacities import holders_of_any
-from workflows.organization.positions.substitutes import eligible_now_or_later
-from workflows.organization.safeguards.barred_signers import find_barred_signers, includes_signer
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.workflows.organization.positions.capacities import holders_of_any
+from saanphaen.workflows.organization.positions.substitutes import eligible_now_or_later
+from saanphaen.workflows.organization.safeguards.barred_signers import find_barred_signers, includes_signer
 
 
 def barred_signer_warnings(read: Reading, positions: Collection[str], people: Collection[str]) -> list[str]:

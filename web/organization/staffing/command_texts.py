@@ -16,21 +16,26 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import Reading
-from web.core.display.people import with_positions
-from web.core.forms.change_commands import RequestOverview, RequestSection, register_change_command, register_value_kind
-from web.core.text import labels
-from web.core.text.areas import area_name
-from web.core.text.formatting import long_date, number
-from web.core.text.template_texts import language
-from web.organization.staffing import confirmations
-from web.organization.staffing.confirmations import name_of, title_of
-from web.organization.staffing.edit_conflicts import changed_since_request
-from web.organization.staffing.forms import staffing_field_error
-from web.organization.staffing.staff_import.command import ImportStaffList
-from workflows.core.errors import DomainError
-from workflows.organization.approvals.differences import ApprovalDifference
-from workflows.organization.errors import (
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.display.people import with_positions
+from saanphaen.web.core.forms.change_commands import (
+    RequestOverview,
+    RequestSection,
+    register_change_command,
+    register_value_kind,
+)
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.formatting import long_date, number
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.organization.staffing import confirmations
+from saanphaen.web.organization.staffing.confirmations import name_of, title_of
+from saanphaen.web.organization.staffing.edit_conflicts import changed_since_request
+from saanphaen.web.organization.staffing.forms import staffing_field_error
+from saanphaen.web.organization.staffing.staff_import.command import ImportStaffList
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference
+from saanphaen.workflows.organization.errors import (
     AdministratorNeeded,
     OfficeRefused,
     OrderRefused,
@@ -38,16 +43,21 @@ from workflows.organization.errors import (
     PositionTaken,
     StaffingRefused,
 )
-from workflows.organization.models import Unit
-from workflows.organization.positions.acting_orders import ActingKind
-from workflows.organization.positions.appointments import get_appointment
-from workflows.organization.positions.titles import acting_title, unit_name
-from workflows.organization.roles import DECIDING_ROLES, split_group
-from workflows.organization.staffing.appointments import AddMember, AppointPerson, IssueActingOrder, NameSuccessor
-from workflows.organization.staffing.conflicts import ChangedMeanwhile
-from workflows.organization.staffing.people import CorrectPerson, RecordDeparture, UndoDeparture
-from workflows.organization.staffing.preview import Cell, StaffingCommand, staff_label
-from workflows.organization.staffing.term_commands import (
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind
+from saanphaen.workflows.organization.positions.appointments import get_appointment
+from saanphaen.workflows.organization.positions.titles import acting_title, unit_name
+from saanphaen.workflows.organization.roles import DECIDING_ROLES, split_group
+from saanphaen.workflows.organization.staffing.appointments import (
+    AddMember,
+    AppointPerson,
+    IssueActingOrder,
+    NameSuccessor,
+)
+from saanphaen.workflows.organization.staffing.conflicts import ChangedMeanwhile
+from saanphaen.workflows.organization.staffing.people import CorrectPerson, RecordDeparture, UndoDeparture
+from saanphaen.workflows.organization.staffing.preview import Cell, StaffingCommand, staff_label
+from saanphaen.workflows.organization.staffing.term_commands import (
     AppointmentCommand,
     CloseOffice,
     CorrectTerm,
@@ -222,7 +232,7 @@ def _import_title(_read: Reading, command: ImportStaffList) -> str:
 
 def _refusal(error: DomainError) -> str:
     """Return the message for an approver, who has filled in no form."""
-    from workflows.organization.staff_import.applying import ListChanged
+    from saanphaen.workflows.organization.staff_import.applying import ListChanged
 
     if isinstance(error, ChangedMeanwhile) and "closed_at" not in error.changed_values:
         return changed_since_request(error)

@@ -13,35 +13,35 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 from flask_login import current_user
 
-from web.core.composition import Reading, directory, reading
-from web.core.forms.change_commands import presentation_of, submit_change
-from web.core.text.formatting import long_date
-from web.organization.accounts.invites.requests import uninvited_or_unused, waiting_invitations
-from web.organization.accounts.invites.views import invitations_of
-from web.organization.staffing.barred_signers import barred_signer_warnings
-from web.organization.staffing.permissions import rules_for_current_user
-from workflows.organization.approvals.unit_staff import headed_unit, invited_by_unit, needs_known_identity
-from workflows.organization.authority import administers
-from workflows.organization.positions.appointments import get_person
-from workflows.organization.safeguards.account_status import units_manage_staff
-from workflows.organization.safeguards.last_administrator import appointed_administrators
-from workflows.organization.staffing.accounts import AccountUpdates
-from workflows.organization.staffing.appointments import (
+from saanphaen.web.core.composition import Reading, directory, reading
+from saanphaen.web.core.forms.change_commands import presentation_of, submit_change
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.organization.accounts.invites.requests import uninvited_or_unused, waiting_invitations
+from saanphaen.web.organization.accounts.invites.views import invitations_of
+from saanphaen.web.organization.staffing.barred_signers import barred_signer_warnings
+from saanphaen.web.organization.staffing.permissions import rules_for_current_user
+from saanphaen.workflows.organization.approvals.unit_staff import headed_unit, invited_by_unit, needs_known_identity
+from saanphaen.workflows.organization.authority import administers
+from saanphaen.workflows.organization.positions.appointments import get_person
+from saanphaen.workflows.organization.safeguards.account_status import units_manage_staff
+from saanphaen.workflows.organization.safeguards.last_administrator import appointed_administrators
+from saanphaen.workflows.organization.staffing.accounts import AccountUpdates
+from saanphaen.workflows.organization.staffing.appointments import (
     AddMember,
     AppointmentResult,
     AppointPerson,
     IssueActingOrder,
     NameSuccessor,
 )
-from workflows.organization.staffing.people import (
+from saanphaen.workflows.organization.staffing.people import (
     CorrectPerson,
     PersonCorrectionResult,
     RecordDeparture,
     UndoDeparture,
     leaves_tonight,
 )
-from workflows.organization.staffing.preview import StaffingCommand
-from workflows.organization.staffing.term_commands import (
+from saanphaen.workflows.organization.staffing.preview import StaffingCommand
+from saanphaen.workflows.organization.staffing.term_commands import (
     CloseOffice,
     CorrectTerm,
     EarlierPositions,

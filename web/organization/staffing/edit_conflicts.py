@@ -10,13 +10,13 @@ from typing import TypeVar
 from flask_babel import gettext as _
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading, current_or_new_reading, directory
-from web.core.record_forms import EditForm, conflict_message
-from web.core.record_forms.versions import Conflict, RemovedRow
-from web.core.text.formatting import long_date
-from workflows.organization.safeguards.last_administrator import lock_administration
-from workflows.organization.staffing.conflicts import ChangedMeanwhile, comparable_text
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, current_or_new_reading, directory
+from saanphaen.web.core.record_forms import EditForm, conflict_message
+from saanphaen.web.core.record_forms.versions import Conflict, RemovedRow
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
+from saanphaen.workflows.organization.staffing.conflicts import ChangedMeanwhile, comparable_text
 
 Record = TypeVar("Record")
 

@@ -14,11 +14,11 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from web.core.composition import Reading, directory, reading
-from web.core.error_pages.user_messages import user_message
-from web.core.forms.date_ranges import ISSUED_DATE_LIMITS
-from web.core.forms.people_picker import People, anybody, holders_of
-from web.core.record_forms import (
+from saanphaen.web.core.composition import Reading, directory, reading
+from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.forms.date_ranges import ISSUED_DATE_LIMITS
+from saanphaen.web.core.forms.people_picker import People, anybody, holders_of
+from saanphaen.web.core.record_forms import (
     Choice,
     Day,
     Form,
@@ -26,14 +26,14 @@ from web.core.record_forms import (
     Search,
     Text,
 )
-from web.core.text.formatting import bangkok_date, long_date, period
-from web.organization.staffing.confirmations import confirm_applied
-from web.organization.staffing.inputs import StaffingAction
-from web.organization.staffing.periods import FirstDay, date_check_variables, open_end_field
-from web.organization.staffing.substitutes import describe_acting_order
-from workflows.core.errors import DomainError
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.organization.errors import (
+from saanphaen.web.core.text.formatting import bangkok_date, long_date, period
+from saanphaen.web.organization.staffing.confirmations import confirm_applied
+from saanphaen.web.organization.staffing.inputs import StaffingAction
+from saanphaen.web.organization.staffing.periods import FirstDay, date_check_variables, open_end_field
+from saanphaen.web.organization.staffing.substitutes import describe_acting_order
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.organization.errors import (
     AddressDiffers,
     AdministratorNeeded,
     OfficeRefused,
@@ -42,14 +42,14 @@ from workflows.organization.errors import (
     PositionTaken,
     StaffingRefused,
 )
-from workflows.organization.models import ActingOrder
-from workflows.organization.positions.acting_orders import ActingKind
-from workflows.organization.positions.dates import last_day
-from workflows.organization.positions.substitutes import eligible_now_or_later, holders_at
-from workflows.organization.roles import role_of, split_group
-from workflows.organization.staffing.appointments import AppointPerson, IssueActingOrder
-from workflows.organization.staffing.preview import StaffingCommand
-from workflows.organization.staffing.term_commands import EndTerm
+from saanphaen.workflows.organization.models import ActingOrder
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind
+from saanphaen.workflows.organization.positions.dates import last_day
+from saanphaen.workflows.organization.positions.substitutes import eligible_now_or_later, holders_at
+from saanphaen.workflows.organization.roles import role_of, split_group
+from saanphaen.workflows.organization.staffing.appointments import AppointPerson, IssueActingOrder
+from saanphaen.workflows.organization.staffing.preview import StaffingCommand
+from saanphaen.workflows.organization.staffing.term_commands import EndTerm
 
 
 class StaffingForm(Form, ABC):

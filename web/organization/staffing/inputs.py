@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from web.core.inputs import Action, Code
+from saanphaen.web.core.inputs import Action, Code
 
 
 class StaffingAction(Action):

@@ -11,28 +11,28 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading, current_or_new_reading
-from web.core.record_forms import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, current_or_new_reading
+from saanphaen.web.core.record_forms import (
     Checkbox,
     Choice,
     Form,
     Text,
 )
-from web.core.record_forms.versions import Merge
-from web.core.text import labels
-from web.organization.staffing.edit_conflicts import RegisterEditForm
-from web.organization.staffing.forms import reason_field
-from workflows.core.errors import DomainError
-from workflows.organization.errors import OfficeExists
-from workflows.organization.models import Unit
-from workflows.organization.positions.corrections import last_corrected_by
-from workflows.organization.roles import IN_PROVINCES, UnitKind
-from workflows.organization.staffing.conflicts import ChangedMeanwhile, comparable_text
-from workflows.organization.staffing.rules import POLICY
-from workflows.organization.staffing.term_commands import CloseOffice
-from workflows.organization.structure.office_listener import announce_offices
-from workflows.organization.structure.offices import add_office, correct_office, reopen_office
+from saanphaen.web.core.record_forms.versions import Merge
+from saanphaen.web.core.text import labels
+from saanphaen.web.organization.staffing.edit_conflicts import RegisterEditForm
+from saanphaen.web.organization.staffing.forms import reason_field
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.errors import OfficeExists
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.positions.corrections import last_corrected_by
+from saanphaen.workflows.organization.roles import IN_PROVINCES, UnitKind
+from saanphaen.workflows.organization.staffing.conflicts import ChangedMeanwhile, comparable_text
+from saanphaen.workflows.organization.staffing.rules import POLICY
+from saanphaen.workflows.organization.staffing.term_commands import CloseOffice
+from saanphaen.workflows.organization.structure.office_listener import announce_offices
+from saanphaen.workflows.organization.structure.offices import add_office, correct_office, reopen_office
 
 NOT_INVITED: Final = "none"
 

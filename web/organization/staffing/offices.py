@@ -11,30 +11,35 @@ from flask_babel import ngettext
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading, reading, transact
-from web.core.forms.change_commands import WaitsForAnother, submit_change, submit_change_in, would_need_approval
-from web.core.forms.confirm_effects import Question, transact_shown
-from web.core.forms.people_picker import manages_all_units
-from web.core.inputs import Button, Code, Parameter, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.installation_scope import served_area_choices
-from web.core.permissions.route_guards import signed_in
-from web.core.text import labels
-from web.core.text.template_texts import language
-from web.organization.staffing.confirmations import office_closed
-from web.organization.staffing.inputs import StaffingAction
-from web.organization.staffing.office_forms import ClosingForm, EditOfficeForm, NewOfficeForm, require_head
-from web.organization.staffing.views import blueprint
-from workflows.organization.models import Unit
-from workflows.organization.positions.titles import unit_name
-from workflows.organization.roles import IN_PROVINCES
-from workflows.organization.staffing.rules import POLICY
-from workflows.organization.staffing.term_commands import CloseOffice
-from workflows.organization.structure.office_listener import announce_offices
-from workflows.organization.structure.offices import add_districts
-from workflows.plans.process.action_preview import closed_office_effects
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.forms.change_commands import (
+    WaitsForAnother,
+    submit_change,
+    submit_change_in,
+    would_need_approval,
+)
+from saanphaen.web.core.forms.confirm_effects import Question, transact_shown
+from saanphaen.web.core.forms.people_picker import manages_all_units
+from saanphaen.web.core.inputs import Button, Code, Parameter, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.installation_scope import served_area_choices
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.organization.staffing.confirmations import office_closed
+from saanphaen.web.organization.staffing.inputs import StaffingAction
+from saanphaen.web.organization.staffing.office_forms import ClosingForm, EditOfficeForm, NewOfficeForm, require_head
+from saanphaen.web.organization.staffing.views import blueprint
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.positions.titles import unit_name
+from saanphaen.workflows.organization.roles import IN_PROVINCES
+from saanphaen.workflows.organization.staffing.rules import POLICY
+from saanphaen.workflows.organization.staffing.term_commands import CloseOffice
+from saanphaen.workflows.organization.structure.office_listener import announce_offices
+from saanphaen.workflows.organization.structure.offices import add_districts
+from saanphaen.workflows.plans.process.action_preview import closed_office_effects
 
 
 class OfficeChoice(Query):
@@ -164,7 +169,7 @@ def get_unit_or_404(read: Reading, unit: str) -> Unit:
 
 
 def _render_office(read: Reading, unit: Unit, rejected_form: EditOfficeForm | ClosingForm | None = None) -> str:
-    from web.organization.staffing.offices_page import load_office_view
+    from saanphaen.web.organization.staffing.offices_page import load_office_view
 
     return render_template(
         "staffing/office.html",

@@ -9,15 +9,15 @@ from typing import Final
 from flask_login import current_user
 from sqlalchemy import select
 
-from web.core.composition import Reading, directory
-from web.core.display.change_authors import describe_authors
-from web.core.inputs import Code, OneOf, Query, SearchText
-from web.core.pagination import PAGE_SIZE, Page, offset_page
-from web.core.text.escalation import current_role_names
-from web.organization.staffing.substitutes import SubstitutionNotice, list_substitutions
-from web.organization.staffing.terms import CorrectionView, describe_corrections
-from workflows.organization.approvals.authors import STAFFING_ACTIONS, RecordOrigin
-from workflows.organization.directory.staff import (
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.display.change_authors import describe_authors
+from saanphaen.web.core.inputs import Code, OneOf, Query, SearchText
+from saanphaen.web.core.pagination import PAGE_SIZE, Page, offset_page
+from saanphaen.web.core.text.escalation import current_role_names
+from saanphaen.web.organization.staffing.substitutes import SubstitutionNotice, list_substitutions
+from saanphaen.web.organization.staffing.terms import CorrectionView, describe_corrections
+from saanphaen.workflows.organization.approvals.authors import STAFFING_ACTIONS, RecordOrigin
+from saanphaen.workflows.organization.directory.staff import (
     OfficeFilter,
     OfficeMember,
     count_members,
@@ -26,19 +26,19 @@ from workflows.organization.directory.staff import (
     members_of_positions,
     offices_below,
 )
-from workflows.organization.directory.vacancies import (
+from saanphaen.workflows.organization.directory.vacancies import (
     OPTIONAL_ROLES,
     count_vacancies,
     filter_vacant_positions,
     units_in_area,
 )
-from workflows.organization.geography import NATION
-from workflows.organization.models import Position, Unit
-from workflows.organization.positions.corrections import corrections_of
-from workflows.organization.roles import IN_PROVINCES, UnitKind, role_of, split_group
-from workflows.organization.staffing.rules import POLICY
-from workflows.organization.structure.districts import districts_of
-from workflows.organization.structure.installation_scope import is_external, offered_positions
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.models import Position, Unit
+from saanphaen.workflows.organization.positions.corrections import corrections_of
+from saanphaen.workflows.organization.roles import IN_PROVINCES, UnitKind, role_of, split_group
+from saanphaen.workflows.organization.staffing.rules import POLICY
+from saanphaen.workflows.organization.structure.districts import districts_of
+from saanphaen.workflows.organization.structure.installation_scope import is_external, offered_positions
 
 _MAX_QUERY_LENGTH: Final = 100
 

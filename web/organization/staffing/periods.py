@@ -11,13 +11,13 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from web.core.composition import Reading
-from web.core.record_forms import (
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.record_forms import (
     Day,
 )
-from web.core.task_forms import Field
-from web.core.task_forms.checks import Check
-from web.core.text.formatting import bangkok_date
+from saanphaen.web.core.task_forms import Field
+from saanphaen.web.core.task_forms.checks import Check
+from saanphaen.web.core.text.formatting import bangkok_date
 
 _YEAR: Final = dt.timedelta(days=365)
 _LONG_AGO = 10 * _YEAR

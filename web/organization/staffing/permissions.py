@@ -7,14 +7,14 @@ from collections.abc import Collection
 from flask import abort
 from flask_login import current_user
 
-from web.core.composition import Reading, directory
-from workflows.organization.authority import appointing_positions
-from workflows.organization.errors import (
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.workflows.organization.authority import appointing_positions
+from saanphaen.workflows.organization.errors import (
     UnknownRole,
 )
-from workflows.organization.positions.appointments import get_position
-from workflows.organization.roles import ADMIN
-from workflows.organization.staffing.rules import POLICY, StaffingRules
+from saanphaen.workflows.organization.positions.appointments import get_position
+from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.organization.staffing.rules import POLICY, StaffingRules
 
 
 def rules_for_current_user(read: Reading) -> StaffingRules:

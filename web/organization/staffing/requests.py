@@ -8,20 +8,20 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import current_or_new_reading, transact
-from web.core.forms.change_commands import who_is_asked
-from web.core.http.preferences import safe_page_url
-from web.core.http.submitted_forms import form_source_url
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import opens, signed_in
-from web.organization.staffing.views import blueprint
-from workflows.organization.approvals.change_queries import find_changes, get_change
-from workflows.organization.approvals.changes import close
-from workflows.organization.approvals.commands import command_of
-from workflows.organization.approvals.lifecycle import RequestAnswered, RequestNotFound
-from workflows.organization.approvals.models import ChangeRequest, RequestState
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import current_or_new_reading, transact
+from saanphaen.web.core.forms.change_commands import who_is_asked
+from saanphaen.web.core.http.preferences import safe_page_url
+from saanphaen.web.core.http.submitted_forms import form_source_url
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import opens, signed_in
+from saanphaen.web.organization.staffing.views import blueprint
+from saanphaen.workflows.organization.approvals.change_queries import find_changes, get_change
+from saanphaen.workflows.organization.approvals.changes import close
+from saanphaen.workflows.organization.approvals.commands import command_of
+from saanphaen.workflows.organization.approvals.lifecycle import RequestAnswered, RequestNotFound
+from saanphaen.workflows.organization.approvals.models import ChangeRequest, RequestState
 
 
 @blueprint.app_template_global()

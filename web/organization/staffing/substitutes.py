@@ -7,19 +7,19 @@ from dataclasses import dataclass
 
 from flask_babel import gettext as _
 
-from web.core.composition import Reading, directory
-from web.core.display.acting_orders import cover_gap_message_for_office
-from web.core.text.formatting import period
-from web.core.text.template_texts import language
-from workflows.core.thai import canonical
-from workflows.organization.delegation.absences import (
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.display.acting_orders import cover_gap_message_for_office
+from saanphaen.web.core.text.formatting import period
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.organization.delegation.absences import (
     absences_in_positions,
     first_uncovered_period,
     orders_without_absence,
 )
-from workflows.organization.models import ActingOrder
-from workflows.organization.positions.acting_orders import displayed_acting_kind
-from workflows.organization.positions.titles import acting_title
+from saanphaen.workflows.organization.models import ActingOrder
+from saanphaen.workflows.organization.positions.acting_orders import displayed_acting_kind
+from saanphaen.workflows.organization.positions.titles import acting_title
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,16 +9,16 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import SYSTEM
-from web.core.composition import Reading, directory
-from web.core.display.acting_orders import acting_order_description
-from web.core.display.change_authors import with_approver
-from web.core.text import labels
-from web.core.text.formatting import bangkok_date, long_date, short_date
-from web.core.users.former_names import HistoricalNames
-from workflows.organization.approvals.authors import authors_of_endings, authors_of_terms
-from workflows.organization.models import ActingOrder, PositionAppointment, RegisterCorrection
-from workflows.organization.positions.corrections import UNLOGGED_COLUMNS
+from saanphaen.engine import SYSTEM
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.display.acting_orders import acting_order_description
+from saanphaen.web.core.display.change_authors import with_approver
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.formatting import bangkok_date, long_date, short_date
+from saanphaen.web.core.users.former_names import HistoricalNames
+from saanphaen.workflows.organization.approvals.authors import authors_of_endings, authors_of_terms
+from saanphaen.workflows.organization.models import ActingOrder, PositionAppointment, RegisterCorrection
+from saanphaen.workflows.organization.positions.corrections import UNLOGGED_COLUMNS
 
 _END_FIELDS: Final = frozenset({"valid_to", "left_at"})
 _TIMESTAMP_FIELDS: Final = _END_FIELDS | {"valid_from", "closed_at"}

@@ -10,24 +10,24 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from web.core.composition import Reading, directory, reading
-from web.core.forms.people_picker import manages_all_units
-from web.core.inputs import Parameter, Query
-from web.core.pagination import PAGE_SIZE, offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.installation_scope import served_area_choices
-from web.core.permissions.route_guards import signed_in
-from web.core.text.formatting import bangkok_date, long_date
-from web.core.text.template_texts import language
-from web.organization.staffing.offices import get_headed_unit, get_unit_or_404
-from web.organization.staffing.views import blueprint
-from workflows.organization.authority import may_perform
-from workflows.organization.directory.vacancies import count_vacancies, units_in_area, vacancies
-from workflows.organization.positions.dates import start_of_day
-from workflows.organization.positions.titles import unit_name
-from workflows.organization.staffing.rules import POLICY
-from workflows.organization.structure.installation_scope import plans_for_served_unit
+from saanphaen.web.core.composition import Reading, directory, reading
+from saanphaen.web.core.forms.people_picker import manages_all_units
+from saanphaen.web.core.inputs import Parameter, Query
+from saanphaen.web.core.pagination import PAGE_SIZE, offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.installation_scope import served_area_choices
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.formatting import bangkok_date, long_date
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.organization.staffing.offices import get_headed_unit, get_unit_or_404
+from saanphaen.web.organization.staffing.views import blueprint
+from saanphaen.workflows.organization.authority import may_perform
+from saanphaen.workflows.organization.directory.vacancies import count_vacancies, units_in_area, vacancies
+from saanphaen.workflows.organization.positions.dates import start_of_day
+from saanphaen.workflows.organization.positions.titles import unit_name
+from saanphaen.workflows.organization.staffing.rules import POLICY
+from saanphaen.workflows.organization.structure.installation_scope import plans_for_served_unit
 
 MONTHS_AHEAD: Final = 12
 

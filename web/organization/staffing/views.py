@@ -17,32 +17,41 @@ from flask_login import current_user
 from sqlalchemy import func, or_, select
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, composition, directory, reading
-from web.core.display.acting_orders import substitution_notes
-from web.core.forms.people_picker import manages_all_units
-from web.core.http.preferences import select_locale
-from web.core.inputs import Code, Flag, Query
-from web.core.pagination import PAGE_SIZE, Page, offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.installation_scope import served_area_choices
-from web.core.permissions.route_guards import signed_in
-from web.core.task_panels.registry import TaskSubject
-from web.core.text.escalation import current_role_names
-from web.organization.staffing.barred_signers import warnings_about_eligible_substitutes
-from web.organization.staffing.forms import ActingOrderForm, AppointmentForm, EndTermForm, StaffingForm
-from web.organization.staffing.inputs import StaffingAction
-from web.organization.staffing.permissions import check_position, may_staff, rules_for_current_user, staffs_province
-from web.organization.staffing.terms import Term, as_terms
-from workflows.organization.directory.staff import count_terms, current_terms_in, terms_in_position
-from workflows.organization.geography import NATION, province_of
-from workflows.organization.models import ActingOrder, Position, PositionAppointment, Unit
-from workflows.organization.positions.substitutes import holders_at
-from workflows.organization.roles import IN_PROVINCES, role_of, split_group
-from workflows.organization.staffing.rules import POLICY
-from workflows.organization.structure.installation_scope import offered_positions
-from workflows.organization.units import unit_names
-from workflows.plans.queries.acting_steps import StepDoneOnBehalf, count_substitute_steps, list_substitute_steps
+from saanphaen.web.core.composition import Reading, composition, directory, reading
+from saanphaen.web.core.display.acting_orders import substitution_notes
+from saanphaen.web.core.forms.people_picker import manages_all_units
+from saanphaen.web.core.http.preferences import select_locale
+from saanphaen.web.core.inputs import Code, Flag, Query
+from saanphaen.web.core.pagination import PAGE_SIZE, Page, offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.installation_scope import served_area_choices
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.task_panels.registry import TaskSubject
+from saanphaen.web.core.text.escalation import current_role_names
+from saanphaen.web.organization.staffing.barred_signers import warnings_about_eligible_substitutes
+from saanphaen.web.organization.staffing.forms import ActingOrderForm, AppointmentForm, EndTermForm, StaffingForm
+from saanphaen.web.organization.staffing.inputs import StaffingAction
+from saanphaen.web.organization.staffing.permissions import (
+    check_position,
+    may_staff,
+    rules_for_current_user,
+    staffs_province,
+)
+from saanphaen.web.organization.staffing.terms import Term, as_terms
+from saanphaen.workflows.organization.directory.staff import count_terms, current_terms_in, terms_in_position
+from saanphaen.workflows.organization.geography import NATION, province_of
+from saanphaen.workflows.organization.models import ActingOrder, Position, PositionAppointment, Unit
+from saanphaen.workflows.organization.positions.substitutes import holders_at
+from saanphaen.workflows.organization.roles import IN_PROVINCES, role_of, split_group
+from saanphaen.workflows.organization.staffing.rules import POLICY
+from saanphaen.workflows.organization.structure.installation_scope import offered_positions
+from saanphaen.workflows.organization.units import unit_names
+from saanphaen.workflows.plans.queries.acting_steps import (
+    StepDoneOnBehalf,
+    count_substitute_steps,
+    list_substitute_steps,
+)
 
 MAX_PERSON_ID_LENGTH: Final = 64
 

@@ -2,6 +2,6 @@
 
 from __future__ import annotations
 
-from web.organization.substitutes.views import blueprint
+from saanphaen.web.organization.substitutes.views import blueprint
 
 __all__ = ["blueprint"]

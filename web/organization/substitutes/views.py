@@ -14,20 +14,20 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading, reading
-from web.core.display.change_authors import describe_authors
-from web.core.forms.change_commands import register_change_command, register_value_kind
-from web.core.forms.date_ranges import limit_years_from_today
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
-from web.core.record_forms import Choice, Day, EditForm, LongText
-from web.core.text.escalation import current_role_names, role_display_name
-from web.core.text.formatting import bangkok_date, long_date
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.organization.models import SubstituteRule
-from workflows.organization.positions.substitute_rules import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.display.change_authors import describe_authors
+from saanphaen.web.core.forms.change_commands import register_change_command, register_value_kind
+from saanphaen.web.core.forms.date_ranges import limit_years_from_today
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
+from saanphaen.web.core.record_forms import Choice, Day, EditForm, LongText
+from saanphaen.web.core.text.escalation import current_role_names, role_display_name
+from saanphaen.web.core.text.formatting import bangkok_date, long_date
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.organization.models import SubstituteRule
+from saanphaen.workflows.organization.positions.substitute_rules import (
     Substitutes,
     possible_substitute_roles,
     read_rule,
@@ -35,9 +35,9 @@ from workflows.organization.positions.substitute_rules import (
     substitute_rule_history,
     substitutes_at,
 )
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.organization.safeguards.last_administrator import lock_administration
-from workflows.organization.staffing.substitutes import ChangeSubstitutes
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
+from saanphaen.workflows.organization.staffing.substitutes import ChangeSubstitutes
 
 MAX_RULES: Final = 50
 blueprint = Blueprint("substitutes", __name__, url_prefix="/substitutes")

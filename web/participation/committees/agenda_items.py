@@ -11,31 +11,35 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.budget.evaluation.page import scope_url
-from web.core.composition import Reading, directory, present_user, reading
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.text.translated_names import translated
-from web.participation.committees.labels import OUTCOMES
-from web.participation.committees.page import attendance_refusal, load_meeting, redirect_after_save, render
-from web.participation.committees.resolution_form import ResolutionForm
-from web.participation.committees.session_forms import ItemForm
-from web.participation.stakeholders.layout import writable_frame
-from web.processes.tasks.inbox_page.other_positions import position_for
-from workflows.participation.committees.agenda import refresh_item_versions
-from workflows.participation.committees.errors import NotWaiting
-from workflows.participation.committees.models import OPEN_STAGES, Meeting
-from workflows.participation.committees.pending_items import PendingItem, pending_item_version, pending_items_of
-from workflows.participation.committees.permissions import get_agenda_item
-from workflows.participation.committees.process import HOLD, MEETING
-from workflows.participation.committees.resolutions import correct_vote, resolve, save_notes
-from workflows.plans.handover.newer_drafts import newer_draft_for_task, why_not_decide_on
-from workflows.plans.handover.shown_content import parse_shown_editions
-from workflows.processes.bindings.waiting import load_waiting_states
-from workflows.processes.claiming import can_work_on
-from workflows.processes.tasks.drafts import drop_draft
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.budget.evaluation.page import scope_url
+from saanphaen.web.core.composition import Reading, directory, present_user, reading
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.participation.committees.labels import OUTCOMES
+from saanphaen.web.participation.committees.page import attendance_refusal, load_meeting, redirect_after_save, render
+from saanphaen.web.participation.committees.resolution_form import ResolutionForm
+from saanphaen.web.participation.committees.session_forms import ItemForm
+from saanphaen.web.participation.stakeholders.layout import writable_frame
+from saanphaen.web.processes.tasks.inbox_page.other_positions import position_for
+from saanphaen.workflows.participation.committees.agenda import refresh_item_versions
+from saanphaen.workflows.participation.committees.errors import NotWaiting
+from saanphaen.workflows.participation.committees.models import OPEN_STAGES, Meeting
+from saanphaen.workflows.participation.committees.pending_items import (
+    PendingItem,
+    pending_item_version,
+    pending_items_of,
+)
+from saanphaen.workflows.participation.committees.permissions import get_agenda_item
+from saanphaen.workflows.participation.committees.process import HOLD, MEETING
+from saanphaen.workflows.participation.committees.resolutions import correct_vote, resolve, save_notes
+from saanphaen.workflows.plans.handover.newer_drafts import newer_draft_for_task, why_not_decide_on
+from saanphaen.workflows.plans.handover.shown_content import parse_shown_editions
+from saanphaen.workflows.processes.bindings.waiting import load_waiting_states
+from saanphaen.workflows.processes.claiming import can_work_on
+from saanphaen.workflows.processes.tasks.drafts import drop_draft
 
 
 @signed_in

@@ -7,28 +7,28 @@ import hashlib
 from flask import Response, abort, render_template
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import Reading, current_access, reading
-from web.core.http.downloads import download
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import background, signed_in
-from web.plans.attachments.files import log_file_access
-from web.plans.documents.reports import download_report, requested_format
-from workflows.core.calendar import day_of
-from workflows.participation.committees.agenda import PackJob
-from workflows.participation.committees.minutes_format import minutes_format_of
-from workflows.participation.committees.models import Meeting
-from workflows.participation.committees.permissions import readable_meeting, readable_pack
-from workflows.participation.committees.possible_actions import why_not_rearrange
-from workflows.participation.documents.meetings import minutes as documents
-from workflows.participation.documents.meetings.notice import build_meeting_notice
-from workflows.participation.documents.meetings.pack import plans_in_pack
-from workflows.participation.stakeholders.permissions import ParticipationAccess
-from workflows.plans.access.read_log import FileAccessMethod, UnattachedFile
-from workflows.plans.documents.forms import MEDIA_TYPES
-from workflows.plans.documents.official_letters.printing import SUFFIXES
-from workflows.plans.documents.rendering.letter_kinds import LETTER_DEFINITIONS
-from workflows.plans.documents.rendering.turns import printing_turn
+from saanphaen.web.core.composition import Reading, current_access, reading
+from saanphaen.web.core.http.downloads import download
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import background, signed_in
+from saanphaen.web.plans.attachments.files import log_file_access
+from saanphaen.web.plans.documents.reports import download_report, requested_format
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.participation.committees.agenda import PackJob
+from saanphaen.workflows.participation.committees.minutes_format import minutes_format_of
+from saanphaen.workflows.participation.committees.models import Meeting
+from saanphaen.workflows.participation.committees.permissions import readable_meeting, readable_pack
+from saanphaen.workflows.participation.committees.possible_actions import why_not_rearrange
+from saanphaen.workflows.participation.documents.meetings import minutes as documents
+from saanphaen.workflows.participation.documents.meetings.notice import build_meeting_notice
+from saanphaen.workflows.participation.documents.meetings.pack import plans_in_pack
+from saanphaen.workflows.participation.stakeholders.permissions import ParticipationAccess
+from saanphaen.workflows.plans.access.read_log import FileAccessMethod, UnattachedFile
+from saanphaen.workflows.plans.documents.forms import MEDIA_TYPES
+from saanphaen.workflows.plans.documents.official_letters.printing import SUFFIXES
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import LETTER_DEFINITIONS
+from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
 
 
 @signed_in

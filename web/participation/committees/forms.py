@@ -14,11 +14,11 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading
-from web.core.forms.date_ranges import DUE_DATE_LIMITS
-from web.core.inputs import Many
-from web.core.record_forms import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.date_ranges import DUE_DATE_LIMITS
+from saanphaen.web.core.inputs import Many
+from saanphaen.web.core.record_forms import (
     Checkbox,
     Checklist,
     Choice,
@@ -30,22 +30,28 @@ from web.core.record_forms import (
     TimeOfDay,
     WholeNumber,
 )
-from web.participation.committees.labels import SECTIONS, SHARES, SWITCHES
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.organization.structure.calendar_areas import proposed_due_day
-from workflows.participation.committees.agenda import MAX_TEXT
-from workflows.participation.committees.meetings import Schedule, next_number
-from workflows.participation.committees.models import OPEN_STAGES, AgendaSection, Committee, Meeting, MeetingStage
-from workflows.participation.committees.permissions import writable_meeting
-from workflows.participation.committees.quorum_and_votes import Rules
-from workflows.participation.committees.seats import (
+from saanphaen.web.participation.committees.labels import SECTIONS, SHARES, SWITCHES
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.organization.structure.calendar_areas import proposed_due_day
+from saanphaen.workflows.participation.committees.agenda import MAX_TEXT
+from saanphaen.workflows.participation.committees.meetings import Schedule, next_number
+from saanphaen.workflows.participation.committees.models import (
+    OPEN_STAGES,
+    AgendaSection,
+    Committee,
+    Meeting,
+    MeetingStage,
+)
+from saanphaen.workflows.participation.committees.permissions import writable_meeting
+from saanphaen.workflows.participation.committees.quorum_and_votes import Rules
+from saanphaen.workflows.participation.committees.seats import (
     MAX_LINE_LENGTH,
     MAX_NOTICE_DAYS,
     MAX_SEATS,
     lock_committee,
     read_seats,
 )
-from workflows.participation.stakeholders.office_holders import REPRESENTATIVE
+from saanphaen.workflows.participation.stakeholders.office_holders import REPRESENTATIVE
 
 
 class ScheduleFields(Form):

@@ -6,8 +6,8 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from workflows.participation.committees.models import AgendaSection, MeetingStage
-from workflows.participation.committees.quorum_and_votes import Presence, Share
+from saanphaen.workflows.participation.committees.models import AgendaSection, MeetingStage
+from saanphaen.workflows.participation.committees.quorum_and_votes import Presence, Share
 
 # Each stage has a label and the CSS class that colours its badge.
 STAGES: Final = {

@@ -6,24 +6,24 @@ from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
-from engine import Task
-from web.core.composition import Reading, current_access, directory
-from web.core.task_panels.registry import Panels
-from web.core.task_panels.slots import Contribution
-from web.core.withdrawals.task_link import with_withdrawal_link
-from web.participation.committees import labels
-from web.participation.committees.resolution_task import resolution_slots
-from web.participation.stakeholders.layout import unit_frame
-from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
-from workflows.participation.committees import possible_actions
-from workflows.participation.committees.minutes_signer import chair_of, minutes_signer_position
-from workflows.participation.committees.models import Meeting
-from workflows.participation.committees.permissions import chair_position, readable_meeting
-from workflows.participation.committees.process import CALL, HOLD, MEETING, SIGN, why_not_complete
-from workflows.participation.committees.seats import committee_name
-from workflows.participation.stakeholders.permissions import ParticipationAccess
-from workflows.processes.bindings.waiting import Waiting
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, current_access, directory
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.core.withdrawals.task_link import with_withdrawal_link
+from saanphaen.web.participation.committees import labels
+from saanphaen.web.participation.committees.resolution_task import resolution_slots
+from saanphaen.web.participation.stakeholders.layout import unit_frame
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.participation.committees import possible_actions
+from saanphaen.workflows.participation.committees.minutes_signer import chair_of, minutes_signer_position
+from saanphaen.workflows.participation.committees.models import Meeting
+from saanphaen.workflows.participation.committees.permissions import chair_position, readable_meeting
+from saanphaen.workflows.participation.committees.process import CALL, HOLD, MEETING, SIGN, why_not_complete
+from saanphaen.workflows.participation.committees.seats import committee_name
+from saanphaen.workflows.participation.stakeholders.permissions import ParticipationAccess
+from saanphaen.workflows.processes.bindings.waiting import Waiting
 
 
 def load_meeting(read: Reading, meeting_id: int, *, write: bool = False) -> Meeting:

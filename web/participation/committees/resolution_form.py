@@ -8,22 +8,22 @@ from collections.abc import Iterator, Sequence
 from flask import request
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import Reading, composition
-from web.core.forms.confirm_questions import OpenQuestions, read_answers
-from web.core.forms.page_forms import page_form
-from web.core.record_forms import (
+from saanphaen.web.core.composition import Reading, composition
+from saanphaen.web.core.forms.confirm_questions import OpenQuestions, read_answers
+from saanphaen.web.core.forms.page_forms import page_form
+from saanphaen.web.core.record_forms import (
     Form,
     LongText,
 )
-from web.core.task_forms import BoundForm
-from web.core.task_forms.bound_form import Control
-from web.core.task_forms.schema import FieldType
-from web.core.task_forms.values import MAX_TEXTAREA
-from web.core.text.years import reader_year
-from web.processes.tasks.form_loading import read_form
-from workflows.participation.committees.models import Meeting
-from workflows.participation.committees.pending_items import PendingItem
-from workflows.participation.committees.resolutions import supplied_answers
+from saanphaen.web.core.task_forms import BoundForm
+from saanphaen.web.core.task_forms.bound_form import Control
+from saanphaen.web.core.task_forms.schema import FieldType
+from saanphaen.web.core.task_forms.values import MAX_TEXTAREA
+from saanphaen.web.core.text.years import reader_year
+from saanphaen.web.processes.tasks.form_loading import read_form
+from saanphaen.workflows.participation.committees.models import Meeting
+from saanphaen.workflows.participation.committees.pending_items import PendingItem
+from saanphaen.workflows.participation.committees.resolutions import supplied_answers
 
 
 class WordingForm(Form):

@@ -4,14 +4,18 @@ from __future__ import annotations
 
 from flask import url_for
 
-from engine import Task
-from web.core.composition import Reading, current_access
-from web.core.task_panels.slots import Contribution
-from workflows.participation.committees.models import Committee, Meeting
-from workflows.participation.committees.pending_items import TASK_ITEM_PREFIX, committee_unit, is_resolution_task
-from workflows.participation.committees.seats import committee_name
-from workflows.participation.committees.task_items import next_meeting, undecided_item_of_task
-from workflows.participation.stakeholders.permissions import ParticipationAccess
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, current_access
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.workflows.participation.committees.models import Committee, Meeting
+from saanphaen.workflows.participation.committees.pending_items import (
+    TASK_ITEM_PREFIX,
+    committee_unit,
+    is_resolution_task,
+)
+from saanphaen.workflows.participation.committees.seats import committee_name
+from saanphaen.workflows.participation.committees.task_items import next_meeting, undecided_item_of_task
+from saanphaen.workflows.participation.stakeholders.permissions import ParticipationAccess
 
 
 def resolution_slots(read: Reading, task: Task) -> Contribution | None:

@@ -7,19 +7,19 @@ from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import reading
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.participation.committees.forms import SeatsForm
-from web.participation.committees.page import render
-from web.participation.stakeholders.layout import writable_frame
-from workflows.core.calendar import day_of
-from workflows.participation.committees.models import Committee
-from workflows.participation.committees.seat_holders import held_seats
-from workflows.participation.committees.seats import save_committee
-from workflows.participation.stakeholders.office_holders import posts_at
-from workflows.participation.stakeholders.queries import list_stakeholders
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.participation.committees.forms import SeatsForm
+from saanphaen.web.participation.committees.page import render
+from saanphaen.web.participation.stakeholders.layout import writable_frame
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.participation.committees.models import Committee
+from saanphaen.workflows.participation.committees.seat_holders import held_seats
+from saanphaen.workflows.participation.committees.seats import save_committee
+from saanphaen.workflows.participation.stakeholders.office_holders import posts_at
+from saanphaen.workflows.participation.stakeholders.queries import list_stakeholders
 
 
 @signed_in

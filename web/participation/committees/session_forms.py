@@ -10,17 +10,17 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.inputs import Button, Parameter
-from web.core.record_forms import Checkbox, Checklist, Choice, EditForm, LongText, Text, WholeNumber
-from web.core.record_forms.field_set import Submission
-from workflows.participation.committees.agenda import MAX_TEXT
-from workflows.participation.committees.models import Meeting
-from workflows.participation.committees.permissions import get_agenda_item
-from workflows.participation.committees.process import HOLD, lock_meeting_at_step
-from workflows.participation.committees.quorum_and_votes import Presence, Votes
-from workflows.participation.committees.resolutions import Attendance, Notes
-from workflows.participation.committees.seats import MAX_LINE_LENGTH, MAX_SEATS
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.inputs import Button, Parameter
+from saanphaen.web.core.record_forms import Checkbox, Checklist, Choice, EditForm, LongText, Text, WholeNumber
+from saanphaen.web.core.record_forms.field_set import Submission
+from saanphaen.workflows.participation.committees.agenda import MAX_TEXT
+from saanphaen.workflows.participation.committees.models import Meeting
+from saanphaen.workflows.participation.committees.permissions import get_agenda_item
+from saanphaen.workflows.participation.committees.process import HOLD, lock_meeting_at_step
+from saanphaen.workflows.participation.committees.quorum_and_votes import Presence, Votes
+from saanphaen.workflows.participation.committees.resolutions import Attendance, Notes
+from saanphaen.workflows.participation.committees.seats import MAX_LINE_LENGTH, MAX_SEATS
 
 _TOTALS: Final = ("in_favour", "against", "abstained")
 _VOTES: Final = range(MAX_SEATS + 1)

@@ -13,30 +13,34 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import current_access, present_user, reading, unit_of_work
-from web.core.inputs import Action, Button, Code, Parameter, Query, RecordId
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.withdrawals.views import take_back
-from web.participation.committees import agenda_items, documents, forms, seats
-from web.participation.committees.page import attendance_refusal, load_meeting, redirect_after_save, render
-from web.participation.committees.session_forms import AttendanceForm
-from web.participation.stakeholders.layout import add_tab, unit_frame, writable_frame
-from web.processes.tasks.waiting_block import waiting_block
-from workflows.core.calendar import BANGKOK, day_of
-from workflows.participation.committees import agenda, meetings
-from workflows.participation.committees.meeting_list import count_meetings, list_meetings
-from workflows.participation.committees.models import OPEN_STAGES, Committee, Meeting
-from workflows.participation.committees.pending_items import list_pending_items, pending_item_version, pending_items_of
-from workflows.participation.committees.permissions import writable_meeting
-from workflows.participation.committees.possible_actions import why_not_issue_notice, why_not_rearrange
-from workflows.participation.committees.process import CALL, HOLD, MEETING
-from workflows.participation.committees.resolutions import record_attendance
-from workflows.participation.stakeholders.permissions import ParticipationAccess
-from workflows.processes.bindings.waiting import load_waiting_states
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import current_access, present_user, reading, unit_of_work
+from saanphaen.web.core.inputs import Action, Button, Code, Parameter, Query, RecordId
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.withdrawals.views import take_back
+from saanphaen.web.participation.committees import agenda_items, documents, forms, seats
+from saanphaen.web.participation.committees.page import attendance_refusal, load_meeting, redirect_after_save, render
+from saanphaen.web.participation.committees.session_forms import AttendanceForm
+from saanphaen.web.participation.stakeholders.layout import add_tab, unit_frame, writable_frame
+from saanphaen.web.processes.tasks.waiting_block import waiting_block
+from saanphaen.workflows.core.calendar import BANGKOK, day_of
+from saanphaen.workflows.participation.committees import agenda, meetings
+from saanphaen.workflows.participation.committees.meeting_list import count_meetings, list_meetings
+from saanphaen.workflows.participation.committees.models import OPEN_STAGES, Committee, Meeting
+from saanphaen.workflows.participation.committees.pending_items import (
+    list_pending_items,
+    pending_item_version,
+    pending_items_of,
+)
+from saanphaen.workflows.participation.committees.permissions import writable_meeting
+from saanphaen.workflows.participation.committees.possible_actions import why_not_issue_notice, why_not_rearrange
+from saanphaen.workflows.participation.committees.process import CALL, HOLD, MEETING
+from saanphaen.workflows.participation.committees.resolutions import record_attendance
+from saanphaen.workflows.participation.stakeholders.permissions import ParticipationAccess
+from saanphaen.workflows.processes.bindings.waiting import load_waiting_states
 
 blueprint = Blueprint("committees", __name__)
 set_access_heading(blueprint, "participation")

@@ -11,28 +11,37 @@ from flask import Flask
 from flask_babel import force_locale
 from typing_extensions import override
 
-from engine import ProcessEngine, UnitOfWork
-from web.budget.evaluation.page import load_evaluation
-from web.budget.evaluation.report import evaluation_report
-from web.budget.project_changes.reports import request_report
-from web.core.composition import Reading, file_store
-from web.core.config.settings import Settings
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.core.calendar import day_of
-from workflows.core.jobs.leases import Save
-from workflows.core.jobs.queue import Progress
-from workflows.participation.committees.agenda import PackJob, PackOrder
-from workflows.participation.committees.errors import ItemChanged
-from workflows.participation.committees.minutes_format import current_format
-from workflows.participation.committees.models import AgendaItem, Meeting, Pack
-from workflows.participation.committees.pending_items import PendingItem, pending_item_version, pending_items_of
-from workflows.participation.documents.meetings.minutes import introduce_item
-from workflows.participation.documents.meetings.notice import build_meeting_notice
-from workflows.participation.documents.meetings.pack import PackDocument, PackSection, build_pack, edition_documents
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.documents.rendering.turns import printing_turn
-from workflows.plans.documents.reports.model import PrintableReport
-from workflows.plans.documents.reports.printing import print_report
+from saanphaen.engine import ProcessEngine, UnitOfWork
+from saanphaen.web.budget.evaluation.page import load_evaluation
+from saanphaen.web.budget.evaluation.report import evaluation_report
+from saanphaen.web.budget.project_changes.reports import request_report
+from saanphaen.web.core.composition import Reading, file_store
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.jobs.leases import Save
+from saanphaen.workflows.core.jobs.queue import Progress
+from saanphaen.workflows.participation.committees.agenda import PackJob, PackOrder
+from saanphaen.workflows.participation.committees.errors import ItemChanged
+from saanphaen.workflows.participation.committees.minutes_format import current_format
+from saanphaen.workflows.participation.committees.models import AgendaItem, Meeting, Pack
+from saanphaen.workflows.participation.committees.pending_items import (
+    PendingItem,
+    pending_item_version,
+    pending_items_of,
+)
+from saanphaen.workflows.participation.documents.meetings.minutes import introduce_item
+from saanphaen.workflows.participation.documents.meetings.notice import build_meeting_notice
+from saanphaen.workflows.participation.documents.meetings.pack import (
+    PackDocument,
+    PackSection,
+    build_pack,
+    edition_documents,
+)
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
+from saanphaen.workflows.plans.documents.reports.model import PrintableReport
+from saanphaen.workflows.plans.documents.reports.printing import print_report
 
 
 class PackMaker(PackJob):

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from web.participation.invitations import (  # noqa: F401
+from saanphaen.web.participation.invitations import (  # noqa: F401
     check_in,
     exports,
     views,
 )
-from web.participation.invitations.page import blueprint
-from web.participation.invitations.task_page import install_panels
+from saanphaen.web.participation.invitations.page import blueprint
+from saanphaen.web.participation.invitations.task_page import install_panels
 
 __all__ = ["blueprint", "install_panels"]

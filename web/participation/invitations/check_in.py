@@ -13,24 +13,24 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug import Response
 
-from web.core.composition import Reading, composition, reading, transact
-from web.core.http.security_headers import HEADERS
-from web.core.inputs import Action, Code, Parameter, RecordId
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.participation.invitations.forms import SignedListForm, WalkInForm
-from web.participation.invitations.labels import PRESENCES
-from web.participation.invitations.page import MEETING_PATH, MeetingPage, blueprint, load_meeting_page
-from workflows.core.calendar import day_of
-from workflows.participation.invitations import check_in, queries
-from workflows.participation.invitations.errors import MeetingClosed
-from workflows.participation.invitations.links import scanned_code
-from workflows.plans.states import Presence
+from saanphaen.web.core.composition import Reading, composition, reading, transact
+from saanphaen.web.core.http.security_headers import HEADERS
+from saanphaen.web.core.inputs import Action, Code, Parameter, RecordId
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.participation.invitations.forms import SignedListForm, WalkInForm
+from saanphaen.web.participation.invitations.labels import PRESENCES
+from saanphaen.web.participation.invitations.page import MEETING_PATH, MeetingPage, blueprint, load_meeting_page
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.participation.invitations import check_in, queries
+from saanphaen.workflows.participation.invitations.errors import MeetingClosed
+from saanphaen.workflows.participation.invitations.links import scanned_code
+from saanphaen.workflows.plans.states import Presence
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _CAMERA_HEADERS: Final = {"Permissions-Policy": HEADERS["Permissions-Policy"].replace("camera=()", "camera=(self)")}
 _LIST_PAGE: Final = 500

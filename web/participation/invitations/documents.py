@@ -5,20 +5,20 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final
 
-from engine import Task
-from web.core.composition import Reading, present_user
-from web.core.display.correction_notes import correction_texts
-from web.plans.documents.letter_number_form import LetterNumberForm
-from web.plans.documents.letter_page import LetterRow, readable_letters
-from web.plans.plan_page.page import may_draft
-from workflows.core.form_values import text
-from workflows.core.personal_data.masking import STAFF
-from workflows.participation.opinions.rounds import Round
-from workflows.plans.documents.official_letters.context import LetterContext
-from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.queries.letters import invitation_of
-from workflows.plans.rules.correction_notes import OriginalKind, corrected_original_of_signature
-from workflows.processes.claiming import can_work_on
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, present_user
+from saanphaen.web.core.display.correction_notes import correction_texts
+from saanphaen.web.plans.documents.letter_number_form import LetterNumberForm
+from saanphaen.web.plans.documents.letter_page import LetterRow, readable_letters
+from saanphaen.web.plans.plan_page.page import may_draft
+from saanphaen.workflows.core.form_values import text
+from saanphaen.workflows.core.personal_data.masking import STAFF
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.plans.documents.official_letters.context import LetterContext
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind
+from saanphaen.workflows.plans.queries.letters import invitation_of
+from saanphaen.workflows.plans.rules.correction_notes import OriginalKind, corrected_original_of_signature
+from saanphaen.workflows.processes.claiming import can_work_on
 
 _NOTICE: Final = (LetterKind.INVITATION, LetterKind.AGENDA, LetterKind.INVITED)
 

@@ -10,14 +10,14 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug import Response
 
-from web.core.composition import Reading, composition, reading
-from web.core.http.downloads import download
-from web.core.pagination import int_cursor, offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.participation.invitations import labels
-from web.participation.invitations.page import (
+from saanphaen.web.core.composition import Reading, composition, reading
+from saanphaen.web.core.http.downloads import download
+from saanphaen.web.core.pagination import int_cursor, offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.participation.invitations import labels
+from saanphaen.web.participation.invitations.page import (
     LETTERS_PER_FILE,
     MEETING_PATH,
     MeetingPage,
@@ -26,13 +26,20 @@ from web.participation.invitations.page import (
     participation_chart,
     personal_url,
 )
-from web.plans.documents.reports import download_report
-from workflows.core.calendar import day_of
-from workflows.participation.invitations.queries import get_invitee, is_link_valid, list_invitees
-from workflows.participation.invitations.report import count_by_sector, sum_sector_counts
-from workflows.plans.documents.official_letters.context import format_date_or_blank
-from workflows.plans.documents.rendering.turns import printing_turn
-from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable, Value
+from saanphaen.web.plans.documents.reports import download_report
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.participation.invitations.queries import get_invitee, is_link_valid, list_invitees
+from saanphaen.workflows.participation.invitations.report import count_by_sector, sum_sector_counts
+from saanphaen.workflows.plans.documents.official_letters.context import format_date_or_blank
+from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
+from saanphaen.workflows.plans.documents.reports.model import (
+    Block,
+    Heading,
+    PrintableReport,
+    ReportColumn,
+    ReportTable,
+    Value,
+)
 
 _HANDWRITING_SPACE = "\u00a0\n" + "." * 44  # two lines high, for handwriting
 
@@ -42,7 +49,7 @@ _HANDWRITING_SPACE = "\u00a0\n" + "." * 44  # two lines high, for handwriting
 @describe_route(_l("Letters with QR codes"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def letters(unit: str, round_id: int) -> Response:
     """Print the letters of all invitees whose link works, or the letter of one `invitation`."""
-    from workflows.participation.documents.invitation_letters import Recipient, build_master_letter
+    from saanphaen.workflows.participation.documents.invitation_letters import Recipient, build_master_letter
 
     settings = composition().settings
     invitation_id = int_cursor("invitation")

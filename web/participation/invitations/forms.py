@@ -9,14 +9,14 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.inputs import ByKey, Code, Parameter, RecordId
-from web.core.record_forms import Choice, EditForm, Form, Text
-from web.core.text.labels import SECTORS
-from web.participation.invitations.labels import REPLIES
-from workflows.participation.invitations.queries import InviteeRecords, get_invitee
-from workflows.participation.invitations.rules import MAX_NAME_LENGTH, lock_meeting_for_staff
-from workflows.participation.opinions.rounds import round_of
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.inputs import ByKey, Code, Parameter, RecordId
+from saanphaen.web.core.record_forms import Choice, EditForm, Form, Text
+from saanphaen.web.core.text.labels import SECTORS
+from saanphaen.web.participation.invitations.labels import REPLIES
+from saanphaen.workflows.participation.invitations.queries import InviteeRecords, get_invitee
+from saanphaen.workflows.participation.invitations.rules import MAX_NAME_LENGTH, lock_meeting_for_staff
+from saanphaen.workflows.participation.opinions.rounds import round_of
 
 _ID: Final = re.compile(r"[0-9]{1,18}")
 _SHOWN_PRESENCE: Final = re.compile(r"([0-9]{1,18}):([a-z]{1,20})")

@@ -6,7 +6,7 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.text import labels
+from saanphaen.web.core.text import labels
 
 SECTORS: Final = {**labels.SECTORS, "": _l("Sector not given")}
 REPLIES: Final = {

@@ -10,17 +10,17 @@ from typing import Any, Final
 from flask import Blueprint, render_template, request, url_for
 from flask_babel import gettext as _
 
-from engine import UnitOfWork
-from web.core.composition import Reading, composition
-from web.core.permissions.access_expectations import set_access_heading
-from web.organization.accounts.invites.link_emails import sends_public_links
-from web.participation.invitations import labels
-from web.participation.stakeholders.layout import UnitFrame, unit_frame, writable_frame
-from workflows.core.charts.specs import Bar, BarChart
-from workflows.participation.invitations.links import link_code
-from workflows.participation.invitations.queries import InviteeRecords, get_meeting
-from workflows.participation.invitations.report import SectorCounts
-from workflows.participation.opinions.rounds import Round
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, composition
+from saanphaen.web.core.permissions.access_expectations import set_access_heading
+from saanphaen.web.organization.accounts.invites.link_emails import sends_public_links
+from saanphaen.web.participation.invitations import labels
+from saanphaen.web.participation.stakeholders.layout import UnitFrame, unit_frame, writable_frame
+from saanphaen.workflows.core.charts.specs import Bar, BarChart
+from saanphaen.workflows.participation.invitations.links import link_code
+from saanphaen.workflows.participation.invitations.queries import InviteeRecords, get_meeting
+from saanphaen.workflows.participation.invitations.report import SectorCounts
+from saanphaen.workflows.participation.opinions.rounds import Round
 
 MEETING_PATH: Final = "/<int:round_id>"
 LETTERS_PER_FILE: Final = 500

@@ -12,18 +12,18 @@ from itertools import count
 from flask import has_request_context, request
 from flask_babel import gettext as _
 
-from engine import Task
-from web.core.composition import Reading, current_access
-from web.core.task_forms.checks import QUESTIONS, field_warning
-from web.core.task_panels.registry import Panels
-from web.core.task_panels.slots import Contribution
-from web.core.text.years import reader_year
-from web.participation.invitations.page import MeetingPage
-from web.participation.stakeholders.layout import unit_frame
-from workflows.core.calendar import day_of
-from workflows.core.form_values import mapping, time_of_day
-from workflows.core.thai import shortened
-from workflows.participation.invitations.queries import (
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, current_access
+from saanphaen.web.core.task_forms.checks import QUESTIONS, field_warning
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.core.text.years import reader_year
+from saanphaen.web.participation.invitations.page import MeetingPage
+from saanphaen.web.participation.stakeholders.layout import unit_frame
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.form_values import mapping, time_of_day
+from saanphaen.workflows.core.thai import shortened
+from saanphaen.workflows.participation.invitations.queries import (
     InviteeRecords,
     check_in_day,
     headcount,
@@ -31,13 +31,13 @@ from workflows.participation.invitations.queries import (
     list_walk_ins,
     name_key,
 )
-from workflows.participation.opinions.rounds import Round, find_round_of_instance
-from workflows.participation.stakeholders.office_holders import posts_at
-from workflows.participation.stakeholders.permissions import ParticipationAccess
-from workflows.plans.consultation.consultations import attendance_row
-from workflows.plans.editions.required_files import HOLD_MEETING_STEP
-from workflows.plans.states import Presence
-from workflows.processes.tasks.drafts import DraftAnswers
+from saanphaen.workflows.participation.opinions.rounds import Round, find_round_of_instance
+from saanphaen.workflows.participation.stakeholders.office_holders import posts_at
+from saanphaen.workflows.participation.stakeholders.permissions import ParticipationAccess
+from saanphaen.workflows.plans.consultation.consultations import attendance_row
+from saanphaen.workflows.plans.editions.required_files import HOLD_MEETING_STEP
+from saanphaen.workflows.plans.states import Presence
+from saanphaen.workflows.processes.tasks.drafts import DraftAnswers
 
 _UNINVITED_ROWS_INPUT = "v:uninvited:row"
 _START_TIME_INPUT = "v:began_at:time"

@@ -10,15 +10,15 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug import Response
 
-from web.core.composition import Reading, reading, transact
-from web.core.inputs import Code, OneOf, Query
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.participation.invitations import labels
-from web.participation.invitations.forms import EmailForm, NewInviteeForm, ReplyForm
-from web.participation.invitations.page import (
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.inputs import Code, OneOf, Query
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.participation.invitations import labels
+from saanphaen.web.participation.invitations.forms import EmailForm, NewInviteeForm, ReplyForm
+from saanphaen.web.participation.invitations.page import (
     LETTERS_PER_FILE,
     MEETING_PATH,
     MeetingPage,
@@ -27,13 +27,13 @@ from web.participation.invitations.page import (
     participation_chart,
     personal_url,
 )
-from workflows.participation.invitations import issuing, queries
-from workflows.participation.invitations.queries import InviteeRecords
-from workflows.participation.invitations.replies import record_reply
-from workflows.participation.invitations.report import count_by_sector, sum_sector_counts
+from saanphaen.workflows.participation.invitations import issuing, queries
+from saanphaen.workflows.participation.invitations.queries import InviteeRecords
+from saanphaen.workflows.participation.invitations.replies import record_reply
+from saanphaen.workflows.participation.invitations.report import count_by_sector, sum_sector_counts
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 class InviteeFilter(Query):
@@ -52,7 +52,7 @@ def show(unit: str, round_id: int) -> str:
 
 
 def _meeting_page(unit: str, round_id: int, form: NewInviteeForm) -> str:
-    from web.participation.invitations.documents import documents_of
+    from saanphaen.web.participation.invitations.documents import documents_of
 
     filters = InviteeFilter()
     with reading() as read:

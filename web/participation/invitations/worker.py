@@ -10,20 +10,20 @@ from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.outbound.smtp import MailRefused, compose_email
-from web.notifications.delivery.email_queue import EmailQueue, Outcome
-from web.organization.accounts.invites.link_emails import sends_public_links
-from web.participation.invitations.page import personal_url
-from workflows.participation.invitations import contacts
-from workflows.participation.invitations.contacts import DueInvitation
-from workflows.participation.invitations.queries import InviteeRecords
-from workflows.participation.opinions.public_queries import as_public
-from workflows.participation.opinions.rounds import round_of
-from workflows.plans.documents.official_letters.context import format_date_with_weekday, format_meeting_time
-from workflows.plans.queries.letters import invitation_of
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.outbound.smtp import MailRefused, compose_email
+from saanphaen.web.notifications.delivery.email_queue import EmailQueue, Outcome
+from saanphaen.web.organization.accounts.invites.link_emails import sends_public_links
+from saanphaen.web.participation.invitations.page import personal_url
+from saanphaen.workflows.participation.invitations import contacts
+from saanphaen.workflows.participation.invitations.contacts import DueInvitation
+from saanphaen.workflows.participation.invitations.queries import InviteeRecords
+from saanphaen.workflows.participation.opinions.public_queries import as_public
+from saanphaen.workflows.participation.opinions.rounds import round_of
+from saanphaen.workflows.plans.documents.official_letters.context import format_date_with_weekday, format_meeting_time
+from saanphaen.workflows.plans.queries.letters import invitation_of
 
-log = structlog.get_logger("web.invitations")
+log = structlog.get_logger(__name__)
 
 
 class InvitationMailer(EmailQueue[int, DueInvitation]):

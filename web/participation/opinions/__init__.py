@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from web.participation.opinions import (  # noqa: F401  # each adds its pages
+from saanphaen.web.participation.opinions import (  # noqa: F401  # each adds its pages
     announce,
     exports,
     imports,
@@ -14,8 +14,8 @@ from web.participation.opinions import (  # noqa: F401  # each adds its pages
     report,
     views,
 )
-from web.participation.opinions.task_panels import install_panels
-from web.participation.opinions.topics import actions as topics_actions  # noqa: F401
-from web.participation.opinions.topics import answers, effects, sorting  # noqa: F401  # each adds its pages
+from saanphaen.web.participation.opinions.task_panels import install_panels
+from saanphaen.web.participation.opinions.topics import actions as topics_actions  # noqa: F401
+from saanphaen.web.participation.opinions.topics import answers, effects, sorting  # noqa: F401  # each adds its pages
 
 __all__ = ["install_panels"]

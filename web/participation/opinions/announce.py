@@ -11,17 +11,17 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from web.core.composition import Reading, reading
-from web.core.display.qr_codes import qr_code_svg
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import RoundPage, load_round_for_editing, load_round_page
-from web.participation.opinions.forms import ForumForm
-from workflows.participation.opinions import forums
-from workflows.participation.opinions.early_closing import may_order_early_closing
-from workflows.participation.opinions.public_queries import as_public, draft_books, find_draft
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.display.qr_codes import qr_code_svg
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.participation.opinions.blueprint import ROUND, blueprint
+from saanphaen.web.participation.opinions.current_round import RoundPage, load_round_for_editing, load_round_page
+from saanphaen.web.participation.opinions.forms import ForumForm
+from saanphaen.workflows.participation.opinions import forums
+from saanphaen.workflows.participation.opinions.early_closing import may_order_early_closing
+from saanphaen.workflows.participation.opinions.public_queries import as_public, draft_books, find_draft
 
 
 @blueprint.get(f"{ROUND}/announce")

@@ -6,7 +6,7 @@ from typing import Final
 
 from flask import Blueprint
 
-from web.core.permissions.access_expectations import set_access_heading
+from saanphaen.web.core.permissions.access_expectations import set_access_heading
 
 blueprint = Blueprint("opinions", __name__)
 set_access_heading(blueprint, "plans")

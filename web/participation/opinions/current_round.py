@@ -13,20 +13,25 @@ from flask import render_template, url_for
 from flask_login import current_user
 from sqlalchemy import ColumnElement, select
 
-from engine import NotAuthorized, UnitOfWork
-from web.core.composition import Reading
-from web.participation.opinions import labels
-from web.participation.opinions.inputs import UndoQuery
-from web.plans.plan_page.page import may_draft, require_visible_plan
-from web.plans.working_copy import plan_url_arguments
-from workflows.participation.opinions.errors import AnswersFinal
-from workflows.participation.opinions.intake.manual_entry import ensure_open
-from workflows.participation.opinions.listing import answer_progress
-from workflows.participation.opinions.masking import round_for_reader
-from workflows.participation.opinions.rounds import Round, get_round, round_of
-from workflows.plans.access.edition_access import SPEAKER_NAME_READERS, Reader, classify_reader, reads_held_opinions
-from workflows.plans.models import OpinionGroup
-from workflows.plans.schedule.cycles import plan_key
+from saanphaen.engine import NotAuthorized, UnitOfWork
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.participation.opinions import labels
+from saanphaen.web.participation.opinions.inputs import UndoQuery
+from saanphaen.web.plans.plan_page.page import may_draft, require_visible_plan
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.workflows.participation.opinions.errors import AnswersFinal
+from saanphaen.workflows.participation.opinions.intake.manual_entry import ensure_open
+from saanphaen.workflows.participation.opinions.listing import answer_progress
+from saanphaen.workflows.participation.opinions.masking import round_for_reader
+from saanphaen.workflows.participation.opinions.rounds import Round, get_round, round_of
+from saanphaen.workflows.plans.access.edition_access import (
+    SPEAKER_NAME_READERS,
+    Reader,
+    classify_reader,
+    reads_held_opinions,
+)
+from saanphaen.workflows.plans.models import OpinionGroup
+from saanphaen.workflows.plans.schedule.cycles import plan_key
 
 
 @dataclass(frozen=True, slots=True)

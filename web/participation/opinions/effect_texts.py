@@ -11,11 +11,11 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.template_texts import language
-from web.core.text.years import format_year
-from workflows.participation.opinions.answers.effect_status import EffectState, EffectStatus
-from workflows.participation.opinions.answers.report import AnswerRow
-from workflows.plans.states import EffectKind
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.core.text.years import format_year
+from saanphaen.workflows.participation.opinions.answers.effect_status import EffectState, EffectStatus
+from saanphaen.workflows.participation.opinions.answers.report import AnswerRow
+from saanphaen.workflows.plans.states import EffectKind
 
 NO_TOPIC: Final = _l("Opinions on the draft plan")
 EFFECTS: Final = {

@@ -10,19 +10,19 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import reading
-from web.core.http.downloads import download_sheet
-from web.core.inputs import Code, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.text.imports.spreadsheets import FIELDS_OF_OPINIONS
-from web.core.text.labels import DISPOSITIONS, OPINION_CHANNELS, SECTORS
-from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import load_round_for_editing, load_round_page
-from web.participation.opinions.labels import STATES
-from workflows.core.spreadsheets import ExportSheet, Value
-from workflows.participation.opinions.intake.exporting import ExportedOpinion, export_opinions
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.http.downloads import download_sheet
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.imports.spreadsheets import FIELDS_OF_OPINIONS
+from saanphaen.web.core.text.labels import DISPOSITIONS, OPINION_CHANNELS, SECTORS
+from saanphaen.web.participation.opinions.blueprint import ROUND, blueprint
+from saanphaen.web.participation.opinions.current_round import load_round_for_editing, load_round_page
+from saanphaen.web.participation.opinions.labels import STATES
+from saanphaen.workflows.core.spreadsheets import ExportSheet, Value
+from saanphaen.workflows.participation.opinions.intake.exporting import ExportedOpinion, export_opinions
 
 _LABELS_BY_FIELD: Final = {"sector": SECTORS, "way": OPINION_CHANNELS, "state": STATES, "disposition": DISPOSITIONS}
 

@@ -10,9 +10,9 @@ from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.inputs import Button
-from web.core.record_forms import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.inputs import Button
+from saanphaen.web.core.record_forms import (
     Choice,
     EditForm,
     Form,
@@ -21,19 +21,19 @@ from web.core.record_forms import (
     Text,
     TypedDay,
 )
-from web.core.text.labels import FORUM_NOTES, OPINION_CHANNELS, SECTORS
-from web.participation.opinions.current_round import RoundPage
-from workflows.participation.opinions import forums
-from workflows.participation.opinions.answers.groups import MAX_NAME_LENGTH
-from workflows.participation.opinions.intake.importing import MAX_SUBJECT_LENGTH
-from workflows.participation.opinions.intake.manual_entry import (
+from saanphaen.web.core.text.labels import FORUM_NOTES, OPINION_CHANNELS, SECTORS
+from saanphaen.web.participation.opinions.current_round import RoundPage
+from saanphaen.workflows.participation.opinions import forums
+from saanphaen.workflows.participation.opinions.answers.groups import MAX_NAME_LENGTH
+from saanphaen.workflows.participation.opinions.intake.importing import MAX_SUBJECT_LENGTH
+from saanphaen.workflows.participation.opinions.intake.manual_entry import (
     MANUAL_ENTRY_CHANNELS,
     EnteredOpinion,
     get_staff_entered,
 )
-from workflows.participation.opinions.register import MAX_OPINION_LENGTH
-from workflows.participation.opinions.rounds import lock_round_for_editing
-from workflows.plans.models import Opinion
+from saanphaen.workflows.participation.opinions.register import MAX_OPINION_LENGTH
+from saanphaen.workflows.participation.opinions.rounds import lock_round_for_editing
+from saanphaen.workflows.plans.models import Opinion
 
 
 def _note_field(key: str, example: LazyString) -> LongText:

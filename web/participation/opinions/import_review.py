@@ -13,17 +13,17 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.imports.causes import notices
-from web.core.text.imports.spreadsheets import describe_import_finding
-from workflows.core.personal_data.masking import NAME_PLACEHOLDER
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.participation.opinions.intake.importing import (
+from saanphaen.web.core.text.imports.causes import notices
+from saanphaen.web.core.text.imports.spreadsheets import describe_import_finding
+from saanphaen.workflows.core.personal_data.masking import NAME_PLACEHOLDER
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.participation.opinions.intake.importing import (
     MAX_SUBJECT_LENGTH,
     REJECTED_OUTCOMES,
     PreviewRow,
     RowOutcome,
 )
-from workflows.participation.opinions.register import MAX_OPINION_LENGTH
+from saanphaen.workflows.participation.opinions.register import MAX_OPINION_LENGTH
 
 COUNT_LABELS: Final = {
     "new": _l("New opinions"),

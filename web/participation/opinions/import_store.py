@@ -7,16 +7,16 @@ from dataclasses import dataclass
 
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.participation.opinions.import_review import OpinionImportReview
-from workflows.imports.codec import build, dump, parse
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.readers.findings import ReaderFinding
-from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.sheets import OpenedFile
-from workflows.imports.reading import TableReader
-from workflows.imports.store import ParsedFile, mark_applied
-from workflows.participation.opinions.intake.importing import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.participation.opinions.import_review import OpinionImportReview
+from saanphaen.workflows.imports.codec import build, dump, parse
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.readers.findings import ReaderFinding
+from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+from saanphaen.workflows.imports.readers.sheets import OpenedFile
+from saanphaen.workflows.imports.reading import TableReader
+from saanphaen.workflows.imports.store import ParsedFile, mark_applied
+from saanphaen.workflows.participation.opinions.intake.importing import (
     REJECTED_OUTCOMES,
     OpinionImportRow,
     RowOutcome,
@@ -24,8 +24,8 @@ from workflows.participation.opinions.intake.importing import (
     import_rows_of,
     undo_record,
 )
-from workflows.participation.opinions.rounds import Round
-from workflows.plans.states import OpinionChannel
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.plans.states import OpinionChannel
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,7 +48,7 @@ class OpinionReader(TableReader):
 
     @override
     def read(self, opened: OpenedFile, _kind: str, choices: Choices, /) -> ParsedFile:
-        from workflows.participation.readers.opinions import read_opinions
+        from saanphaen.workflows.participation.readers.opinions import read_opinions
 
         source = self.mask(opened, choices)
         opinion_list = read_opinions(source, choices=choices)
@@ -57,7 +57,7 @@ class OpinionReader(TableReader):
 
     @override
     def mask(self, opened: OpenedFile, choices: Choices, /) -> OpenedFile:
-        from workflows.participation.readers.opinions import mask_opinions
+        from saanphaen.workflows.participation.readers.opinions import mask_opinions
 
         return mask_opinions(opened, choices)
 

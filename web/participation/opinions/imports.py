@@ -15,37 +15,37 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading, reading, transact
-from web.core.error_pages.error_handlers import http_status_for_error
-from web.core.error_pages.field_errors import specific_error_message
-from web.core.http.request_limits import takes_files
-from web.core.inputs import Action, Code, Parameter, Query
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.text.imports.spreadsheets import describe_row_location
-from web.imports import flow, pages
-from web.imports.importer import ImportPage, TableImporter
-from web.participation.opinions import labels
-from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import load_round_for_entry
-from web.participation.opinions.import_review import COUNT_LABELS, OpinionImportReview
-from web.participation.opinions.import_store import OpinionReader, apply_opinions, load_opinions
-from web.participation.opinions.inputs import number_or_zero
-from web.plans.working_copy import plan_url_arguments
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.store import outcome_of
-from workflows.imports.undo import ImportInUse
-from workflows.participation.opinions.intake.importing import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.error_pages.error_handlers import http_status_for_error
+from saanphaen.web.core.error_pages.field_errors import specific_error_message
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.inputs import Action, Code, Parameter, Query
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.imports.spreadsheets import describe_row_location
+from saanphaen.web.imports import flow, pages
+from saanphaen.web.imports.importer import ImportPage, TableImporter
+from saanphaen.web.participation.opinions import labels
+from saanphaen.web.participation.opinions.blueprint import ROUND, blueprint
+from saanphaen.web.participation.opinions.current_round import load_round_for_entry
+from saanphaen.web.participation.opinions.import_review import COUNT_LABELS, OpinionImportReview
+from saanphaen.web.participation.opinions.import_store import OpinionReader, apply_opinions, load_opinions
+from saanphaen.web.participation.opinions.inputs import number_or_zero
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.store import outcome_of
+from saanphaen.workflows.imports.undo import ImportInUse
+from saanphaen.workflows.participation.opinions.intake.importing import (
     REJECTED_OUTCOMES,
     imports_without_file,
     preview,
     withhold_imported_opinions,
 )
-from workflows.participation.opinions.intake.manual_entry import lock_round_for_entry
-from workflows.participation.opinions.rounds import round_of
+from saanphaen.workflows.participation.opinions.intake.manual_entry import lock_round_for_entry
+from saanphaen.workflows.participation.opinions.rounds import round_of
 
 _IMPORT_PATH: Final = f"{ROUND}/import/<int:sent_id>"
 

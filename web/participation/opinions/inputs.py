@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import fields
 from typing import Final
 
-from web.core.inputs import Code, Parameter, Query
-from web.core.text.typed_text import clean_text, validate_text_length
-from workflows.participation.opinions.listing import OpinionFilter, as_id
+from saanphaen.web.core.inputs import Code, Parameter, Query
+from saanphaen.web.core.text.typed_text import clean_text, validate_text_length
+from saanphaen.workflows.participation.opinions.listing import OpinionFilter, as_id
 
 _MAX_SEARCH_LENGTH: Final = 100
 

@@ -6,7 +6,7 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.labels import GROUNDS
+from saanphaen.web.core.text.labels import GROUNDS
 
 STAGES: Final = {"read": _l("Read opinions"), "answer": _l("Write answers"), "publish": _l("Publish results")}
 STATES: Final = {

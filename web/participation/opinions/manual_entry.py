@@ -19,23 +19,23 @@ from flask_login import current_user
 from sqlalchemy import func, select
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading, composition, reading, transact
-from web.core.display.qr_codes import qr_code_svg
-from web.core.inputs import Button, Code, Query, QueryOrAction
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Form
-from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import RoundPage, load_round_for_editing, load_round_for_entry
-from web.participation.opinions.forms import CorrectOpinionForm, NewOpinionForm
-from workflows.participation.opinions.intake import manual_entry
-from workflows.participation.opinions.intake.manual_entry import EnteredOpinion
-from workflows.participation.opinions.intake.subjects import SubjectMatcher
-from workflows.plans.models import Opinion
-from workflows.plans.states import OpinionChannel
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, composition, reading, transact
+from saanphaen.web.core.display.qr_codes import qr_code_svg
+from saanphaen.web.core.inputs import Button, Code, Query, QueryOrAction
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import Form
+from saanphaen.web.participation.opinions.blueprint import ROUND, blueprint
+from saanphaen.web.participation.opinions.current_round import RoundPage, load_round_for_editing, load_round_for_entry
+from saanphaen.web.participation.opinions.forms import CorrectOpinionForm, NewOpinionForm
+from saanphaen.workflows.participation.opinions.intake import manual_entry
+from saanphaen.workflows.participation.opinions.intake.manual_entry import EnteredOpinion
+from saanphaen.workflows.participation.opinions.intake.subjects import SubjectMatcher
+from saanphaen.workflows.plans.models import Opinion
+from saanphaen.workflows.plans.states import OpinionChannel
 
 _PAGE_SIZE: Final = 40
 _MAX_RECENT: Final = 5

@@ -17,28 +17,33 @@ from sqlalchemy import ColumnElement, and_, true
 from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response
 
-from engine import NotAuthorized, UnitOfWork
-from web.core.composition import Reading, composition, directory, reading, transact
-from web.core.inputs import Code, Many, Parameter
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Choice, Form, LongText
-from web.core.text.labels import GROUNDS
-from web.participation.opinions import labels
-from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import RoundPage, load_round_for_editing, load_round_page
-from web.participation.opinions.inputs import RegisterQuery, number_or_zero, without_nul
-from web.participation.opinions.queue import redirect_to_next_step
-from workflows.core.calendar import day_of
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.core.personal_data.masking import SCREENING
-from workflows.core.personal_data.patterns import THREAT
-from workflows.participation.opinions import listing
-from workflows.participation.opinions.errors import NothingChosen, OpinionChanged, RoundNotOpen, WithholdingRefused
-from workflows.participation.opinions.intake import moderation, public_text
-from workflows.participation.opinions.intake.moderation_queue import (
+from saanphaen.engine import NotAuthorized, UnitOfWork
+from saanphaen.web.core.composition import Reading, composition, directory, reading, transact
+from saanphaen.web.core.inputs import Code, Many, Parameter
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import Choice, Form, LongText
+from saanphaen.web.core.text.labels import GROUNDS
+from saanphaen.web.participation.opinions import labels
+from saanphaen.web.participation.opinions.blueprint import ROUND, blueprint
+from saanphaen.web.participation.opinions.current_round import RoundPage, load_round_for_editing, load_round_page
+from saanphaen.web.participation.opinions.inputs import RegisterQuery, number_or_zero, without_nul
+from saanphaen.web.participation.opinions.queue import redirect_to_next_step
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.core.personal_data.masking import SCREENING
+from saanphaen.workflows.core.personal_data.patterns import THREAT
+from saanphaen.workflows.participation.opinions import listing
+from saanphaen.workflows.participation.opinions.errors import (
+    NothingChosen,
+    OpinionChanged,
+    RoundNotOpen,
+    WithholdingRefused,
+)
+from saanphaen.workflows.participation.opinions.intake import moderation, public_text
+from saanphaen.workflows.participation.opinions.intake.moderation_queue import (
     THREATS,
     UNREAD_THREAT,
     ModerationQueue,
@@ -46,10 +51,10 @@ from workflows.participation.opinions.intake.moderation_queue import (
     is_fully_shown,
     moderation_due_date,
 )
-from workflows.participation.opinions.models import OpinionHistoryEntry
-from workflows.participation.opinions.rounds import Round, lock_round
-from workflows.plans.models import Opinion
-from workflows.plans.states import OpinionState
+from saanphaen.workflows.participation.opinions.models import OpinionHistoryEntry
+from saanphaen.workflows.participation.opinions.rounds import Round, lock_round
+from saanphaen.workflows.plans.models import Opinion
+from saanphaen.workflows.plans.states import OpinionState
 
 MODERATION_PAGE_SIZE: Final = 25
 _VIEWS: Final = {

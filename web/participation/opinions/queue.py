@@ -15,16 +15,16 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 from werkzeug.wrappers import Response
 
-from engine import Task, TaskFilter
-from web.core.composition import Reading
-from web.core.text.formatting import weekday_date
-from web.participation.opinions.current_round import RoundPage
-from workflows.participation.opinions import listing
-from workflows.participation.opinions.answers.agency_tasks import assigned_offices
-from workflows.participation.opinions.answers.effects import groups_without_effect
-from workflows.participation.opinions.listing import AWAITS_ANSWER
-from workflows.participation.opinions.process.unanswered_check import OpinionCounts, tally_opinions
-from workflows.plans.editions.lifecycle import planner_group_of
+from saanphaen.engine import Task, TaskFilter
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.text.formatting import weekday_date
+from saanphaen.web.participation.opinions.current_round import RoundPage
+from saanphaen.workflows.participation.opinions import listing
+from saanphaen.workflows.participation.opinions.answers.agency_tasks import assigned_offices
+from saanphaen.workflows.participation.opinions.answers.effects import groups_without_effect
+from saanphaen.workflows.participation.opinions.listing import AWAITS_ANSWER
+from saanphaen.workflows.participation.opinions.process.unanswered_check import OpinionCounts, tally_opinions
+from saanphaen.workflows.plans.editions.lifecycle import planner_group_of
 
 _STEPS_WITH_DEADLINE: Final = frozenset({"answer", "amend_draft", "publish_answers"})
 """The steps whose due date is the deadline for the work in the register."""

@@ -7,16 +7,16 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, reading, transact
-from web.core.inputs import Parameter
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Form, Text
-from web.core.text.typed_text import clean_text
-from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import RoundPage, load_round_for_editing
-from workflows.participation.opinions.answers.reason_templates import (
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.inputs import Parameter
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import Form, Text
+from saanphaen.web.core.text.typed_text import clean_text
+from saanphaen.web.participation.opinions.blueprint import ROUND, blueprint
+from saanphaen.web.participation.opinions.current_round import RoundPage, load_round_for_editing
+from saanphaen.workflows.participation.opinions.answers.reason_templates import (
     BUILT_IN_TEMPLATES,
     MAX_TEMPLATE_LENGTH,
     add_template,

@@ -10,31 +10,31 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import ColumnElement, func, tuple_
 from werkzeug.wrappers import Response
 
-from engine import NotAuthorized, UnitOfWork
-from web.core.composition import reading, transact
-from web.core.inputs import Code, Many, Parameter
-from web.core.pagination import PAGE_SIZE, offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import load_round_for_editing, load_round_page
-from web.participation.opinions.inputs import RegisterQuery, number_or_zero
-from web.participation.opinions.queue import redirect_to_next_step
-from web.participation.opinions.topics.forms import (
+from saanphaen.engine import NotAuthorized, UnitOfWork
+from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.inputs import Code, Many, Parameter
+from saanphaen.web.core.pagination import PAGE_SIZE, offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.participation.opinions.blueprint import ROUND, blueprint
+from saanphaen.web.participation.opinions.current_round import load_round_for_editing, load_round_page
+from saanphaen.web.participation.opinions.inputs import RegisterQuery, number_or_zero
+from saanphaen.web.participation.opinions.queue import redirect_to_next_step
+from saanphaen.web.participation.opinions.topics.forms import (
     MAX_CHOICES,
     TargetTopicForm,
     flash_moved_opinions,
     topic_choices,
 )
-from workflows.participation.opinions import listing
-from workflows.participation.opinions.answers.group_commands import group_by_object
-from workflows.participation.opinions.answers.groups import move_to_group
-from workflows.participation.opinions.errors import GroupChanged, NothingChosen
-from workflows.participation.opinions.listing import NONE, OpinionFilter, as_id
-from workflows.participation.opinions.rounds import Round, lock_round_for_editing
-from workflows.plans.models import Opinion
-from workflows.plans.states import OpinionState
+from saanphaen.workflows.participation.opinions import listing
+from saanphaen.workflows.participation.opinions.answers.group_commands import group_by_object
+from saanphaen.workflows.participation.opinions.answers.groups import move_to_group
+from saanphaen.workflows.participation.opinions.errors import GroupChanged, NothingChosen
+from saanphaen.workflows.participation.opinions.listing import NONE, OpinionFilter, as_id
+from saanphaen.workflows.participation.opinions.rounds import Round, lock_round_for_editing
+from saanphaen.workflows.plans.models import Opinion
+from saanphaen.workflows.plans.states import OpinionState
 
 
 class SelectionForm(TargetTopicForm):

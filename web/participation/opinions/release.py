@@ -10,24 +10,24 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import and_, select
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, reading, transact
-from web.core.http.request_limits import takes_long_form
-from web.core.inputs import Action, ByKey, Many, OneOf, Parameter
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.text.typed_text import clean_text
-from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import RoundPage, load_round_for_editing
-from web.participation.opinions.inputs import RegisterQuery, number_or_zero
-from web.participation.opinions.moderation import MODERATION_PAGE_SIZE, moderation_helpers
-from web.participation.opinions.queue import redirect_to_next_step
-from workflows.imports.readers.values.opinion_hashes import digest_of
-from workflows.participation.opinions import listing
-from workflows.participation.opinions.intake import public_text
-from workflows.participation.opinions.intake.public_text import UNREAD, TextRelease
-from workflows.plans.models import Opinion
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.http.request_limits import takes_long_form
+from saanphaen.web.core.inputs import Action, ByKey, Many, OneOf, Parameter
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.typed_text import clean_text
+from saanphaen.web.participation.opinions.blueprint import ROUND, blueprint
+from saanphaen.web.participation.opinions.current_round import RoundPage, load_round_for_editing
+from saanphaen.web.participation.opinions.inputs import RegisterQuery, number_or_zero
+from saanphaen.web.participation.opinions.moderation import MODERATION_PAGE_SIZE, moderation_helpers
+from saanphaen.web.participation.opinions.queue import redirect_to_next_step
+from saanphaen.workflows.imports.readers.values.opinion_hashes import digest_of
+from saanphaen.workflows.participation.opinions import listing
+from saanphaen.workflows.participation.opinions.intake import public_text
+from saanphaen.workflows.participation.opinions.intake.public_text import UNREAD, TextRelease
+from saanphaen.workflows.plans.models import Opinion
 
 _VIEWS: Final = {"unread": UNREAD, "shown": Opinion.public_text != "", "hidden": Opinion.public_text == ""}
 

@@ -8,22 +8,22 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from werkzeug import Response
 
-from web.core.composition import reading, transact
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.participation.opinions import effect_texts
-from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import load_round_for_editing, load_round_page
-from web.participation.opinions.report_files import REPORT_FILE_RULE, load_report_content, report_download
-from workflows.core.personal_data.masking import SCREENING
-from workflows.participation.opinions.answers.report import answer_row_index, answer_rows
-from workflows.participation.opinions.process.closing import publish_later
-from workflows.participation.opinions.process.unanswered_check import tally_opinions
-from workflows.participation.opinions.public_queries import as_public
-from workflows.plans.content.diff.word_diff import inline_diff
-from workflows.plans.models import OpinionGroup
+from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.participation.opinions import effect_texts
+from saanphaen.web.participation.opinions.blueprint import ROUND, blueprint
+from saanphaen.web.participation.opinions.current_round import load_round_for_editing, load_round_page
+from saanphaen.web.participation.opinions.report_files import REPORT_FILE_RULE, load_report_content, report_download
+from saanphaen.workflows.core.personal_data.masking import SCREENING
+from saanphaen.workflows.participation.opinions.answers.report import answer_row_index, answer_rows
+from saanphaen.workflows.participation.opinions.process.closing import publish_later
+from saanphaen.workflows.participation.opinions.process.unanswered_check import tally_opinions
+from saanphaen.workflows.participation.opinions.public_queries import as_public
+from saanphaen.workflows.plans.content.diff.word_diff import inline_diff
+from saanphaen.workflows.plans.models import OpinionGroup
 
 blueprint.add_app_template_global(inline_diff, "redline_of")
 blueprint.add_app_template_global(lambda: effect_texts, "report_words")

@@ -15,19 +15,19 @@ import orjson
 import structlog
 from flask import Response, abort, current_app
 
-from engine import Cache
-from web.core.composition import Reading
-from web.core.http.downloads import download, download_sheet
-from workflows.core.calendar import day_of
-from workflows.core.files.kinds import XLSX
-from workflows.core.spreadsheets import ExportSheet, Value, as_workbook
-from workflows.participation.documents.opinion_answers import CLOSED_EARLY, TITLE, build_answers_sheet
-from workflows.participation.opinions.rounds import Round
-from workflows.plans.documents.rendering.filled_forms import Forms, Imprint
-from workflows.plans.documents.rendering.pdf import as_pdf
-from workflows.plans.documents.rendering.style import Digits, DocumentStyle
+from saanphaen.engine import Cache
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.http.downloads import download, download_sheet
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.files.kinds import XLSX
+from saanphaen.workflows.core.spreadsheets import ExportSheet, Value, as_workbook
+from saanphaen.workflows.participation.documents.opinion_answers import CLOSED_EARLY, TITLE, build_answers_sheet
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.plans.documents.rendering.filled_forms import Forms, Imprint
+from saanphaen.workflows.plans.documents.rendering.pdf import as_pdf
+from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle
 
-log = structlog.get_logger("web")
+log = structlog.get_logger(__name__)
 REPORT_FILE_RULE: Final = "report.<any(pdf, xlsx, csv):suffix>"
 RENDER_TIMEOUT: Final = 4  # seconds that the first request waits for the file
 _CACHE_SIZE: Final = 100

@@ -13,38 +13,38 @@ from typing import Final, NamedTuple
 
 from flask_login import current_user
 
-from engine import NotAuthorized, Task
-from web.core.composition import Reading, composition, current_or_new_reading
-from web.core.task_panels.registry import Panels
-from web.core.task_panels.slots import Contribution
-from web.participation.opinions.blueprint import blueprint
-from web.participation.opinions.current_round import RoundPage, load_round_page
-from web.participation.opinions.queue import steps_left
-from web.plans.attachments.personal_data import book_concerns
-from web.plans.attachments.read_permissions import readable_file
-from web.plans.plan_page.page import may_draft
-from web.processes.tasks.page_sections.required_files import EditionCheck
-from workflows.core.form_values import mapping, text
-from workflows.organization.assignees import ANSWERS_OF_AN_OFFICE
-from workflows.participation.opinions.answers.effect_status import EffectState, current_edition
-from workflows.participation.opinions.answers.lost_effects import (
+from saanphaen.engine import NotAuthorized, Task
+from saanphaen.web.core.composition import Reading, composition, current_or_new_reading
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.participation.opinions.blueprint import blueprint
+from saanphaen.web.participation.opinions.current_round import RoundPage, load_round_page
+from saanphaen.web.participation.opinions.queue import steps_left
+from saanphaen.web.plans.attachments.personal_data import book_concerns
+from saanphaen.web.plans.attachments.read_permissions import readable_file
+from saanphaen.web.plans.plan_page.page import may_draft
+from saanphaen.web.processes.tasks.page_sections.required_files import EditionCheck
+from saanphaen.workflows.core.form_values import mapping, text
+from saanphaen.workflows.organization.assignees import ANSWERS_OF_AN_OFFICE
+from saanphaen.workflows.participation.opinions.answers.effect_status import EffectState, current_edition
+from saanphaen.workflows.participation.opinions.answers.lost_effects import (
     LostEffect,
     list_effect_statuses,
     list_lost_effects,
     rounds_with_effects,
     rounds_with_possible_losses,
 )
-from workflows.participation.opinions.answers.report import AnswerRow, answer_rows
-from workflows.participation.opinions.process.closing import open_rounds
-from workflows.participation.opinions.process.guards import GUARDED_TASKS
-from workflows.participation.opinions.process.unanswered_check import tally_opinions
-from workflows.participation.opinions.process.waivers import is_publication_waived
-from workflows.participation.opinions.public_queries import PublicRound, as_public, sealed_hash
-from workflows.participation.opinions.rounds import Round, find_round_of_task, round_of
-from workflows.plans.access.masked_variables import masked_variables
-from workflows.plans.content.publication.rule import books_of, private_pictures_of
-from workflows.plans.editions.lifecycle import find_document, last_edition
-from workflows.plans.editions.required_files import (
+from saanphaen.workflows.participation.opinions.answers.report import AnswerRow, answer_rows
+from saanphaen.workflows.participation.opinions.process.closing import open_rounds
+from saanphaen.workflows.participation.opinions.process.guards import GUARDED_TASKS
+from saanphaen.workflows.participation.opinions.process.unanswered_check import tally_opinions
+from saanphaen.workflows.participation.opinions.process.waivers import is_publication_waived
+from saanphaen.workflows.participation.opinions.public_queries import PublicRound, as_public, sealed_hash
+from saanphaen.workflows.participation.opinions.rounds import Round, find_round_of_task, round_of
+from saanphaen.workflows.plans.access.masked_variables import masked_variables
+from saanphaen.workflows.plans.content.publication.rule import books_of, private_pictures_of
+from saanphaen.workflows.plans.editions.lifecycle import find_document, last_edition
+from saanphaen.workflows.plans.editions.required_files import (
     AMEND_DRAFT_STEP,
     ANSWER_OPINIONS_STEP,
     HOLD_MEETING_STEP,
@@ -53,9 +53,9 @@ from workflows.plans.editions.required_files import (
     SIGN_INVITATION_STEP,
     SIGN_SUBMISSION_STEP,
 )
-from workflows.plans.editions.task_edition import editions_for_task
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Document, OpinionGroup, PlanFile
+from saanphaen.workflows.plans.editions.task_edition import editions_for_task
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import Document, OpinionGroup, PlanFile
 
 _ROUND_STEPS: Final = frozenset({HOLD_MEETING_STEP, ANSWER_OPINIONS_STEP, AMEND_DRAFT_STEP, PUBLISH_ANSWERS_STEP})
 _MAX_QUOTED_TOPICS: Final = 3

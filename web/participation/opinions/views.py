@@ -11,21 +11,21 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from sqlalchemy import Select, func, select
 
-from web.core.composition import current_or_new_reading, directory, reading
-from web.core.pagination import PAGE_SIZE, offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import sight
-from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import load_round_page
-from web.participation.opinions.queue import open_task_of_round, steps_left, with_due_date
-from web.plans.working_copy import plan_url_arguments
-from workflows.participation.opinions import listing
-from workflows.participation.opinions.answers.agency_tasks import assigned_offices
-from workflows.participation.opinions.process.unanswered_check import tally_opinions
-from workflows.plans.access.edition_access import reviews_opinions
-from workflows.plans.models import Consultation, CycleUnit, Document, OpinionGroup
+from saanphaen.web.core.composition import current_or_new_reading, directory, reading
+from saanphaen.web.core.pagination import PAGE_SIZE, offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.participation.opinions.blueprint import ROUND, blueprint
+from saanphaen.web.participation.opinions.current_round import load_round_page
+from saanphaen.web.participation.opinions.queue import open_task_of_round, steps_left, with_due_date
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.workflows.participation.opinions import listing
+from saanphaen.workflows.participation.opinions.answers.agency_tasks import assigned_offices
+from saanphaen.workflows.participation.opinions.process.unanswered_check import tally_opinions
+from saanphaen.workflows.plans.access.edition_access import reviews_opinions
+from saanphaen.workflows.plans.models import Consultation, CycleUnit, Document, OpinionGroup
 
 
 def _rounds_of_user() -> Select[Consultation, Document, bool]:

@@ -12,10 +12,10 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading
-from web.core.forms.date_ranges import DUE_DATE_LIMITS, ISSUED_DATE_LIMITS, limit_years_from_today
-from web.core.record_forms import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.date_ranges import DUE_DATE_LIMITS, ISSUED_DATE_LIMITS, limit_years_from_today
+from saanphaen.web.core.record_forms import (
     Checkbox,
     Choice,
     Day,
@@ -30,17 +30,21 @@ from web.core.record_forms import (
     Text,
     Upload,
 )
-from web.core.text.labels import SECTORS
-from web.core.text.years import format_fiscal_year
-from web.participation.partnerships.labels import KINDS
-from workflows.core.calendar import day_of
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.organization.models import Unit
-from workflows.participation.partnerships.choices import CommitmentTarget, commitment_targets, follow_up_offices
-from workflows.participation.partnerships.command_support import Proof, lock_partnership
-from workflows.participation.partnerships.models import Commitment, Offer, Partnership
-from workflows.participation.partnerships.states import AgreementKind, State
-from workflows.participation.partnerships.terms import AgreementTerms, Pledge
+from saanphaen.web.core.text.labels import SECTORS
+from saanphaen.web.core.text.years import format_fiscal_year
+from saanphaen.web.participation.partnerships.labels import KINDS
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.participation.partnerships.choices import (
+    CommitmentTarget,
+    commitment_targets,
+    follow_up_offices,
+)
+from saanphaen.workflows.participation.partnerships.command_support import Proof, lock_partnership
+from saanphaen.workflows.participation.partnerships.models import Commitment, Offer, Partnership
+from saanphaen.workflows.participation.partnerships.states import AgreementKind, State
+from saanphaen.workflows.participation.partnerships.terms import AgreementTerms, Pledge
 
 _LARGE_PLEDGE = 5_000_000_00  # A new pledge of ten times this amount needs confirmation.
 _PROOF_HINT = _l("Name the document, attach it, or both.")

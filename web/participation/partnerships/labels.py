@@ -9,7 +9,7 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from workflows.participation.partnerships.states import AgreementKind, OfferState, State
+from saanphaen.workflows.participation.partnerships.states import AgreementKind, OfferState, State
 
 KINDS: Final = {
     AgreementKind.MOU: _l("Memorandum of understanding (MOU)"),

@@ -4,21 +4,21 @@ from __future__ import annotations
 
 from sqlalchemy import select
 
-from engine import Task
-from web.budget.layout import YearFrame
-from web.budget.project_sections import ProjectSection, add_project_section
-from web.core.composition import Reading, current_access, present_user
-from web.core.pagination import PAGE_SIZE
-from web.core.task_panels.registry import Panels
-from web.core.task_panels.slots import Contribution
-from workflows.budget.ledger.models import YearProject
-from workflows.core.calendar import day_of
-from workflows.organization.permissions import PlanningOfficeAccess
-from workflows.participation.partnerships import offers, queries
-from workflows.participation.partnerships.models import Offer, PartnershipEvent
-from workflows.participation.partnerships.process import AGREEMENT
-from workflows.participation.partnerships.states import State
-from workflows.participation.partnerships.tasks import COMMITMENT
+from saanphaen.engine import Task
+from saanphaen.web.budget.layout import YearFrame
+from saanphaen.web.budget.project_sections import ProjectSection, add_project_section
+from saanphaen.web.core.composition import Reading, current_access, present_user
+from saanphaen.web.core.pagination import PAGE_SIZE
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.organization.permissions import PlanningOfficeAccess
+from saanphaen.workflows.participation.partnerships import offers, queries
+from saanphaen.workflows.participation.partnerships.models import Offer, PartnershipEvent
+from saanphaen.workflows.participation.partnerships.process import AGREEMENT
+from saanphaen.workflows.participation.partnerships.states import State
+from saanphaen.workflows.participation.partnerships.tasks import COMMITMENT
 
 
 def install_panels(panels: Panels) -> None:

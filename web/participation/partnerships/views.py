@@ -16,38 +16,44 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import Select, select
 from sqlalchemy.orm import selectinload
 
-from engine import UnitOfWork
-from web.core.composition import Reading, current_access, directory, present_user, reading, transact
-from web.core.error_pages.refusals import redirect_if_refused
-from web.core.http.request_limits import takes_files
-from web.core.inputs import Flag, Many, Parameter, Query, QueryOrAction, RecordId
-from web.core.pagination import PAGE_SIZE, CursorPage, cursor_page, int_cursor
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Form
-from web.core.stored_files import damaged_file_response, open_stored, send_bytes
-from web.core.users.current_user import Capacity
-from web.core.withdrawals.views import take_back
-from web.participation.partnerships import labels
-from web.participation.partnerships.forms import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, current_access, directory, present_user, reading, transact
+from saanphaen.web.core.error_pages.refusals import redirect_if_refused
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.inputs import Flag, Many, Parameter, Query, QueryOrAction, RecordId
+from saanphaen.web.core.pagination import PAGE_SIZE, CursorPage, cursor_page, int_cursor
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import Form
+from saanphaen.web.core.stored_files import damaged_file_response, open_stored, send_bytes
+from saanphaen.web.core.users.current_user import Capacity
+from saanphaen.web.core.withdrawals.views import take_back
+from saanphaen.web.participation.partnerships import labels
+from saanphaen.web.participation.partnerships.forms import (
     DeliveryForm,
     EditAgreementForm,
     NewAgreementForm,
     ReasonForm,
     SignatureForm,
 )
-from web.participation.stakeholders.layout import add_tab, unit_frame
-from web.processes.tasks.inbox_page.other_positions import position_for
-from web.processes.tasks.waiting_block import waiting_block, waiting_blocks
-from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import to_common_year
-from workflows.organization.permissions import PlanningOfficeAccess
-from workflows.participation.partnerships import commands, deliveries, offers, queries
-from workflows.participation.partnerships.models import Commitment, Offer, Partnership, PartnershipEvent, ProofFile
-from workflows.participation.partnerships.process import AGREEMENT, SETTLE
-from workflows.participation.partnerships.states import OfferState
-from workflows.participation.partnerships.tasks import COMMITMENT
+from saanphaen.web.participation.stakeholders.layout import add_tab, unit_frame
+from saanphaen.web.processes.tasks.inbox_page.other_positions import position_for
+from saanphaen.web.processes.tasks.waiting_block import waiting_block, waiting_blocks
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.fiscal_years import to_common_year
+from saanphaen.workflows.organization.permissions import PlanningOfficeAccess
+from saanphaen.workflows.participation.partnerships import commands, deliveries, offers, queries
+from saanphaen.workflows.participation.partnerships.models import (
+    Commitment,
+    Offer,
+    Partnership,
+    PartnershipEvent,
+    ProofFile,
+)
+from saanphaen.workflows.participation.partnerships.process import AGREEMENT, SETTLE
+from saanphaen.workflows.participation.partnerships.states import OfferState
+from saanphaen.workflows.participation.partnerships.tasks import COMMITMENT
 
 Row = TypeVar("Row", Commitment, Offer, Partnership, PartnershipEvent)
 _UNIT_PATH: Final = "/participation/<unit>/partnerships"

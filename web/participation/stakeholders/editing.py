@@ -12,23 +12,23 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import reading
-from web.core.inputs import Code, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.participation.stakeholders.forms import (
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.participation.stakeholders.forms import (
     EditOrganisationForm,
     MergeForm,
     NewOrganisationForm,
     QuotasForm,
     RemovalForm,
 )
-from web.participation.stakeholders.layout import writable_frame
-from workflows.participation.office_merging import merge_offices
-from workflows.participation.stakeholders import commands
-from workflows.participation.stakeholders.queries import provinces_of
-from workflows.participation.stakeholders.quotas import quotas_of, set_quotas
+from saanphaen.web.participation.stakeholders.layout import writable_frame
+from saanphaen.workflows.participation.office_merging import merge_offices
+from saanphaen.workflows.participation.stakeholders import commands
+from saanphaen.workflows.participation.stakeholders.queries import provinces_of
+from saanphaen.workflows.participation.stakeholders.quotas import quotas_of, set_quotas
 
 
 class MergeQuery(Query):

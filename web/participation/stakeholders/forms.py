@@ -8,22 +8,22 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading
-from web.core.record_forms import Choice, EditForm, Form, Text, WholeNumber
-from web.core.text.labels import SECTORS
-from web.participation.stakeholders.labels import FIELDS, GROUPS, KINDS, MERGED_RECORDS, options
-from workflows.budget.ledger.owners import count_owned_projects
-from workflows.core.errors import DomainError
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.organization.models import Unit
-from workflows.organization.structure.similar_offices import similar_offices
-from workflows.participation.office_merging import can_merge, merge_counts, possible_duplicates
-from workflows.participation.stakeholders.commands import lock_entry, may_rename
-from workflows.participation.stakeholders.errors import StakeholderExists
-from workflows.participation.stakeholders.queries import Stakeholder, list_stakeholders
-from workflows.participation.stakeholders.quotas import MAX_QUOTA, lock_quotas
-from workflows.participation.stakeholders.register import MAX_LENGTH
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.record_forms import Choice, EditForm, Form, Text, WholeNumber
+from saanphaen.web.core.text.labels import SECTORS
+from saanphaen.web.participation.stakeholders.labels import FIELDS, GROUPS, KINDS, MERGED_RECORDS, options
+from saanphaen.workflows.budget.ledger.owners import count_owned_projects
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.structure.similar_offices import similar_offices
+from saanphaen.workflows.participation.office_merging import can_merge, merge_counts, possible_duplicates
+from saanphaen.workflows.participation.stakeholders.commands import lock_entry, may_rename
+from saanphaen.workflows.participation.stakeholders.errors import StakeholderExists
+from saanphaen.workflows.participation.stakeholders.queries import Stakeholder, list_stakeholders
+from saanphaen.workflows.participation.stakeholders.quotas import MAX_QUOTA, lock_quotas
+from saanphaen.workflows.participation.stakeholders.register import MAX_LENGTH
 
 
 class OrganisationFields(Form):

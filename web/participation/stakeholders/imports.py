@@ -11,27 +11,27 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading, current_access
-from web.core.http.request_limits import takes_files
-from web.core.inputs import Action, ByKey, Parameter
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.text.areas import area_name
-from web.core.text.imports.causes import notices
-from web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
-from web.imports import flow, pages
-from web.imports.importer import ImportPage, TableImporter
-from web.participation.stakeholders import labels
-from web.participation.stakeholders.layout import writable_frame
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.readers.findings import Code, ReaderFinding
-from workflows.imports.store import outcome_of
-from workflows.participation.stakeholders import imports
-from workflows.participation.stakeholders.import_review import REJECTED, STATUSES, StakeholderImportReview
-from workflows.participation.stakeholders.permissions import ParticipationAccess
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, current_access
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.inputs import Action, ByKey, Parameter
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.imports.causes import notices
+from saanphaen.web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
+from saanphaen.web.imports import flow, pages
+from saanphaen.web.imports.importer import ImportPage, TableImporter
+from saanphaen.web.participation.stakeholders import labels
+from saanphaen.web.participation.stakeholders.layout import writable_frame
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
+from saanphaen.workflows.imports.store import outcome_of
+from saanphaen.workflows.participation.stakeholders import imports
+from saanphaen.workflows.participation.stakeholders.import_review import REJECTED, STATUSES, StakeholderImportReview
+from saanphaen.workflows.participation.stakeholders.permissions import ParticipationAccess
 
 
 class ListChoices(Action):

@@ -14,31 +14,31 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import Task, TaskFilter
-from web.core.composition import Reading, composition, current_access, present_user, reading, unit_of_work
-from web.core.error_pages.field_errors import specific_error_message
-from web.core.http.request_limits import takes_long_form
-from web.core.inputs import Action, Many, Parameter, RecordId
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.task_panels.registry import Panels
-from web.core.task_panels.slots import Contribution
-from web.participation.stakeholders.layout import unit_frame, writable_frame
-from web.processes.tasks.form_loading import read_form
-from workflows.core.database.ids import MAX_ID
-from workflows.core.form_values import mapping, rows, text
-from workflows.core.thai import tidy
-from workflows.participation.opinions.rounds import find_round_of_task
-from workflows.participation.stakeholders.coverage import InviteeMatcher, coverage_of, previous_consultation
-from workflows.participation.stakeholders.errors import InviteesFixed, StakeholderChanged
-from workflows.participation.stakeholders.permissions import ParticipationAccess
-from workflows.participation.stakeholders.queries import Stakeholder, list_stakeholders
-from workflows.plans.consultation.consultations import invitations_of
-from workflows.plans.editions.required_files import PLAN_MEETING_STEP, SIGN_INVITATION_STEP
-from workflows.plans.models import Consultation, Document
-from workflows.processes.claiming import can_work_on, claim_for_work
-from workflows.processes.tasks.drafts import StaleDraft, find_draft, save_draft
+from saanphaen.engine import Task, TaskFilter
+from saanphaen.web.core.composition import Reading, composition, current_access, present_user, reading, unit_of_work
+from saanphaen.web.core.error_pages.field_errors import specific_error_message
+from saanphaen.web.core.http.request_limits import takes_long_form
+from saanphaen.web.core.inputs import Action, Many, Parameter, RecordId
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.participation.stakeholders.layout import unit_frame, writable_frame
+from saanphaen.web.processes.tasks.form_loading import read_form
+from saanphaen.workflows.core.database.ids import MAX_ID
+from saanphaen.workflows.core.form_values import mapping, rows, text
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.participation.opinions.rounds import find_round_of_task
+from saanphaen.workflows.participation.stakeholders.coverage import InviteeMatcher, coverage_of, previous_consultation
+from saanphaen.workflows.participation.stakeholders.errors import InviteesFixed, StakeholderChanged
+from saanphaen.workflows.participation.stakeholders.permissions import ParticipationAccess
+from saanphaen.workflows.participation.stakeholders.queries import Stakeholder, list_stakeholders
+from saanphaen.workflows.plans.consultation.consultations import invitations_of
+from saanphaen.workflows.plans.editions.required_files import PLAN_MEETING_STEP, SIGN_INVITATION_STEP
+from saanphaen.workflows.plans.models import Consultation, Document
+from saanphaen.workflows.processes.claiming import can_work_on, claim_for_work
+from saanphaen.workflows.processes.tasks.drafts import StaleDraft, find_draft, save_draft
 
 # A task form names the inputs of a list "v:<list>:<row>:<field>", and lists its row IDs under "row".
 _INVITATIONS_PREFIX: Final = "v:invitations:"

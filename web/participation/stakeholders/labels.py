@@ -7,9 +7,9 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.labels import SECTORS
-from web.data.labels import area_label
-from workflows.participation.stakeholders.classification import district_names
+from saanphaen.web.core.text.labels import SECTORS
+from saanphaen.web.data.labels import area_label
+from saanphaen.workflows.participation.stakeholders.classification import district_names
 
 KINDS: Final = {
     "women": _l("Women"),

@@ -11,10 +11,10 @@ from flask_babel import LazyString
 from sqlalchemy import exists, or_, select
 from sqlalchemy.orm import InstrumentedAttribute
 
-from web.core.composition import current_access, current_or_new_reading
-from web.core.navigation import Link
-from web.data.labels import area_label
-from workflows.participation.stakeholders.permissions import ParticipationAccess
+from saanphaen.web.core.composition import current_access, current_or_new_reading
+from saanphaen.web.core.navigation import Link
+from saanphaen.web.data.labels import area_label
+from saanphaen.workflows.participation.stakeholders.permissions import ParticipationAccess
 
 _TABS: Final[dict[str, tuple[int, str, LazyString]]] = {}
 _UNIT_COLUMNS: Final[dict[str, Sequence[InstrumentedAttribute[str]]]] = {}

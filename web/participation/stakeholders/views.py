@@ -11,24 +11,24 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import fold
-from web.budget.ledger.reader_roles import READERS
-from web.core.composition import Reading, current_access, reading
-from web.core.http.downloads import download_sheet
-from web.core.inputs import Code, Query
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.installation_scope import served_area_choices
-from web.core.permissions.route_guards import requires_role, signed_in
-from web.participation.stakeholders import editing, imports, invitees, labels
-from web.participation.stakeholders.layout import add_tab, unit_frame
-from workflows.core.spreadsheets import ExportSheet
-from workflows.organization.roles import split_group
-from workflows.organization.structure.abbreviations import expand_abbreviations
-from workflows.participation.stakeholders.permissions import ParticipationAccess
-from workflows.participation.stakeholders.queries import Stakeholder, list_stakeholders, provinces_of
-from workflows.participation.stakeholders.register import CONTACT_FIELDS
+from saanphaen.engine import fold
+from saanphaen.web.budget.ledger.reader_roles import READERS
+from saanphaen.web.core.composition import Reading, current_access, reading
+from saanphaen.web.core.http.downloads import download_sheet
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.installation_scope import served_area_choices
+from saanphaen.web.core.permissions.route_guards import requires_role, signed_in
+from saanphaen.web.participation.stakeholders import editing, imports, invitees, labels
+from saanphaen.web.participation.stakeholders.layout import add_tab, unit_frame
+from saanphaen.workflows.core.spreadsheets import ExportSheet
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.structure.abbreviations import expand_abbreviations
+from saanphaen.workflows.participation.stakeholders.permissions import ParticipationAccess
+from saanphaen.workflows.participation.stakeholders.queries import Stakeholder, list_stakeholders, provinces_of
+from saanphaen.workflows.participation.stakeholders.register import CONTACT_FIELDS
 
 blueprint: Final = Blueprint("stakeholders", __name__, url_prefix="/participation")
 set_access_heading(blueprint, "participation")

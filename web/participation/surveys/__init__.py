@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from web.participation.surveys import editing, exports, imports, invitees, views  # noqa: F401 (they add their pages)
-from web.participation.surveys.task_page import install_panels
+from saanphaen.web.participation.surveys import editing, exports, imports, invitees, views  # noqa: F401 (they add their pages)
+from saanphaen.web.participation.surveys.task_page import install_panels
 
 __all__ = ["install_panels"]

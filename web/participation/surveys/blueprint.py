@@ -8,13 +8,13 @@ from flask import Blueprint, redirect, request, url_for
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, composition, current_access
-from web.core.permissions.access_expectations import set_access_heading
-from web.participation.stakeholders.layout import UnitFrame, add_tab, unit_frame, writable_frame
-from workflows.participation.stakeholders.permissions import ParticipationAccess
-from workflows.participation.surveys.errors import SurveyNotFound
-from workflows.participation.surveys.models import Survey
-from workflows.participation.surveys.queries import get_survey
+from saanphaen.web.core.composition import Reading, composition, current_access
+from saanphaen.web.core.permissions.access_expectations import set_access_heading
+from saanphaen.web.participation.stakeholders.layout import UnitFrame, add_tab, unit_frame, writable_frame
+from saanphaen.workflows.participation.stakeholders.permissions import ParticipationAccess
+from saanphaen.workflows.participation.surveys.errors import SurveyNotFound
+from saanphaen.workflows.participation.surveys.models import Survey
+from saanphaen.workflows.participation.surveys.queries import get_survey
 
 UNIT_SURVEYS_PATH: Final = "/participation/<unit>/surveys"
 SURVEY_PATH: Final = "/surveys/<int:survey_id>"

@@ -8,15 +8,15 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading, reading, transact
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.participation.surveys import labels
-from web.participation.surveys.blueprint import SURVEY_PATH, blueprint, load_survey, redirect_to_survey
-from web.participation.surveys.forms import QuestionForm, SettingsForm
-from workflows.participation.surveys import commands
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.participation.surveys import labels
+from saanphaen.web.participation.surveys.blueprint import SURVEY_PATH, blueprint, load_survey, redirect_to_survey
+from saanphaen.web.participation.surveys.forms import QuestionForm, SettingsForm
+from saanphaen.workflows.participation.surveys import commands
 
 
 @blueprint.get(f"{SURVEY_PATH}/questions")

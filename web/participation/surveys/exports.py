@@ -10,27 +10,27 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import reading
-from web.core.http.downloads import download, download_sheet
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.runtime.cpu_slots import heavy_computation
-from web.core.text.formatting import long_date
-from web.core.text.labels import SECTORS
-from web.participation.surveys.blueprint import SURVEY_PATH, blueprint, load_survey, printed_url
-from web.participation.surveys.labels import AUDIENCES, group_tables
-from workflows.core.calendar import day_of
-from workflows.core.files.kinds import XLSX
-from workflows.core.spreadsheets import ExportSheet, Value, as_workbook
-from workflows.participation.documents.surveys import printed_form
-from workflows.participation.surveys.imports.mapping import SECTOR_ORDER
-from workflows.participation.surveys.imports.reading import NUMBER_HEADING
-from workflows.participation.surveys.models import Survey
-from workflows.participation.surveys.queries import districts_of, written_answers
-from workflows.participation.surveys.questions import QuestionKind, SurveyQuestion
-from workflows.participation.surveys.results import SurveyResults
-from workflows.plans.documents.posters import Notice, NoticeKind, render_notice
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.http.downloads import download, download_sheet
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.runtime.cpu_slots import heavy_computation
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.text.labels import SECTORS
+from saanphaen.web.participation.surveys.blueprint import SURVEY_PATH, blueprint, load_survey, printed_url
+from saanphaen.web.participation.surveys.labels import AUDIENCES, group_tables
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.files.kinds import XLSX
+from saanphaen.workflows.core.spreadsheets import ExportSheet, Value, as_workbook
+from saanphaen.workflows.participation.documents.surveys import printed_form
+from saanphaen.workflows.participation.surveys.imports.mapping import SECTOR_ORDER
+from saanphaen.workflows.participation.surveys.imports.reading import NUMBER_HEADING
+from saanphaen.workflows.participation.surveys.models import Survey
+from saanphaen.workflows.participation.surveys.queries import districts_of, written_answers
+from saanphaen.workflows.participation.surveys.questions import QuestionKind, SurveyQuestion
+from saanphaen.workflows.participation.surveys.results import SurveyResults
+from saanphaen.workflows.plans.documents.posters import Notice, NoticeKind, render_notice
 
 
 def describe_last_day(survey: Survey) -> str:

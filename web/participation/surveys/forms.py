@@ -10,11 +10,11 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading
-from web.core.forms.date_ranges import limit_years_from_today
-from web.core.inputs import Button, Code, Parameter, RecordId
-from web.core.record_forms import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.date_ranges import limit_years_from_today
+from saanphaen.web.core.inputs import Button, Code, Parameter, RecordId
+from saanphaen.web.core.record_forms import (
     Checkbox,
     Choice,
     Day,
@@ -25,14 +25,14 @@ from web.core.record_forms import (
     Text,
     WholeNumber,
 )
-from web.participation.surveys.labels import KINDS
-from workflows.core.thai import tidy
-from workflows.organization.structure.calendar_areas import proposed_due_day
-from workflows.participation.surveys.commands import GROUP_SIZES, MAX_TITLE, lock_survey
-from workflows.participation.surveys.errors import QuestionRemoved
-from workflows.participation.surveys.models import Survey
-from workflows.participation.surveys.queries import get_question
-from workflows.participation.surveys.questions import (
+from saanphaen.web.participation.surveys.labels import KINDS
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.organization.structure.calendar_areas import proposed_due_day
+from saanphaen.workflows.participation.surveys.commands import GROUP_SIZES, MAX_TITLE, lock_survey
+from saanphaen.workflows.participation.surveys.errors import QuestionRemoved
+from saanphaen.workflows.participation.surveys.models import Survey
+from saanphaen.workflows.participation.surveys.queries import get_question
+from saanphaen.workflows.participation.surveys.questions import (
     MAX_ANSWER_LENGTH,
     MAX_LABEL_LENGTH,
     MAX_OPTIONS,

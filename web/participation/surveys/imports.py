@@ -11,26 +11,31 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading
-from web.core.http.request_limits import takes_files
-from web.core.inputs import Action, Button, ByKey, Parameter, QueryOrAction, RecordId
-from web.core.pagination import PAGE_SIZE
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.imports import flow, pages
-from web.imports.importer import SHEET_ENDINGS, Importer, ImportPage
-from web.participation.stakeholders.layout import writable_frame
-from web.participation.surveys import labels
-from web.participation.surveys.blueprint import UNIT_SURVEYS_PATH, blueprint
-from workflows.core.thai import shortened, tidy
-from workflows.imports.drafts import draft_of
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.store import ParsedFile, outcome_of
-from workflows.participation.surveys.imports.applying import ReplyImportPreview, apply_replies, read_file, save_choices
-from workflows.participation.surveys.imports.mapping import DISTRICT, SECTOR, ColumnUse
-from workflows.participation.surveys.queries import surveys_of
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.inputs import Action, Button, ByKey, Parameter, QueryOrAction, RecordId
+from saanphaen.web.core.pagination import PAGE_SIZE
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.imports import flow, pages
+from saanphaen.web.imports.importer import SHEET_ENDINGS, Importer, ImportPage
+from saanphaen.web.participation.stakeholders.layout import writable_frame
+from saanphaen.web.participation.surveys import labels
+from saanphaen.web.participation.surveys.blueprint import UNIT_SURVEYS_PATH, blueprint
+from saanphaen.workflows.core.thai import shortened, tidy
+from saanphaen.workflows.imports.drafts import draft_of
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.store import ParsedFile, outcome_of
+from saanphaen.workflows.participation.surveys.imports.applying import (
+    ReplyImportPreview,
+    apply_replies,
+    read_file,
+    save_choices,
+)
+from saanphaen.workflows.participation.surveys.imports.mapping import DISTRICT, SECTOR, ColumnUse
+from saanphaen.workflows.participation.surveys.queries import surveys_of
 
 
 class TargetSurvey(QueryOrAction):

@@ -17,23 +17,29 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from werkzeug.wrappers import Response
 
-from web.core.composition import composition, reading, transact
-from web.core.http.downloads import download, download_sheet
-from web.core.inputs import Action, Many, RecordId
-from web.core.pagination import offset_page, page_number
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.runtime.cpu_slots import heavy_computation
-from web.participation.surveys.blueprint import SURVEY_PATH, blueprint, load_survey, printed_url, redirect_to_survey
-from web.participation.surveys.exports import describe_last_day
-from workflows.core.calendar import day_of
-from workflows.core.spreadsheets import ExportSheet
-from workflows.participation.documents.surveys import printed_slips
-from workflows.participation.invitations.links import link_code
-from workflows.participation.stakeholders.queries import list_stakeholders, stakeholders_by_code
-from workflows.participation.surveys.invitees import change_link, invite, invitees_of
-from workflows.participation.surveys.models import SurveyInvitee
+from saanphaen.web.core.composition import composition, reading, transact
+from saanphaen.web.core.http.downloads import download, download_sheet
+from saanphaen.web.core.inputs import Action, Many, RecordId
+from saanphaen.web.core.pagination import offset_page, page_number
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.runtime.cpu_slots import heavy_computation
+from saanphaen.web.participation.surveys.blueprint import (
+    SURVEY_PATH,
+    blueprint,
+    load_survey,
+    printed_url,
+    redirect_to_survey,
+)
+from saanphaen.web.participation.surveys.exports import describe_last_day
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.spreadsheets import ExportSheet
+from saanphaen.workflows.participation.documents.surveys import printed_slips
+from saanphaen.workflows.participation.invitations.links import link_code
+from saanphaen.workflows.participation.stakeholders.queries import list_stakeholders, stakeholders_by_code
+from saanphaen.workflows.participation.surveys.invitees import change_link, invite, invitees_of
+from saanphaen.workflows.participation.surveys.models import SurveyInvitee
 
 _PAGE_SIZE: Final = 100
 

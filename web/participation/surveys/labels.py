@@ -9,12 +9,12 @@ from flask import url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.labels import SECTORS
-from workflows.core.charts import Bar, BarChart
-from workflows.participation.surveys.models import Survey
-from workflows.participation.surveys.queries import districts_of
-from workflows.participation.surveys.questions import QuestionKind
-from workflows.participation.surveys.results import SurveyBreakdown, Tally
+from saanphaen.web.core.text.labels import SECTORS
+from saanphaen.workflows.core.charts import Bar, BarChart
+from saanphaen.workflows.participation.surveys.models import Survey
+from saanphaen.workflows.participation.surveys.queries import districts_of
+from saanphaen.workflows.participation.surveys.questions import QuestionKind
+from saanphaen.workflows.participation.surveys.results import SurveyBreakdown, Tally
 
 KINDS: Final = {
     QuestionKind.SINGLE: _l("One option"),

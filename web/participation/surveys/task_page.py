@@ -10,28 +10,28 @@ from flask import flash
 from flask_babel import gettext as _
 from werkzeug.exceptions import HTTPException
 
-from engine import EngineError, Task
-from web.core.composition import Reading, composition, current_access, reading, transact
-from web.core.runtime.cpu_slots import heavy_computation
-from web.core.task_panels.registry import Panels
-from web.core.task_panels.slots import Contribution
-from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
-from workflows.core.files.kinds import KIND_OF_TYPE, PDF
-from workflows.core.form_values import mapping, number, text
-from workflows.participation.documents.surveys import results_report, summary_report
-from workflows.participation.stakeholders.permissions import ParticipationAccess
-from workflows.participation.surveys.models import Survey
-from workflows.participation.surveys.plan_input import answered_results, task_answers
-from workflows.participation.surveys.queries import current_surveys, held_batches
-from workflows.plans.commands import attach_file
-from workflows.plans.documents.reports.model import PrintableReport
-from workflows.plans.editions.lifecycle import find_document, get_document
-from workflows.plans.editions.submission_package import plan_level_files
-from workflows.plans.states import FileRole
-from workflows.processes.tasks.answers import MAX_COMPLETIONS_READ
+from saanphaen.engine import EngineError, Task
+from saanphaen.web.core.composition import Reading, composition, current_access, reading, transact
+from saanphaen.web.core.runtime.cpu_slots import heavy_computation
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.files.kinds import KIND_OF_TYPE, PDF
+from saanphaen.workflows.core.form_values import mapping, number, text
+from saanphaen.workflows.participation.documents.surveys import results_report, summary_report
+from saanphaen.workflows.participation.stakeholders.permissions import ParticipationAccess
+from saanphaen.workflows.participation.surveys.models import Survey
+from saanphaen.workflows.participation.surveys.plan_input import answered_results, task_answers
+from saanphaen.workflows.participation.surveys.queries import current_surveys, held_batches
+from saanphaen.workflows.plans.commands import attach_file
+from saanphaen.workflows.plans.documents.reports.model import PrintableReport
+from saanphaen.workflows.plans.editions.lifecycle import find_document, get_document
+from saanphaen.workflows.plans.editions.submission_package import plan_level_files
+from saanphaen.workflows.plans.states import FileRole
+from saanphaen.workflows.processes.tasks.answers import MAX_COMPLETIONS_READ
 
-log = structlog.get_logger("web.surveys")
+log = structlog.get_logger(__name__)
 _STEP: Final = ("provincial-plan", "survey")
 _REPORT_FILE_NAME: Final = "รายงานผลการสำรวจจากระบบ.pdf"
 
@@ -87,7 +87,7 @@ def _build_report(read: Reading, task: Task, plan_title: str) -> PrintableReport
 
 def _attach_report(task: Task) -> None:
     """Attach the results to the plan, unless the office has attached its own report."""
-    from workflows.plans.documents.reports.printing import print_report
+    from saanphaen.workflows.plans.documents.reports.printing import print_report
 
     key = task.business_key or ""
     with reading() as read:

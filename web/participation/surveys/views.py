@@ -12,33 +12,38 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import func, select
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, reading, transact
-from web.core.error_pages.field_errors import specific_error_message
-from web.core.inputs import Action, Button, Code, Parameter, Query, RecordId
-from web.core.pagination import int_cursor, offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.participation.stakeholders.layout import unit_frame
-from web.participation.surveys import labels
-from web.participation.surveys.blueprint import (
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.error_pages.field_errors import specific_error_message
+from saanphaen.web.core.inputs import Action, Button, Code, Parameter, Query, RecordId
+from saanphaen.web.core.pagination import int_cursor, offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.participation.stakeholders.layout import unit_frame
+from saanphaen.web.participation.surveys import labels
+from saanphaen.web.participation.surveys.blueprint import (
     SURVEY_PATH,
     UNIT_SURVEYS_PATH,
     blueprint,
     load_survey,
     redirect_to_survey,
 )
-from web.participation.surveys.forms import NeedForm, PeriodForm
-from web.plans.working_copy import plan_url_arguments
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.participation.surveys import commands, queries
-from workflows.participation.surveys.errors import HeldRepliesChanged
-from workflows.participation.surveys.models import Survey
-from workflows.participation.surveys.plan_input import add_need, adopt_written_answer, plan_for_needs, written_need_uid
-from workflows.participation.surveys.questions import QuestionKind
-from workflows.participation.surveys.replies import review_held
-from workflows.participation.surveys.results import SurveyResults
-from workflows.plans.content.editing.agency_needs import need_uids
+from saanphaen.web.participation.surveys.forms import NeedForm, PeriodForm
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.participation.surveys import commands, queries
+from saanphaen.workflows.participation.surveys.errors import HeldRepliesChanged
+from saanphaen.workflows.participation.surveys.models import Survey
+from saanphaen.workflows.participation.surveys.plan_input import (
+    add_need,
+    adopt_written_answer,
+    plan_for_needs,
+    written_need_uid,
+)
+from saanphaen.workflows.participation.surveys.questions import QuestionKind
+from saanphaen.workflows.participation.surveys.replies import review_held
+from saanphaen.workflows.participation.surveys.results import SurveyResults
+from saanphaen.workflows.plans.content.editing.agency_needs import need_uids
 
 
 class ResultQuery(Query):

@@ -17,26 +17,26 @@ from flask_login import current_user
 from werkzeug.utils import redirect
 from werkzeug.wrappers import Response as AnyResponse
 
-from engine import NotAuthorized, StateConflict, Task, TaskNotActive, UnitOfWork
-from web.core.composition import Reading, composition, reading, transact
-from web.core.http.request_limits import takes_files
-from web.core.http.uploads import UploadOptions, describe_file_refusal, receiving, sent_files
-from web.core.inputs import Action, Code
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import visible_task
-from web.core.task_panels.slots import Contribution
-from web.plans.attachments.files import serve_file
-from web.plans.plan_page.page import visible_document
-from workflows.core.files.errors import FileRefused
-from workflows.plans.access.edition_access import Reader, classify_reader
-from workflows.plans.data_requests import agency_files
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.models import DataReturn
-from workflows.plans.queries.registers import agencies_asked_for_data
-from workflows.plans.schedule.cycles import plan_key
-from workflows.processes.claiming import can_work_on, claim_for_work
+from saanphaen.engine import NotAuthorized, StateConflict, Task, TaskNotActive, UnitOfWork
+from saanphaen.web.core.composition import Reading, composition, reading, transact
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.http.uploads import UploadOptions, describe_file_refusal, receiving, sent_files
+from saanphaen.web.core.inputs import Action, Code
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.permissions.visibility import visible_task
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.plans.attachments.files import serve_file
+from saanphaen.web.plans.plan_page.page import visible_document
+from saanphaen.workflows.core.files.errors import FileRefused
+from saanphaen.workflows.plans.access.edition_access import Reader, classify_reader
+from saanphaen.workflows.plans.data_requests import agency_files
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.models import DataReturn
+from saanphaen.workflows.plans.queries.registers import agencies_asked_for_data
+from saanphaen.workflows.plans.schedule.cycles import plan_key
+from saanphaen.workflows.processes.claiming import can_work_on, claim_for_work
 
 returns = Blueprint("returns", __name__)
 

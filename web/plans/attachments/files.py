@@ -21,13 +21,13 @@ from flask_login import current_user
 from werkzeug.utils import redirect
 from werkzeug.wrappers import Response as AnyResponse
 
-from engine import NotAuthorized, UnitOfWork
-from web.core.composition import composition, reading, transact
-from web.core.error_pages.error_handlers import RETRY_AFTER
-from web.core.http.downloads import continues_download
-from web.core.http.preferences import safe_local_url
-from web.core.http.request_limits import takes_files
-from web.core.http.uploads import (
+from saanphaen.engine import NotAuthorized, UnitOfWork
+from saanphaen.web.core.composition import composition, reading, transact
+from saanphaen.web.core.error_pages.error_handlers import RETRY_AFTER
+from saanphaen.web.core.http.downloads import continues_download
+from saanphaen.web.core.http.preferences import safe_local_url
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.http.uploads import (
     UploadOptions,
     UploadProblem,
     accepted_endings,
@@ -37,37 +37,37 @@ from web.core.http.uploads import (
     receiving,
     sent_files,
 )
-from web.core.inputs import Action, Code, Flag, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.stored_files import damaged_file_response, open_stored, send_bytes
-from web.core.text.translated_names import translated
-from web.plans.attachments.integrity_alerts import report_broken_seal
-from web.plans.attachments.personal_data import search_uploaded_book
-from web.plans.attachments.read_permissions import readable_file
-from web.plans.attachments.upload_notices import (
+from saanphaen.web.core.inputs import Action, Code, Flag, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.stored_files import damaged_file_response, open_stored, send_bytes
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.plans.attachments.integrity_alerts import report_broken_seal
+from saanphaen.web.plans.attachments.personal_data import search_uploaded_book
+from saanphaen.web.plans.attachments.read_permissions import readable_file
+from saanphaen.web.plans.attachments.upload_notices import (
     describe_partner_access,
     describe_private_books,
     describe_readable_copies,
 )
-from web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
-from workflows.core.files.errors import FileRefused
-from workflows.core.files.kinds import PDF
-from workflows.plans import commands
-from workflows.plans.access.read_log import FileAccessMethod, LoggedFile, record_file_read
-from workflows.plans.commands import AttachedFile, ReplacementSlot
-from workflows.plans.editions.download_names import add_edition_label
-from workflows.plans.editions.files import get_file
-from workflows.plans.editions.resubmission import is_answering_national_decision
-from workflows.plans.errors import EditionFrozen, PlanClosed, PlanNotFound
-from workflows.plans.handover.shown_content import selectable_editions, serialise_shown_editions
-from workflows.plans.models import Document, PlanFile, ReturnFile
-from workflows.plans.queries import edition_choices
-from workflows.plans.schedule.cycles import plan_key
-from workflows.plans.states import GENERATED_FILE_ROLES, WITHHOLDABLE, FileRole, is_action_key
+from saanphaen.web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
+from saanphaen.workflows.core.files.errors import FileRefused
+from saanphaen.workflows.core.files.kinds import PDF
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.access.read_log import FileAccessMethod, LoggedFile, record_file_read
+from saanphaen.workflows.plans.commands import AttachedFile, ReplacementSlot
+from saanphaen.workflows.plans.editions.download_names import add_edition_label
+from saanphaen.workflows.plans.editions.files import get_file
+from saanphaen.workflows.plans.editions.resubmission import is_answering_national_decision
+from saanphaen.workflows.plans.errors import EditionFrozen, PlanClosed, PlanNotFound
+from saanphaen.workflows.plans.handover.shown_content import selectable_editions, serialise_shown_editions
+from saanphaen.workflows.plans.models import Document, PlanFile, ReturnFile
+from saanphaen.workflows.plans.queries import edition_choices
+from saanphaen.workflows.plans.schedule.cycles import plan_key
+from saanphaen.workflows.plans.states import GENERATED_FILE_ROLES, WITHHOLDABLE, FileRole, is_action_key
 
-log = structlog.get_logger("web.plans")
+log = structlog.get_logger(__name__)
 files = Blueprint("files", __name__)
 files.add_app_template_global(describe_accepted_types)
 files.add_app_template_global(largest_file)

@@ -9,16 +9,16 @@ from contextlib import ExitStack
 from flask import request
 from werkzeug.wrappers import Response
 
-from web.core.composition import composition
-from web.core.http.downloads import download
-from web.core.stored_files import damaged_file_response
-from workflows.core.files.kinds import KIND_OF_TYPE
-from workflows.core.files.reencoding import media_type_of
-from workflows.plans.content.annual.requests import evidence_files
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.storage.image_uses import image_hashes_in
-from workflows.plans.content.storage.images import image_bytes
+from saanphaen.web.core.composition import composition
+from saanphaen.web.core.http.downloads import download
+from saanphaen.web.core.stored_files import damaged_file_response
+from saanphaen.workflows.core.files.kinds import KIND_OF_TYPE
+from saanphaen.workflows.core.files.reencoding import media_type_of
+from saanphaen.workflows.plans.content.annual.requests import evidence_files
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.content.storage.image_uses import image_hashes_in
+from saanphaen.workflows.plans.content.storage.images import image_bytes
 
 
 def send_image(sha256: str, cache_control: str) -> Response:

@@ -10,12 +10,12 @@ from http import HTTPStatus
 import structlog
 from flask import Response, after_this_request
 
-from engine import Actor, EngineError
-from web.core.composition import is_prefetch, transact
-from workflows.plans.content.storage.seal_monitor import notify_broken_seal
-from workflows.plans.models import PlanFile
+from saanphaen.engine import Actor, EngineError
+from saanphaen.web.core.composition import is_prefetch, transact
+from saanphaen.workflows.plans.content.storage.seal_monitor import notify_broken_seal
+from saanphaen.workflows.plans.models import PlanFile
 
-log = structlog.get_logger("web.plans")
+log = structlog.get_logger(__name__)
 
 
 def report_broken_seal(file: PlanFile, actor: Actor | None = None) -> None:

@@ -8,14 +8,14 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.composition import Reading, composition, transact
-from web.core.task_panels.briefing import Concern, Severity
-from workflows.core.files.errors import FileGone
-from workflows.core.files.store import StoredFile
-from workflows.core.personal_data.documents import DocumentCheck, PersonalDataFinding
-from workflows.organization.approvals.commands import Attachment
-from workflows.plans.content.publication.rule import Book, Hold, find_check, why_private
-from workflows.plans.content.publication.searches import queue_search, search_file
+from saanphaen.web.core.composition import Reading, composition, transact
+from saanphaen.web.core.task_panels.briefing import Concern, Severity
+from saanphaen.workflows.core.files.errors import FileGone
+from saanphaen.workflows.core.files.store import StoredFile
+from saanphaen.workflows.core.personal_data.documents import DocumentCheck, PersonalDataFinding
+from saanphaen.workflows.organization.approvals.commands import Attachment
+from saanphaen.workflows.plans.content.publication.rule import Book, Hold, find_check, why_private
+from saanphaen.workflows.plans.content.publication.searches import queue_search, search_file
 
 WAIT_SECONDS = 2.0
 """The seconds that a request spends on searching the book that it uploads. The worker searches a longer book."""

@@ -8,15 +8,15 @@ from flask import Blueprint, render_template
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from engine import NotAuthorized
-from web.core.composition import directory, reading
-from web.core.pagination import cursor_page, int_cursor
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.plans.plan_page.page import may_see_readers, visible_document
-from workflows.plans.access.read_log import editions_containing_files, list_file_reads
-from workflows.plans.schedule.cycles import plan_key
+from saanphaen.engine import NotAuthorized
+from saanphaen.web.core.composition import directory, reading
+from saanphaen.web.core.pagination import cursor_page, int_cursor
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.plans.plan_page.page import may_see_readers, visible_document
+from saanphaen.workflows.plans.access.read_log import editions_containing_files, list_file_reads
+from saanphaen.workflows.plans.schedule.cycles import plan_key
 
 readers = Blueprint("readers", __name__)
 READINGS_PER_PAGE: Final = 50

@@ -4,20 +4,25 @@ from __future__ import annotations
 
 from flask_login import current_user
 
-from web.core.composition import Reading
-from web.plans.plan_page.page import (
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.plans.plan_page.page import (
     are_drafts_hidden_from,
     editions_of_user_tasks,
     require_visible_plan,
     visible_document,
 )
-from workflows.plans.access.edition_access import Reader, classify_reader, find_readable_editions, may_read_file
-from workflows.plans.content.storage import sealing
-from workflows.plans.editions.files import get_file
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.schedule.cycles import plan_key
-from workflows.plans.states import FileRole
+from saanphaen.workflows.plans.access.edition_access import (
+    Reader,
+    classify_reader,
+    find_readable_editions,
+    may_read_file,
+)
+from saanphaen.workflows.plans.content.storage import sealing
+from saanphaen.workflows.plans.editions.files import get_file
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import Document, Edition, PlanFile
+from saanphaen.workflows.plans.schedule.cycles import plan_key
+from saanphaen.workflows.plans.states import FileRole
 
 
 def readable_file(read: Reading, key: str, file_id: int) -> tuple[Document, PlanFile]:

@@ -10,15 +10,15 @@ from collections.abc import Collection
 
 from flask_babel import gettext as _
 
-from web.core.composition import Reading
-from web.core.text import labels
-from web.plans.attachments.personal_data import describe_hold
-from workflows.plans.content.publication.editions import is_publishable_type
-from workflows.plans.content.publication.queries import reviewable_files
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.queries import PlanPage
-from workflows.plans.queries.registers import FileView
-from workflows.plans.states import WITHHOLDABLE, FileRole
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.text import labels
+from saanphaen.web.plans.attachments.personal_data import describe_hold
+from saanphaen.workflows.plans.content.publication.editions import is_publishable_type
+from saanphaen.workflows.plans.content.publication.queries import reviewable_files
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.queries import PlanPage
+from saanphaen.workflows.plans.queries.registers import FileView
+from saanphaen.workflows.plans.states import WITHHOLDABLE, FileRole
 
 
 def describe_partner_access(page: PlanPage, file_id: int) -> str:

@@ -11,19 +11,19 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response as AnyResponse
 
-from engine import NotAuthorized, UnitOfWork
-from web.core.composition import reading
-from web.core.inputs import Code
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Form, Text
-from web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.plans.access.withheld_files import get_withholdable_file, set_withheld
-from workflows.plans.content.publication.tasks import end_settled_task
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.schedule.cycles import plan_key
+from saanphaen.engine import NotAuthorized, UnitOfWork
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.inputs import Code
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import Form, Text
+from saanphaen.web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.plans.access.withheld_files import get_withholdable_file, set_withheld
+from saanphaen.workflows.plans.content.publication.tasks import end_settled_task
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.schedule.cycles import plan_key
 
 withholding = Blueprint("withholding", __name__)
 

@@ -6,7 +6,7 @@ helpers.
 
 from __future__ import annotations
 
-from web.plans.checks import (
+from saanphaen.web.plans.checks import (
     blocking_rules,  # noqa: F401
     bulk_fixes,  # noqa: F401
     edition_context,  # noqa: F401
@@ -16,7 +16,7 @@ from web.plans.checks import (
     pinned_remarks,  # noqa: F401
     views,  # noqa: F401
 )
-from web.plans.checks.comparison import views as comparison_views  # noqa: F401  # add routes
-from web.plans.checks.task_panels import install_panels
+from saanphaen.web.plans.checks.comparison import views as comparison_views  # noqa: F401  # add routes
+from saanphaen.web.plans.checks.task_panels import install_panels
 
 __all__ = ["install_panels"]

@@ -12,16 +12,16 @@ from dataclasses import replace
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.inputs import Many
-from web.core.record_forms import Choice, EditForm, LongText
-from web.core.text.typed_text import clean_text
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.plans.content.checks import finding_responses
-from workflows.plans.content.checks.alignment import alignment_ratings_for
-from workflows.plans.content.commands import version_digest
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.values import Alignment
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.inputs import Many
+from saanphaen.web.core.record_forms import Choice, EditForm, LongText
+from saanphaen.web.core.text.typed_text import clean_text
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.plans.content.checks import finding_responses
+from saanphaen.workflows.plans.content.checks.alignment import alignment_ratings_for
+from saanphaen.workflows.plans.content.commands import version_digest
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.objects.values import Alignment
 
 
 class AlignmentForm(EditForm[Sequence[Alignment]]):

@@ -14,24 +14,24 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, reading
-from web.core.display.change_authors import describe_authors
-from web.core.forms.change_commands import register_value_kind, submit_change
-from web.core.inputs import Code, QueryOrAction
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
-from web.core.text.plan_content import GAPS
-from web.plans.checks.blueprint import blueprint
-from web.plans.required_files.forms import RulesForm
-from web.plans.required_files.views import step_titles
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.plans.content.checks.blocking_rules import SUBMISSION_STEPS, rules_at
-from workflows.plans.content.checks.findings import Gap
-from workflows.plans.editions.required_files import STEPS_WITH_FILE_RULES, Demand, SendingStep
-from workflows.plans.process.step_rule_commands import ChangeBlockingFindings, RuleChange
-from workflows.plans.references.shipped import shipped_trees
-from workflows.plans.references.trees import all_versions
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.display.change_authors import describe_authors
+from saanphaen.web.core.forms.change_commands import register_value_kind, submit_change
+from saanphaen.web.core.inputs import Code, QueryOrAction
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
+from saanphaen.web.core.text.plan_content import GAPS
+from saanphaen.web.plans.checks.blueprint import blueprint
+from saanphaen.web.plans.required_files.forms import RulesForm
+from saanphaen.web.plans.required_files.views import step_titles
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.plans.content.checks.blocking_rules import SUBMISSION_STEPS, rules_at
+from saanphaen.workflows.plans.content.checks.findings import Gap
+from saanphaen.workflows.plans.editions.required_files import STEPS_WITH_FILE_RULES, Demand, SendingStep
+from saanphaen.workflows.plans.process.step_rule_commands import ChangeBlockingFindings, RuleChange
+from saanphaen.workflows.plans.references.shipped import shipped_trees
+from saanphaen.workflows.plans.references.trees import all_versions
 
 DEMANDS: Final[dict[Demand, LazyString]] = {
     Demand.REQUIRED: _l("blocks until it is fixed"),

@@ -18,31 +18,31 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import reading, transact
-from web.core.forms.confirm_questions import GO_BACK, amount_question, require_confirmation
-from web.core.inputs import Action, Button, Code, Many, Query
-from web.core.pagination import PAGE_SIZE, offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Form
-from web.core.text.finding_kinds import cause_title
-from web.core.text.formatting import number
-from web.core.text.plan_content import KINDS, LIKENESSES, field_title
-from web.core.text.value_messages import INVALID_AMOUNT, INVALID_NUMBER, INVALID_YEAR
-from web.core.text.years import year_label
-from web.plans.checks.blueprint import blueprint
-from web.plans.checks.display import FindingView
-from web.plans.editions.object_descriptions import describe_object
-from web.plans.working_copy import load_workspace, plan_to_write
-from workflows.core.money import is_implausible
-from workflows.core.thai import shortened
-from workflows.core.typed_values.numbers import parse_baht
-from workflows.plans.content.checks.finding_responses import FindingGone
-from workflows.plans.content.checks.findings import REQUIRED_BRIEF_FIELDS, Gap
-from workflows.plans.content.checks.fixes.command import FixRefused, apply_bulk_fix, rows_to_fix
-from workflows.plans.content.checks.fixes.edits import FixAction, FixInputProblem
-from workflows.plans.content.checks.fixes.table import CORRECTION, DISMISSAL, LIKENESS, FixRow
+from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.forms.confirm_questions import GO_BACK, amount_question, require_confirmation
+from saanphaen.web.core.inputs import Action, Button, Code, Many, Query
+from saanphaen.web.core.pagination import PAGE_SIZE, offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import Form
+from saanphaen.web.core.text.finding_kinds import cause_title
+from saanphaen.web.core.text.formatting import number
+from saanphaen.web.core.text.plan_content import KINDS, LIKENESSES, field_title
+from saanphaen.web.core.text.value_messages import INVALID_AMOUNT, INVALID_NUMBER, INVALID_YEAR
+from saanphaen.web.core.text.years import year_label
+from saanphaen.web.plans.checks.blueprint import blueprint
+from saanphaen.web.plans.checks.display import FindingView
+from saanphaen.web.plans.editions.object_descriptions import describe_object
+from saanphaen.web.plans.working_copy import load_workspace, plan_to_write
+from saanphaen.workflows.core.money import is_implausible
+from saanphaen.workflows.core.thai import shortened
+from saanphaen.workflows.core.typed_values.numbers import parse_baht
+from saanphaen.workflows.plans.content.checks.finding_responses import FindingGone
+from saanphaen.workflows.plans.content.checks.findings import REQUIRED_BRIEF_FIELDS, Gap
+from saanphaen.workflows.plans.content.checks.fixes.command import FixRefused, apply_bulk_fix, rows_to_fix
+from saanphaen.workflows.plans.content.checks.fixes.edits import FixAction, FixInputProblem
+from saanphaen.workflows.plans.content.checks.fixes.table import CORRECTION, DISMISSAL, LIKENESS, FixRow
 
 PROBLEMS: Final[Mapping[FixInputProblem, LazyString]] = {
     FixInputProblem.AMOUNT: INVALID_AMOUNT,

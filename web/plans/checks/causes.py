@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from web.core.text.finding_kinds import FindingGroup, by_cause
-from web.core.text.formatting import number
-from workflows.plans.content.checks.causes import by_seriousness
-from workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, ContentFinding
+from saanphaen.web.core.text.finding_kinds import FindingGroup, by_cause
+from saanphaen.web.core.text.formatting import number
+from saanphaen.workflows.plans.content.checks.causes import by_seriousness
+from saanphaen.workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, ContentFinding
 
 
 def causes_of(findings: Iterable[ContentFinding]) -> list[FindingGroup[ContentFinding]]:

@@ -16,32 +16,38 @@ from typing import Final
 from flask import g, url_for
 from flask_login import current_user
 
-from web.core.composition import Reading, current_or_new_reading, directory
-from web.core.text.finding_kinds import FindingGroup, by_cause
-from web.core.text.plan_content import KINDS, LIKENESSES, describe_gap
-from web.core.text.value_messages import INVALID_AMOUNT, INVALID_YEAR
-from web.plans.checks.blueprint import blueprint
-from web.plans.checks.unreleased_data import NEEDS_RELEASE, plan_release_url
-from web.plans.editions.object_descriptions import name_of
-from web.plans.working_copy import content_edit_url, plan_url_arguments
-from workflows.core.calendar import BANGKOK
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.plans.access.edition_access import Reader, classify_reader
-from workflows.plans.content.checks.alignment import load_reference_trees
-from workflows.plans.content.checks.blocking_rules import filter_blocking, rules_at, strictest_rules
-from workflows.plans.content.checks.cited_baselines import baseline_findings
-from workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, ContentFinding, Gap, all_findings, by_budget_impact
-from workflows.plans.content.checks.funding_findings import FUNDING_GAPS, funding_findings
-from workflows.plans.content.checks.lesson_findings import lesson_findings
-from workflows.plans.content.checks.live_findings import live_findings
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.offers.merged import find_stray_offer_parts
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.editions.required_files import Demand, FileRequirement, signing_step_for
-from workflows.plans.models import Document
-from workflows.plans.queries.remarks import ObservationView, observations
-from workflows.plans.rules.plan_types import cycle_kind_of
+from saanphaen.web.core.composition import Reading, current_or_new_reading, directory
+from saanphaen.web.core.text.finding_kinds import FindingGroup, by_cause
+from saanphaen.web.core.text.plan_content import KINDS, LIKENESSES, describe_gap
+from saanphaen.web.core.text.value_messages import INVALID_AMOUNT, INVALID_YEAR
+from saanphaen.web.plans.checks.blueprint import blueprint
+from saanphaen.web.plans.checks.unreleased_data import NEEDS_RELEASE, plan_release_url
+from saanphaen.web.plans.editions.object_descriptions import name_of
+from saanphaen.web.plans.working_copy import content_edit_url, plan_url_arguments
+from saanphaen.workflows.core.calendar import BANGKOK
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.plans.access.edition_access import Reader, classify_reader
+from saanphaen.workflows.plans.content.checks.alignment import load_reference_trees
+from saanphaen.workflows.plans.content.checks.blocking_rules import filter_blocking, rules_at, strictest_rules
+from saanphaen.workflows.plans.content.checks.cited_baselines import baseline_findings
+from saanphaen.workflows.plans.content.checks.findings import (
+    PLAN_LEVEL_GAPS,
+    ContentFinding,
+    Gap,
+    all_findings,
+    by_budget_impact,
+)
+from saanphaen.workflows.plans.content.checks.funding_findings import FUNDING_GAPS, funding_findings
+from saanphaen.workflows.plans.content.checks.lesson_findings import lesson_findings
+from saanphaen.workflows.plans.content.checks.live_findings import live_findings
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.offers.merged import find_stray_offer_parts
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.editions.required_files import Demand, FileRequirement, signing_step_for
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.queries.remarks import ObservationView, observations
+from saanphaen.workflows.plans.rules.plan_types import cycle_kind_of
 
 _ADD_PART_ANCHORS: Final = {
     Gap.ISSUE_WITHOUT_GUIDELINE: f"below-{Kind.GUIDELINE}",

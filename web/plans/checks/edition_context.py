@@ -9,18 +9,18 @@ from typing import Final
 from flask import request, url_for
 from flask_login import current_user
 
-from engine import Task, TaskFilter
-from web.core.composition import current_or_new_reading
-from web.plans.attachments.read_permissions import readable_file
-from web.plans.checks.blueprint import blueprint
-from web.plans.checks.pinned_remarks import pinning_body
-from web.plans.working_copy import plan_url_arguments
-from workflows.plans.content.storage.sealing import content_files_by_plan
-from workflows.plans.editions.task_edition import editions_for_task
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.handover.seal_on_send import last_submitted_number
-from workflows.plans.models import Document, Edition
-from workflows.plans.states import DocumentState, EditionState
+from saanphaen.engine import Task, TaskFilter
+from saanphaen.web.core.composition import current_or_new_reading
+from saanphaen.web.plans.attachments.read_permissions import readable_file
+from saanphaen.web.plans.checks.blueprint import blueprint
+from saanphaen.web.plans.checks.pinned_remarks import pinning_body
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.workflows.plans.content.storage.sealing import content_files_by_plan
+from saanphaen.workflows.plans.editions.task_edition import editions_for_task
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_number
+from saanphaen.workflows.plans.models import Document, Edition
+from saanphaen.workflows.plans.states import DocumentState, EditionState
 
 _MAX_TASKS: Final = 200  # per cycle: one screening for each province and cluster, plus the meetings
 

@@ -13,54 +13,54 @@ from flask import make_response, render_template, request, url_for
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, reading
-from web.core.display.skipped_tasks import skipped_decision_label
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.partner_masking import mask_for_partner
-from web.core.permissions.route_guards import signed_in
-from web.core.text.plan_content import KINDS
-from web.plans.attachments.files import log_file_access, respond_to_damaged_file
-from web.plans.attachments.read_permissions import readable_content
-from web.plans.checks.blueprint import blueprint
-from web.plans.checks.causes import causes_of
-from web.plans.checks.comparison.changes import (
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.display.skipped_tasks import skipped_decision_label
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.partner_masking import mask_for_partner
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.plan_content import KINDS
+from saanphaen.web.plans.attachments.files import log_file_access, respond_to_damaged_file
+from saanphaen.web.plans.attachments.read_permissions import readable_content
+from saanphaen.web.plans.checks.blueprint import blueprint
+from saanphaen.web.plans.checks.causes import causes_of
+from saanphaen.web.plans.checks.comparison.changes import (
     MAX_SUMMARY_ROWS,
     describe_differences,
     remarks_on_unchanged_objects,
     returns_before,
 )
-from web.plans.checks.comparison.earlier_editions import BaselineFinder
-from web.plans.checks.comparison.substance_changes import assess_edition
-from web.plans.checks.display import build_finding_views, counted_twice, is_own_plan
-from web.plans.checks.edition_context import DecisionTask, deciding_on, replacing
-from web.plans.editions.object_descriptions import mark_unmatched, name_of
-from web.plans.plan_page.edition_panel import (
+from saanphaen.web.plans.checks.comparison.earlier_editions import BaselineFinder
+from saanphaen.web.plans.checks.comparison.substance_changes import assess_edition
+from saanphaen.web.plans.checks.display import build_finding_views, counted_twice, is_own_plan
+from saanphaen.web.plans.checks.edition_context import DecisionTask, deciding_on, replacing
+from saanphaen.web.plans.editions.object_descriptions import mark_unmatched, name_of
+from saanphaen.web.plans.plan_page.edition_panel import (
     find_unconsulted_sectors,
     sendings_with_missing_files,
     short_notices,
     was_signature_skipped,
 )
-from web.plans.plan_page.page import sender_positions
-from workflows.plans.access.read_log import FileAccessMethod
-from workflows.plans.content.checks.blocking_rules import check_content_file, filter_blocking, rules_at
-from workflows.plans.content.checks.signer_concerns import is_missing_part
-from workflows.plans.content.diff.file_comparison import compare_content_files
-from workflows.plans.content.diff.substance import is_plan_level
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.objects.funders import totals_by_funder
-from workflows.plans.content.objects.kinds import Indicator, Project, Target
-from workflows.plans.content.projects.budget_totals import money_by_issues, unread_amounts
-from workflows.plans.content.storage.outdated_books import find_outdated_books
-from workflows.plans.content.storage.sealing import read_content_bytes
-from workflows.plans.editions.edition_status import signature_on
-from workflows.plans.editions.required_files import SIGN_SUBMISSION_STEP, signing_step_for
-from workflows.plans.models import Document, Edition
-from workflows.plans.queries.notice_period import MeetingNotice
-from workflows.plans.queries.registers import SendingView, decisions_of, editions_of, sendings_of
-from workflows.plans.queries.remarks import remarks_for_plans
-from workflows.plans.queries.rounds import consultations_of
-from workflows.plans.states import FileRole, Sector
+from saanphaen.web.plans.plan_page.page import sender_positions
+from saanphaen.workflows.plans.access.read_log import FileAccessMethod
+from saanphaen.workflows.plans.content.checks.blocking_rules import check_content_file, filter_blocking, rules_at
+from saanphaen.workflows.plans.content.checks.signer_concerns import is_missing_part
+from saanphaen.workflows.plans.content.diff.file_comparison import compare_content_files
+from saanphaen.workflows.plans.content.diff.substance import is_plan_level
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.objects.funders import totals_by_funder
+from saanphaen.workflows.plans.content.objects.kinds import Indicator, Project, Target
+from saanphaen.workflows.plans.content.projects.budget_totals import money_by_issues, unread_amounts
+from saanphaen.workflows.plans.content.storage.outdated_books import find_outdated_books
+from saanphaen.workflows.plans.content.storage.sealing import read_content_bytes
+from saanphaen.workflows.plans.editions.edition_status import signature_on
+from saanphaen.workflows.plans.editions.required_files import SIGN_SUBMISSION_STEP, signing_step_for
+from saanphaen.workflows.plans.models import Document, Edition
+from saanphaen.workflows.plans.queries.notice_period import MeetingNotice
+from saanphaen.workflows.plans.queries.registers import SendingView, decisions_of, editions_of, sendings_of
+from saanphaen.workflows.plans.queries.remarks import remarks_for_plans
+from saanphaen.workflows.plans.queries.rounds import consultations_of
+from saanphaen.workflows.plans.states import FileRole, Sector
 
 
 class Shortfalls(NamedTuple):

@@ -15,20 +15,20 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import reading
-from web.core.inputs import Code, Query, SearchText
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.plans.checks.alignment_form import AlignmentForm
-from web.plans.checks.blueprint import blueprint
-from web.plans.editions.object_descriptions import name_of
-from web.plans.working_copy import load_workspace, load_writable_workspace
-from workflows.plans.content.checks.alignment import load_reference_trees, suggested_nodes
-from workflows.plans.content.objects.kinds import Body, Guideline, Indicator, Issue, Need, Project, ProjectSet
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.projects.project_issues import issue_ids_of
-from workflows.plans.references.trees import MAX_CHOICES, search_nodes
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.inputs import Code, Query, SearchText
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.plans.checks.alignment_form import AlignmentForm
+from saanphaen.web.plans.checks.blueprint import blueprint
+from saanphaen.web.plans.editions.object_descriptions import name_of
+from saanphaen.web.plans.working_copy import load_workspace, load_writable_workspace
+from saanphaen.workflows.plans.content.checks.alignment import load_reference_trees, suggested_nodes
+from saanphaen.workflows.plans.content.objects.kinds import Body, Guideline, Indicator, Issue, Need, Project, ProjectSet
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.projects.project_issues import issue_ids_of
+from saanphaen.workflows.plans.references.trees import MAX_CHOICES, search_nodes
 
 
 class GoalQuery(Query):

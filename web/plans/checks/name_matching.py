@@ -11,18 +11,18 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import reading, transact
-from web.core.inputs import Action, ByKey, Code, Many, Query
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.text.plan_content import field_title
-from web.plans.checks.blueprint import blueprint
-from web.plans.working_copy import load_workspace, load_writable_workspace
-from workflows.plans.content.editing import name_resolution
-from workflows.plans.content.editing.office_registration import missing_offices
-from workflows.plans.content.objects.unmatched_names import (
+from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.inputs import Action, ByKey, Code, Many, Query
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.plan_content import field_title
+from saanphaen.web.plans.checks.blueprint import blueprint
+from saanphaen.web.plans.working_copy import load_workspace, load_writable_workspace
+from saanphaen.workflows.plans.content.editing import name_resolution
+from saanphaen.workflows.plans.content.editing.office_registration import missing_offices
+from saanphaen.workflows.plans.content.objects.unmatched_names import (
     OFFICE_FIELD,
     best_guess,
     count_without_issue,
@@ -91,8 +91,8 @@ def names(cycle: str, unit: str) -> str:
 @describe_route(_l("Match typed names"), expect.DRAFT_EDITORS)
 def match_names(cycle: str, unit: str) -> Response | str:
     """Match each name to the chosen object, or create a new object for it."""
-    from web.plans.checks.number_question import NumberQuestion
-    from workflows.plans.content.editing.shared_numbers import match_with_answers
+    from saanphaen.web.plans.checks.number_question import NumberQuestion
+    from saanphaen.workflows.plans.content.editing.shared_numbers import match_with_answers
 
     matches = NameMatches()
     chosen = matches.chosen

@@ -10,10 +10,10 @@ from collections.abc import Mapping
 
 from flask import render_template
 
-from web.plans.working_copy import Workspace
-from workflows.plans.content.editing.name_resolution import CREATE_PREFIX
-from workflows.plans.content.editing.shared_numbers import labels_if_separate, shared_numbers
-from workflows.plans.content.objects.unmatched_names import typed_names_in_plan_order
+from saanphaen.web.plans.working_copy import Workspace
+from saanphaen.workflows.plans.content.editing.name_resolution import CREATE_PREFIX
+from saanphaen.workflows.plans.content.editing.shared_numbers import labels_if_separate, shared_numbers
+from saanphaen.workflows.plans.content.objects.unmatched_names import typed_names_in_plan_order
 
 
 class NumberQuestion:

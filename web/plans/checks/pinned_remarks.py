@@ -18,42 +18,42 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import NotAuthorized, Task, UnitOfWork
-from web.core.composition import Reading, reading, transact
-from web.core.inputs import Action, Code, Parameter, Query, SearchText
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import visible_task
-from web.core.record_forms import Form, LongText
-from web.core.text.plan_content import KINDS
-from web.core.text.typed_text import close_bidi_controls, normalize_line_endings
-from web.plans.attachments.files import log_file_access, respond_to_damaged_file
-from web.plans.attachments.read_permissions import readable_file
-from web.plans.checks.blueprint import blueprint
-from web.plans.checks.comparison.changes import remarks_until
-from web.plans.checks.display import build_finding_views
-from web.plans.editions.object_descriptions import describe_object, name_of
-from web.plans.panels.review_dossiers import deciding_body
-from workflows.core.thai import canonical, shortened
-from workflows.core.typed_values.numbers import parse_baht
-from workflows.imports.readers.values.amounts import is_blank_cell
-from workflows.imports.readers.values.areas import DISTRICT, thai_area_name
-from workflows.plans.access.read_log import FileAccessMethod
-from workflows.plans.content.checks.blocking_rules import check_content_file
-from workflows.plans.content.diff.comparison import requested_satang
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.objects.kinds import Activity, Body, Project
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.storage.sealing import content_files_by_plan, read_content_bytes
-from workflows.plans.editions.task_edition import editions_for_task
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Document, Pin, PlanFile
-from workflows.plans.review.pinned_remarks import NothingToPin, add_pin, find_pending_pins, remove_pin
-from workflows.plans.states import NATIONAL_BODIES
-from workflows.processes.claiming import can_work_on, claim_for_work
+from saanphaen.engine import NotAuthorized, Task, UnitOfWork
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.inputs import Action, Code, Parameter, Query, SearchText
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.permissions.visibility import visible_task
+from saanphaen.web.core.record_forms import Form, LongText
+from saanphaen.web.core.text.plan_content import KINDS
+from saanphaen.web.core.text.typed_text import close_bidi_controls, normalize_line_endings
+from saanphaen.web.plans.attachments.files import log_file_access, respond_to_damaged_file
+from saanphaen.web.plans.attachments.read_permissions import readable_file
+from saanphaen.web.plans.checks.blueprint import blueprint
+from saanphaen.web.plans.checks.comparison.changes import remarks_until
+from saanphaen.web.plans.checks.display import build_finding_views
+from saanphaen.web.plans.editions.object_descriptions import describe_object, name_of
+from saanphaen.web.plans.panels.review_dossiers import deciding_body
+from saanphaen.workflows.core.thai import canonical, shortened
+from saanphaen.workflows.core.typed_values.numbers import parse_baht
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
+from saanphaen.workflows.imports.readers.values.areas import DISTRICT, thai_area_name
+from saanphaen.workflows.plans.access.read_log import FileAccessMethod
+from saanphaen.workflows.plans.content.checks.blocking_rules import check_content_file
+from saanphaen.workflows.plans.content.diff.comparison import requested_satang
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.storage.sealing import content_files_by_plan, read_content_bytes
+from saanphaen.workflows.plans.editions.task_edition import editions_for_task
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import Document, Pin, PlanFile
+from saanphaen.workflows.plans.review.pinned_remarks import NothingToPin, add_pin, find_pending_pins, remove_pin
+from saanphaen.workflows.plans.states import NATIONAL_BODIES
+from saanphaen.workflows.processes.claiming import can_work_on, claim_for_work
 
 MAX_REMARK_LENGTH: Final = 2_000
 _MAX_NAME_LENGTH: Final = 200

@@ -19,20 +19,20 @@ from typing import Final, NamedTuple
 from flask import url_for
 from flask_babel import gettext as _
 
-from engine import Task
-from web.core.composition import Reading, composition, current_or_new_reading
-from web.core.permissions.visibility import sight
-from web.core.task_forms.checks import QUESTIONS, field_warning
-from web.core.task_forms.decisions import DECISION, PINNED
-from web.core.task_panels.registry import Panels
-from web.core.task_panels.slots import Contribution
-from web.core.text.plan_content import describe_gap
-from web.core.text.translated_names import translated
-from web.plans.attachments.integrity_alerts import report_broken_seal
-from web.plans.attachments.read_permissions import readable_file
-from web.plans.checks.blueprint import blueprint
-from web.plans.checks.causes import cause_lines
-from web.plans.checks.comparison.changes import (
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, composition, current_or_new_reading
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.task_forms.checks import QUESTIONS, field_warning
+from saanphaen.web.core.task_forms.decisions import DECISION, PINNED
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.core.text.plan_content import describe_gap
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.plans.attachments.integrity_alerts import report_broken_seal
+from saanphaen.web.plans.attachments.read_permissions import readable_file
+from saanphaen.web.plans.checks.blueprint import blueprint
+from saanphaen.web.plans.checks.causes import cause_lines
+from saanphaen.web.plans.checks.comparison.changes import (
     compare_cached,
     describe_differences,
     differences_between,
@@ -41,41 +41,46 @@ from web.plans.checks.comparison.changes import (
     remarks_on_unchanged_objects,
     summary_url,
 )
-from web.plans.checks.comparison.earlier_editions import LAST_SEEN_KEY, BaselineFinder
-from web.plans.checks.comparison.substance_changes import assess_edition
-from web.plans.checks.display import (
+from saanphaen.web.plans.checks.comparison.earlier_editions import LAST_SEEN_KEY, BaselineFinder
+from saanphaen.web.plans.checks.comparison.substance_changes import assess_edition
+from saanphaen.web.plans.checks.display import (
     FindingView,
     build_finding_views,
     count_blocking_signature,
     counted_twice,
     is_own_plan,
 )
-from web.plans.checks.pinned_remarks import pinning_body
-from web.plans.editions.object_descriptions import name_of
-from web.plans.panels.review_dossiers import contents_seen_before
-from web.plans.working_copy import plan_url_arguments
-from workflows.core.database.read_cache import once_per_reading
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.access.visibility import seen_plans
-from workflows.plans.content.checks.blocking_rules import check_content_file, comments_block, filter_blocking, rules_at
-from workflows.plans.content.checks.cited_baselines import part_year_indicators
-from workflows.plans.content.checks.finding_types import Gap
-from workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, ContentFinding
-from workflows.plans.content.checks.funding_findings import disagreements_about_requests
-from workflows.plans.content.checks.signer_concerns import concerns_signer, is_missing_part
-from workflows.plans.content.editing.comments import open_comments
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.objects.funders import totals_by_funder
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.offers.events import Disagreement
-from workflows.plans.content.overview import overview_of
-from workflows.plans.content.projects.budget_totals import unread_amounts
-from workflows.plans.content.queries import count_unreviewed_objects
-from workflows.plans.content.storage.images import filter_damaged_content
-from workflows.plans.content.storage.outdated_books import find_outdated_books
-from workflows.plans.content.storage.sealing import content_files_by_plan, read_content_bytes
-from workflows.plans.editions.lifecycle import find_document, find_edition, has_content
-from workflows.plans.editions.required_files import (
+from saanphaen.web.plans.checks.pinned_remarks import pinning_body
+from saanphaen.web.plans.editions.object_descriptions import name_of
+from saanphaen.web.plans.panels.review_dossiers import contents_seen_before
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.access.visibility import seen_plans
+from saanphaen.workflows.plans.content.checks.blocking_rules import (
+    check_content_file,
+    comments_block,
+    filter_blocking,
+    rules_at,
+)
+from saanphaen.workflows.plans.content.checks.cited_baselines import part_year_indicators
+from saanphaen.workflows.plans.content.checks.finding_types import Gap
+from saanphaen.workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, ContentFinding
+from saanphaen.workflows.plans.content.checks.funding_findings import disagreements_about_requests
+from saanphaen.workflows.plans.content.checks.signer_concerns import concerns_signer, is_missing_part
+from saanphaen.workflows.plans.content.editing.comments import open_comments
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.objects.funders import totals_by_funder
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.offers.events import Disagreement
+from saanphaen.workflows.plans.content.overview import overview_of
+from saanphaen.workflows.plans.content.projects.budget_totals import unread_amounts
+from saanphaen.workflows.plans.content.queries import count_unreviewed_objects
+from saanphaen.workflows.plans.content.storage.images import filter_damaged_content
+from saanphaen.workflows.plans.content.storage.outdated_books import find_outdated_books
+from saanphaen.workflows.plans.content.storage.sealing import content_files_by_plan, read_content_bytes
+from saanphaen.workflows.plans.editions.lifecycle import find_document, find_edition, has_content
+from saanphaen.workflows.plans.editions.required_files import (
     GIVE_OPINION_STEP,
     SENDING_STEPS,
     SIGN_INVITATION_STEP,
@@ -84,16 +89,16 @@ from workflows.plans.editions.required_files import (
     SendingStep,
     signing_step_for,
 )
-from workflows.plans.editions.task_edition import editions_for_task
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.handover.file_copies import last_announced_edition
-from workflows.plans.handover.seal_on_send import stays_in_consultation
-from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.queries.remarks import RemarkStatus, remarks_for_plans
-from workflows.plans.records import ROUNDS
-from workflows.plans.review.pinned_remarks import pending_pins_by_plan, plan_keys_with_pins
-from workflows.plans.states import EditionState
-from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
+from saanphaen.workflows.plans.editions.task_edition import editions_for_task
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.handover.file_copies import last_announced_edition
+from saanphaen.workflows.plans.handover.seal_on_send import stays_in_consultation
+from saanphaen.workflows.plans.models import Document, Edition, PlanFile
+from saanphaen.workflows.plans.queries.remarks import RemarkStatus, remarks_for_plans
+from saanphaen.workflows.plans.records import ROUNDS
+from saanphaen.workflows.plans.review.pinned_remarks import pending_pins_by_plan, plan_keys_with_pins
+from saanphaen.workflows.plans.states import EditionState
+from saanphaen.workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 
 _UNCONDITIONAL_OUTCOMES: Final = (
     DecisionOutcome.APPROVE,

@@ -10,14 +10,14 @@ from typing import Final
 
 from flask import g
 
-from web.core.composition import current_or_new_reading
-from web.data.releases.bulk import bulk_release_url
-from web.plans.checks.blueprint import blueprint
-from workflows.plans.content.checks.finding_types import Gap
-from workflows.plans.content.live.datasets import cited_measures
-from workflows.plans.content.live.resolving import queried_measure_id
-from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.tree import Content
+from saanphaen.web.core.composition import current_or_new_reading
+from saanphaen.web.data.releases.bulk import bulk_release_url
+from saanphaen.web.plans.checks.blueprint import blueprint
+from saanphaen.workflows.plans.content.checks.finding_types import Gap
+from saanphaen.workflows.plans.content.live.datasets import cited_measures
+from saanphaen.workflows.plans.content.live.resolving import queried_measure_id
+from saanphaen.workflows.plans.content.objects.kinds import Section
+from saanphaen.workflows.plans.content.objects.tree import Content
 
 NEEDS_RELEASE: Final = frozenset({Gap.LIVE_UNRELEASED, Gap.LIVE_BEHIND})
 

@@ -17,30 +17,30 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, reading, transact
-from web.core.inputs import Action, Button, Code, Parameter, Query
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Choice
-from web.core.text.finding_kinds import FindingGroup
-from web.core.text.formatting import number
-from web.core.text.plan_content import LIKENESSES
-from web.plans.checks.blueprint import blueprint
-from web.plans.checks.display import FindingView, kinds_among, working_copy_findings
-from web.plans.checks.unreleased_data import NEEDS_RELEASE
-from web.plans.editions.object_descriptions import describe_object
-from web.plans.plan_page.reason_form import ReasonForm
-from web.plans.working_copy import content_edit_url, load_workspace, plan_to_write, plan_url_arguments
-from workflows.plans.content.checks import finding_responses
-from workflows.plans.content.checks.causes import by_seriousness
-from workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, Gap
-from workflows.plans.content.checks.fixes.table import FixTableBuilder
-from workflows.plans.content.commands import version_digest
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.unmatched_names import typed_names_in_plan_order
-from workflows.plans.content.objects.values import Likeness
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.inputs import Action, Button, Code, Parameter, Query
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import Choice
+from saanphaen.web.core.text.finding_kinds import FindingGroup
+from saanphaen.web.core.text.formatting import number
+from saanphaen.web.core.text.plan_content import LIKENESSES
+from saanphaen.web.plans.checks.blueprint import blueprint
+from saanphaen.web.plans.checks.display import FindingView, kinds_among, working_copy_findings
+from saanphaen.web.plans.checks.unreleased_data import NEEDS_RELEASE
+from saanphaen.web.plans.editions.object_descriptions import describe_object
+from saanphaen.web.plans.plan_page.reason_form import ReasonForm
+from saanphaen.web.plans.working_copy import content_edit_url, load_workspace, plan_to_write, plan_url_arguments
+from saanphaen.workflows.plans.content.checks import finding_responses
+from saanphaen.workflows.plans.content.checks.causes import by_seriousness
+from saanphaen.workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, Gap
+from saanphaen.workflows.plans.content.checks.fixes.table import FixTableBuilder
+from saanphaen.workflows.plans.content.commands import version_digest
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.objects.unmatched_names import typed_names_in_plan_order
+from saanphaen.workflows.plans.content.objects.values import Likeness
 
 
 class FindingQuery(Query):

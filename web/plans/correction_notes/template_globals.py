@@ -5,15 +5,15 @@ from __future__ import annotations
 from flask import Flask, url_for
 from flask_login import current_user
 
-from web.core.composition import current_or_new_reading
-from web.core.display.correction_notes import correction_texts, describe_correction
-from web.core.text.translated_names import translated
-from workflows.plans.models import Decision, Document
-from workflows.plans.process.correction_notes import related
-from workflows.plans.process.correction_notes.errors import OriginalNotFound
-from workflows.plans.process.correction_notes.originals import correctable_original, may_correct
-from workflows.plans.queries.registers import DecisionView
-from workflows.plans.rules.correction_notes import (
+from saanphaen.web.core.composition import current_or_new_reading
+from saanphaen.web.core.display.correction_notes import correction_texts, describe_correction
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.plans.models import Decision, Document
+from saanphaen.workflows.plans.process.correction_notes import related
+from saanphaen.workflows.plans.process.correction_notes.errors import OriginalNotFound
+from saanphaen.workflows.plans.process.correction_notes.originals import correctable_original, may_correct
+from saanphaen.workflows.plans.queries.registers import DecisionView
+from saanphaen.workflows.plans.rules.correction_notes import (
     OriginalKind,
     corrected_original_of_signature,
     corrected_tasks_by_decision,

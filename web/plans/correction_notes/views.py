@@ -10,35 +10,35 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from engine import Task
-from web.core.composition import Reading, reading
-from web.core.display.instance_labels import AUDIT_ENTRY_LABELS
-from web.core.http.preferences import safe_local_url
-from web.core.inputs import Code, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Form, LongText, Text
-from web.core.text.exchange_files import outgoing_label
-from web.core.text.labels import label
-from web.core.text.translated_names import translated
-from web.organization.approvals.descriptions import HEADINGS, CommandDescription, describe, describes
-from web.organization.approvals.forms import earlier_command, send_for_confirmation
-from web.plans.working_copy import plan_url_arguments
-from workflows.deadlines.conversation.return_requests import ask_approvers_for_return
-from workflows.organization.approvals.commands import command_of
-from workflows.organization.approvals.models import ApprovalRequest
-from workflows.organization.approvals.queries import get_request
-from workflows.plans.models import Document, IssuedFile
-from workflows.plans.process.correction_notes.commands import (
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.display.instance_labels import AUDIT_ENTRY_LABELS
+from saanphaen.web.core.http.preferences import safe_local_url
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import Form, LongText, Text
+from saanphaen.web.core.text.exchange_files import outgoing_label
+from saanphaen.web.core.text.labels import label
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.organization.approvals.descriptions import HEADINGS, CommandDescription, describe, describes
+from saanphaen.web.organization.approvals.forms import earlier_command, send_for_confirmation
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.workflows.deadlines.conversation.return_requests import ask_approvers_for_return
+from saanphaen.workflows.organization.approvals.commands import command_of
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.organization.approvals.queries import get_request
+from saanphaen.workflows.plans.models import Document, IssuedFile
+from saanphaen.workflows.plans.process.correction_notes.commands import (
     MAX_CORRECTION_LENGTH,
     MAX_NUMBER_LENGTH,
     CorrectPaperRecord,
     add_correction,
     why_not_correct,
 )
-from workflows.plans.process.correction_notes.originals import Original, correctable_original
-from workflows.plans.rules.correction_notes import OriginalKind
+from saanphaen.workflows.plans.process.correction_notes.originals import Original, correctable_original
+from saanphaen.workflows.plans.rules.correction_notes import OriginalKind
 
 blueprint = Blueprint("corrections", __name__, url_prefix="/corrections")
 set_access_heading(blueprint, "plans")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from web.plans.cycles import (  # noqa: F401  # they add their pages
+from saanphaen.web.plans.cycles import (  # noqa: F401  # they add their pages
     add_units,
     decisions,
     open_cycle,
@@ -11,6 +11,6 @@ from web.plans.cycles import (  # noqa: F401  # they add their pages
     stage_board,
     undo_reschedule,
 )
-from web.plans.cycles.views import blueprint
+from saanphaen.web.plans.cycles.views import blueprint
 
 __all__ = ["blueprint"]

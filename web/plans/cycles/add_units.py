@@ -11,24 +11,24 @@ from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, reading
-from web.core.error_pages.field_errors import specific_error_message
-from web.core.forms.people_picker import manages_all_units
-from web.core.inputs import Many, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.text.translated_names import translated
-from web.plans.cycles.forms import JoiningForm
-from web.plans.cycles.unit_picker import UNITS_ID, Country, no_units_error, read_country
-from web.plans.cycles.vacancies import provinces_without_data_offices, vacant_by_cluster
-from web.plans.cycles.views import blueprint, may_manage
-from workflows.budget.action_plans.process.opening import add_to_cycle
-from workflows.core.errors import DomainError
-from workflows.install import units_for_cycle
-from workflows.plans.models import Cycle
-from workflows.plans.process.join_open_cycle import missing_units, proposed_dates, why_not_join
-from workflows.plans.schedule.cycles import get_cycle, units_of
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.error_pages.field_errors import specific_error_message
+from saanphaen.web.core.forms.people_picker import manages_all_units
+from saanphaen.web.core.inputs import Many, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.plans.cycles.forms import JoiningForm
+from saanphaen.web.plans.cycles.unit_picker import UNITS_ID, Country, no_units_error, read_country
+from saanphaen.web.plans.cycles.vacancies import provinces_without_data_offices, vacant_by_cluster
+from saanphaen.web.plans.cycles.views import blueprint, may_manage
+from saanphaen.workflows.budget.action_plans.process.opening import add_to_cycle
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.install import units_for_cycle
+from saanphaen.workflows.plans.models import Cycle
+from saanphaen.workflows.plans.process.join_open_cycle import missing_units, proposed_dates, why_not_join
+from saanphaen.workflows.plans.schedule.cycles import get_cycle, units_of
 
 
 class JoiningQuery(Query):

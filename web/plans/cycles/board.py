@@ -9,11 +9,11 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import groupby
 
-from engine import fold
-from web.core.inputs import Code, Many, OneOf, Query, SearchText
-from web.core.text.areas import is_within
-from web.core.text.translated_names import translated
-from workflows.plans.queries import Board, BoardRow, CellState, UnitBoardStatus, count_by_status
+from saanphaen.engine import fold
+from saanphaen.web.core.inputs import Code, Many, OneOf, Query, SearchText
+from saanphaen.web.core.text.areas import is_within
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.plans.queries import Board, BoardRow, CellState, UnitBoardStatus, count_by_status
 
 MAX_COLLAPSED_GROUPS = 40
 Namer = Callable[[str], str]

@@ -8,14 +8,14 @@ from flask import abort, url_for
 from flask_babel import gettext as _
 from sqlalchemy import exists, select
 
-from web.core.composition import Reading
-from web.core.text.translated_names import translated
-from web.core.withdrawals.kinds import Entry, Withdrawable
-from web.plans.cycles.views import read_board
-from workflows.plans.models import Cycle, Document
-from workflows.plans.process.cancellation import cancel_cycle, cancel_plan, is_only_plan
-from workflows.plans.schedule.cancelled_records import CYCLE_ENTRY, PLAN_ENTRY
-from workflows.plans.states import FINAL_STATES
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.withdrawals.kinds import Entry, Withdrawable
+from saanphaen.web.plans.cycles.views import read_board
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.process.cancellation import cancel_cycle, cancel_plan, is_only_plan
+from saanphaen.workflows.plans.schedule.cancelled_records import CYCLE_ENTRY, PLAN_ENTRY
+from saanphaen.workflows.plans.states import FINAL_STATES
 
 
 def _load_plan(read: Reading, plan_id: int) -> Entry:

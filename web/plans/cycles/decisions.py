@@ -12,24 +12,24 @@ from typing import Final
 from flask import render_template
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import reading
-from web.core.inputs import OneOf, Query
-from web.core.pagination import cursor_page, int_cursor
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.partner_masking import mask_for_partner_by_key
-from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import sight
-from web.plans.cycles.remarks import read_open_remarks
-from web.plans.cycles.views import blueprint, cycle_header_context, read_board
-from workflows.core.calendar import day_of
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.plans.queries.rejection_answers import answer_to_rejection
-from workflows.plans.queries.review.circulars import circular_number_for_decision, circulars_to
-from workflows.plans.queries.review.meetings import ListedDecision, decided_in_cycle
-from workflows.plans.queries.review.open_remarks import remark_statuses_by_decision
-from workflows.plans.rules.meeting_numbers import meeting_number
-from workflows.plans.schedule.cycles import get_cycle, plan_key
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.inputs import OneOf, Query
+from saanphaen.web.core.pagination import cursor_page, int_cursor
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.partner_masking import mask_for_partner_by_key
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.plans.cycles.remarks import read_open_remarks
+from saanphaen.web.plans.cycles.views import blueprint, cycle_header_context, read_board
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.plans.queries.rejection_answers import answer_to_rejection
+from saanphaen.workflows.plans.queries.review.circulars import circular_number_for_decision, circulars_to
+from saanphaen.workflows.plans.queries.review.meetings import ListedDecision, decided_in_cycle
+from saanphaen.workflows.plans.queries.review.open_remarks import remark_statuses_by_decision
+from saanphaen.workflows.plans.rules.meeting_numbers import meeting_number
+from saanphaen.workflows.plans.schedule.cycles import get_cycle, plan_key
 
 DECISIONS_PER_PAGE: Final = 100
 

@@ -10,25 +10,25 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from web.core.composition import Reading
-from web.core.forms.confirm_questions import Questions, read_answers
-from web.core.forms.date_ranges import DUE_DATE_LIMITS, DateRange, limit_years_from_today
-from web.core.inputs import Code, Many
-from web.core.record_forms import Choice, Day, Form, LongText, Text, WholeNumber
-from web.core.record_forms.field_set import DisplayText, FormField
-from web.core.task_forms import Field, FieldType
-from web.core.task_forms.checks import Check
-from web.core.task_forms.date_limits import TODAY
-from web.core.text import labels
-from web.core.text.translated_names import translated
-from workflows.core.errors import DomainError
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.organization.geography import NATION
-from workflows.organization.structure.installation_scope import served_unit_code
-from workflows.plans.errors import CalendarRefused, CycleOutdated, CycleRefused
-from workflows.plans.schedule.cycles import CABINET_VERBS, ENDING_BODIES
-from workflows.plans.schedule.local_calendar import local_calendar_steps
-from workflows.plans.states import CycleKind
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.confirm_questions import Questions, read_answers
+from saanphaen.web.core.forms.date_ranges import DUE_DATE_LIMITS, DateRange, limit_years_from_today
+from saanphaen.web.core.inputs import Code, Many
+from saanphaen.web.core.record_forms import Choice, Day, Form, LongText, Text, WholeNumber
+from saanphaen.web.core.record_forms.field_set import DisplayText, FormField
+from saanphaen.web.core.task_forms import Field, FieldType
+from saanphaen.web.core.task_forms.checks import Check
+from saanphaen.web.core.task_forms.date_limits import TODAY
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
+from saanphaen.workflows.plans.errors import CalendarRefused, CycleOutdated, CycleRefused
+from saanphaen.workflows.plans.schedule.cycles import CABINET_VERBS, ENDING_BODIES
+from saanphaen.workflows.plans.schedule.local_calendar import local_calendar_steps
+from saanphaen.workflows.plans.states import CycleKind
 
 ALL_UNITS = "*"
 """The option value for all units. An empty value would mean that nothing was chosen."""

@@ -13,18 +13,18 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 from markupsafe import Markup
 
-from web.core.display.provenance import provenance_label
-from web.core.display.signers import skipped_by
-from web.core.http.assets import icon
-from web.core.text import labels
-from web.core.text.formatting import describe_finished_received_overdue, describe_received_overdue, short_date
-from web.core.text.translated_names import translated
-from web.notifications.messages.new_task_texts import format_reason_note
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.queries import BoardCell, BoardRow, CellState, UnitBoardStatus
-from workflows.plans.rules.steps import STAGE_NAMES
-from workflows.plans.states import DocumentState
-from workflows.plans.tracking.plan_status import DEFERRED, REFUSED, REVIEW_STAGE, SETBACK_STATUSES
+from saanphaen.web.core.display.provenance import provenance_label
+from saanphaen.web.core.display.signers import skipped_by
+from saanphaen.web.core.http.assets import icon
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.formatting import describe_finished_received_overdue, describe_received_overdue, short_date
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.notifications.messages.new_task_texts import format_reason_note
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.queries import BoardCell, BoardRow, CellState, UnitBoardStatus
+from saanphaen.workflows.plans.rules.steps import STAGE_NAMES
+from saanphaen.workflows.plans.states import DocumentState
+from saanphaen.workflows.plans.tracking.plan_status import DEFERRED, REFUSED, REVIEW_STAGE, SETBACK_STATUSES
 
 MAX_NAMED_UNITS = 3  # per line of text
 ICONS = {

@@ -17,42 +17,42 @@ from flask_login import current_user
 from sqlalchemy import select
 from werkzeug.wrappers import Response
 
-from engine import TaskFilter
-from web.core.composition import Reading, reading
-from web.core.forms.people_picker import manages_all_units
-from web.core.inputs import Code, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.installation_scope import own_unit
-from web.core.permissions.route_guards import signed_in
-from web.core.text import labels
-from web.core.text.formatting import fiscal_year
-from web.core.text.translated_names import translated
-from web.plans.cycles.forms import (
+from saanphaen.engine import TaskFilter
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.forms.people_picker import manages_all_units
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.installation_scope import own_unit
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.formatting import fiscal_year
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.plans.cycles.forms import (
     ANNOUNCED,
     DRAFTED,
     OpeningForm,
 )
-from web.plans.cycles.unit_picker import UNITS_ID, Country, no_units_error, read_country
-from web.plans.cycles.vacancies import provinces_without_data_offices, vacant_by_cluster
-from web.plans.cycles.views import blueprint
-from web.processes.tasks.assignees import MAX_NAMED, describe_candidate_positions, join_with_remaining_count
-from workflows.install import units_for_cycle
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.organization.geography import NATION
-from workflows.organization.positions.capacities import filter_filled_positions
-from workflows.organization.roles import CYCLE_MANAGER
-from workflows.organization.structure.installation_scope import plans_for_served_unit
-from workflows.plans import commands
-from workflows.plans.errors import CycleExists
-from workflows.plans.models import Cycle, CycleUnit
-from workflows.plans.process.join_open_cycle import why_not_join
-from workflows.plans.queries import CycleSummary, cycles
-from workflows.plans.schedule.cycle_permissions import may_open_cycle
-from workflows.plans.schedule.cycles import USUAL_NOTICE_DAYS, NewCycle, find_cycle, why_not_open
-from workflows.plans.schedule.periods import PLAN_YEARS, complete_period
-from workflows.plans.states import CycleKind, CycleState, PlanLevel
-from workflows.processes.calendar_steps import CALENDAR_NAMES
+from saanphaen.web.plans.cycles.unit_picker import UNITS_ID, Country, no_units_error, read_country
+from saanphaen.web.plans.cycles.vacancies import provinces_without_data_offices, vacant_by_cluster
+from saanphaen.web.plans.cycles.views import blueprint
+from saanphaen.web.processes.tasks.assignees import MAX_NAMED, describe_candidate_positions, join_with_remaining_count
+from saanphaen.workflows.install import units_for_cycle
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.positions.capacities import filter_filled_positions
+from saanphaen.workflows.organization.roles import CYCLE_MANAGER
+from saanphaen.workflows.organization.structure.installation_scope import plans_for_served_unit
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.errors import CycleExists
+from saanphaen.workflows.plans.models import Cycle, CycleUnit
+from saanphaen.workflows.plans.process.join_open_cycle import why_not_join
+from saanphaen.workflows.plans.queries import CycleSummary, cycles
+from saanphaen.workflows.plans.schedule.cycle_permissions import may_open_cycle
+from saanphaen.workflows.plans.schedule.cycles import USUAL_NOTICE_DAYS, NewCycle, find_cycle, why_not_open
+from saanphaen.workflows.plans.schedule.periods import PLAN_YEARS, complete_period
+from saanphaen.workflows.plans.states import CycleKind, CycleState, PlanLevel
+from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES
 
 CRITERIA_POSITIONS = (CYCLE_MANAGER, "policy_committee@TH", "cabinet@TH")
 """The positions that draft a cycle's criteria and decide on them."""

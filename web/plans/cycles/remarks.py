@@ -6,15 +6,15 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
-from web.core.composition import Reading
-from web.core.inputs import Code, Query
-from web.core.pagination import CursorPage, cursor_page
-from web.core.permissions.partner_masking import mask_for_partner_by_key
-from web.core.permissions.visibility import sight
-from workflows.plans.models import Cycle
-from workflows.plans.queries.remarks import RemarksOfPlan, RemarkStatus, remarks_for_plans
-from workflows.plans.queries.review.open_remarks import plans_with_open_remarks
-from workflows.plans.states import ObservationState
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.pagination import CursorPage, cursor_page
+from saanphaen.web.core.permissions.partner_masking import mask_for_partner_by_key
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.workflows.plans.models import Cycle
+from saanphaen.workflows.plans.queries.remarks import RemarksOfPlan, RemarkStatus, remarks_for_plans
+from saanphaen.workflows.plans.queries.review.open_remarks import plans_with_open_remarks
+from saanphaen.workflows.plans.states import ObservationState
 
 PLANS_PER_PAGE: Final = 20
 

@@ -7,13 +7,13 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import transact
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.plans.cycles.views import blueprint, may_manage_all_cycles
-from workflows.plans import commands
-from workflows.plans.errors import IntakeOpen
+from saanphaen.web.core.composition import transact
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.plans.cycles.views import blueprint, may_manage_all_cycles
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.errors import IntakeOpen
 
 
 @blueprint.post("/<code>/intake")

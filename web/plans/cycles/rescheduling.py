@@ -14,28 +14,28 @@ from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading, directory, reading
-from web.core.forms.confirm_effects import ConfirmationNeeded, told_effects, transact_with_what_follows
-from web.core.forms.confirm_questions import confirmation_context
-from web.core.inputs import Code, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.text.formatting import long_date, short_date
-from web.core.text.translated_names import translated
-from web.plans.cycles.forms import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, directory, reading
+from saanphaen.web.core.forms.confirm_effects import ConfirmationNeeded, told_effects, transact_with_what_follows
+from saanphaen.web.core.forms.confirm_questions import confirmation_context
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.formatting import long_date, short_date
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.plans.cycles.forms import (
     ALL_UNITS,
     ReschedulingForm,
 )
-from web.plans.cycles.views import blueprint, may_manage
-from workflows.core.errors import DomainError
-from workflows.plans import commands
-from workflows.plans.models import Cycle
-from workflows.plans.process.action_preview import rescheduling_effects
-from workflows.plans.queries import CyclePage, cycle_page
-from workflows.plans.schedule.cycles import get_cycle
-from workflows.plans.schedule.rescheduling import (
+from saanphaen.web.plans.cycles.views import blueprint, may_manage
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.models import Cycle
+from saanphaen.workflows.plans.process.action_preview import rescheduling_effects
+from saanphaen.workflows.plans.queries import CyclePage, cycle_page
+from saanphaen.workflows.plans.schedule.cycles import get_cycle
+from saanphaen.workflows.plans.schedule.rescheduling import (
     ReschedulingPreview,
     preview,
     why_not_reschedule,

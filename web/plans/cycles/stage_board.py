@@ -10,19 +10,19 @@ from flask import render_template
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from web.core.composition import Reading, reading
-from web.core.display.stages import STAGE_LABELS
-from web.core.inputs import Many, OneOf, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import sight
-from web.core.text.funders import FUNDER_LABELS
-from web.plans.cycles.board import MAX_COLLAPSED_GROUPS, ClusterGroup
-from web.plans.cycles.views import blueprint, board_context, read_board
-from workflows.plans.content.objects.funders import Funder
-from workflows.plans.content.projects.project_search import get_search_scope, money_by_unit
-from workflows.plans.queries.stage_board import UnitPosition, board_columns, unit_position
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.display.stages import STAGE_LABELS
+from saanphaen.web.core.inputs import Many, OneOf, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.text.funders import FUNDER_LABELS
+from saanphaen.web.plans.cycles.board import MAX_COLLAPSED_GROUPS, ClusterGroup
+from saanphaen.web.plans.cycles.views import blueprint, board_context, read_board
+from saanphaen.workflows.plans.content.objects.funders import Funder
+from saanphaen.workflows.plans.content.projects.project_search import get_search_scope, money_by_unit
+from saanphaen.workflows.plans.queries.stage_board import UnitPosition, board_columns, unit_position
 
 
 class StageBoardQuery(Query):

@@ -12,29 +12,29 @@ from flask import abort, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import UnitOfWork
-from web.core.composition import Reading, directory, reading
-from web.core.forms.confirm_effects import Question, transact_with_what_follows
-from web.core.inputs import Code, QueryOrAction
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.text.formatting import date_time, short_date
-from web.core.text.translated_names import translated
-from web.core.withdrawals.kinds import Entry, Withdrawable
-from web.core.withdrawals.views import take_back_page
-from web.plans.cycles.rescheduling import load_reschedulable_cycle
-from web.plans.cycles.views import blueprint, calendar
-from workflows.core.errors import DomainError
-from workflows.plans.models import Cycle, CycleDue, CycleRescheduling
-from workflows.plans.process.action_preview import rescheduling_effects
-from workflows.plans.process.undo_reschedule import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, directory, reading
+from saanphaen.web.core.forms.confirm_effects import Question, transact_with_what_follows
+from saanphaen.web.core.inputs import Code, QueryOrAction
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.formatting import date_time, short_date
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.withdrawals.kinds import Entry, Withdrawable
+from saanphaen.web.core.withdrawals.views import take_back_page
+from saanphaen.web.plans.cycles.rescheduling import load_reschedulable_cycle
+from saanphaen.web.plans.cycles.views import blueprint, calendar
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.plans.models import Cycle, CycleDue, CycleRescheduling
+from saanphaen.workflows.plans.process.action_preview import rescheduling_effects
+from saanphaen.workflows.plans.process.undo_reschedule import (
     ConsequenceKind,
     DateFollowed,
     latest_reschedulings,
     undo_rescheduling,
 )
-from workflows.processes.calendar_steps import CALENDAR_NAMES
+from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES
 
 
 class SelectedRescheduling(QueryOrAction):

@@ -10,11 +10,11 @@ from typing import Final
 from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
-from web.core.http.preferences import select_locale
-from web.core.task_forms import FormError
-from workflows.organization.structure.installation_scope import served_units
-from workflows.organization.structure.region_tree import GroupedUnit, grouping_at
-from workflows.plans.access.visibility import NATION
+from saanphaen.web.core.http.preferences import select_locale
+from saanphaen.web.core.task_forms import FormError
+from saanphaen.workflows.organization.structure.installation_scope import served_units
+from saanphaen.workflows.organization.structure.region_tree import GroupedUnit, grouping_at
+from saanphaen.workflows.plans.access.visibility import NATION
 
 UNITS_ID: Final = "units"
 

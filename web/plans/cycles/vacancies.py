@@ -8,13 +8,13 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.composition import Reading, directory
-from web.core.permissions.installation_scope import own_unit
-from web.core.text.areas import area_name
-from web.plans.cycles.unit_picker import Country
-from workflows.organization.directory.vacancies import count_vacancies, vacancies
-from workflows.organization.geography import NATION
-from workflows.organization.units import count_offices_owing_data
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.permissions.installation_scope import own_unit
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.plans.cycles.unit_picker import Country
+from saanphaen.workflows.organization.directory.vacancies import count_vacancies, vacancies
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.units import count_offices_owing_data
 
 MAX_NAMED_POSITIONS: Final = 6
 """The number of positions listed for each cluster. The linked page shows all of them."""

@@ -16,26 +16,26 @@ from flask import Blueprint, render_template, url_for
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from web.core.composition import Reading, current_or_new_reading, directory, reading
-from web.core.display.skipped_step_labels import skipped_step_labels_by_plan
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import sight
-from web.core.text.areas import cluster_name, region_name
-from web.core.text.translated_names import translated
-from web.plans.cycles.board import BoardFilter, BoardQuery, BoardView, build_board_view
-from web.plans.cycles.labels import STATUS_TONES, CellLabeller, current_step_label, set_back_lines
-from web.processes.tasks.assignees import describe_candidate_positions
-from workflows.core.errors import DomainError
-from workflows.organization.authority import may_perform
-from workflows.plans import commands
-from workflows.plans.commands import CYCLE_PROCESS
-from workflows.plans.errors import NoUnitMissing, PlanNotFound
-from workflows.plans.models import Cycle, Document
-from workflows.plans.process.cancellation import why_not_cancel_cycle, why_not_cancel_plan
-from workflows.plans.process.join_open_cycle import why_not_join
-from workflows.plans.queries import (
+from saanphaen.web.core.composition import Reading, current_or_new_reading, directory, reading
+from saanphaen.web.core.display.skipped_step_labels import skipped_step_labels_by_plan
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.text.areas import cluster_name, region_name
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.plans.cycles.board import BoardFilter, BoardQuery, BoardView, build_board_view
+from saanphaen.web.plans.cycles.labels import STATUS_TONES, CellLabeller, current_step_label, set_back_lines
+from saanphaen.web.processes.tasks.assignees import describe_candidate_positions
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.authority import may_perform
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.commands import CYCLE_PROCESS
+from saanphaen.workflows.plans.errors import NoUnitMissing, PlanNotFound
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.process.cancellation import why_not_cancel_cycle, why_not_cancel_plan
+from saanphaen.workflows.plans.process.join_open_cycle import why_not_join
+from saanphaen.workflows.plans.queries import (
     ACTIVE,
     Board,
     CyclePage,
@@ -45,12 +45,12 @@ from workflows.plans.queries import (
     cycle_page,
     cycles,
 )
-from workflows.plans.queries.review.meetings import decided_in_cycle
-from workflows.plans.schedule.cycle_permissions import may_cancel, may_manage_cycle, may_open_cycle
-from workflows.plans.schedule.cycles import get_cycle
-from workflows.plans.schedule.rescheduling import why_not_reschedule
-from workflows.plans.states import CycleState, PlanLevel, is_action_key
-from workflows.plans.tracking.plan_status import SETBACK_STATUSES
+from saanphaen.workflows.plans.queries.review.meetings import decided_in_cycle
+from saanphaen.workflows.plans.schedule.cycle_permissions import may_cancel, may_manage_cycle, may_open_cycle
+from saanphaen.workflows.plans.schedule.cycles import get_cycle
+from saanphaen.workflows.plans.schedule.rescheduling import why_not_reschedule
+from saanphaen.workflows.plans.states import CycleState, PlanLevel, is_action_key
+from saanphaen.workflows.plans.tracking.plan_status import SETBACK_STATUSES
 
 blueprint = Blueprint("cycles", __name__, url_prefix="/cycles")
 set_access_heading(blueprint, "cycles")

@@ -16,33 +16,33 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 
-from engine import SYSTEM
-from web.core.composition import Reading, composition
-from web.core.error_pages.field_errors import specific_error_message
-from web.core.task_forms.values import RawInputs
-from web.core.task_forms.widgets import WidgetState
-from web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
-from web.data import labels
-from web.plans.data_requests.notes import note_text
-from web.plans.data_requests.tables import build_period_tables
-from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
-from workflows.core.files.errors import FileGone
-from workflows.core.files.kinds import XLSX
-from workflows.core.form_values import mapping, text
-from workflows.data import recording
-from workflows.data.observations import ObservationOrigin
-from workflows.data.states import Channel
-from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.sheets import join_truncated
-from workflows.plans.data_requests.answers import AnswerProblem, GridReply, observations_of, read_reply
-from workflows.plans.data_requests.errors import NotTheGrid
-from workflows.plans.data_requests.grid import load_grid
-from workflows.plans.data_requests.models import DataRequest
-from workflows.plans.data_requests.plausibility import unusual_answers
-from workflows.plans.data_requests.process import VARIABLE
-from workflows.plans.data_requests.workbook import LoadedGrid, SkipReason, read_workbook
-from workflows.plans.models import ReturnFile
+from saanphaen.engine import SYSTEM
+from saanphaen.web.core.composition import Reading, composition
+from saanphaen.web.core.error_pages.field_errors import specific_error_message
+from saanphaen.web.core.task_forms.values import RawInputs
+from saanphaen.web.core.task_forms.widgets import WidgetState
+from saanphaen.web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
+from saanphaen.web.data import labels
+from saanphaen.web.plans.data_requests.notes import note_text
+from saanphaen.web.plans.data_requests.tables import build_period_tables
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.files.errors import FileGone
+from saanphaen.workflows.core.files.kinds import XLSX
+from saanphaen.workflows.core.form_values import mapping, text
+from saanphaen.workflows.data import recording
+from saanphaen.workflows.data.observations import ObservationOrigin
+from saanphaen.workflows.data.states import Channel
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.sheets import join_truncated
+from saanphaen.workflows.plans.data_requests.answers import AnswerProblem, GridReply, observations_of, read_reply
+from saanphaen.workflows.plans.data_requests.errors import NotTheGrid
+from saanphaen.workflows.plans.data_requests.grid import load_grid
+from saanphaen.workflows.plans.data_requests.models import DataRequest
+from saanphaen.workflows.plans.data_requests.plausibility import unusual_answers
+from saanphaen.workflows.plans.data_requests.process import VARIABLE
+from saanphaen.workflows.plans.data_requests.workbook import LoadedGrid, SkipReason, read_workbook
+from saanphaen.workflows.plans.models import ReturnFile
 
 # Every input of a task form is named "v:" followed by its variable. A cell's input adds the cell's key.
 INPUT_PREFIX: Final = f"v:{VARIABLE}:"

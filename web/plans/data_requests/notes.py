@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from flask_babel import gettext as _
 
-from web.data import labels
-from workflows.plans.data_requests.answers import AnswerNote, NoteKind
+from saanphaen.web.data import labels
+from saanphaen.workflows.plans.data_requests.answers import AnswerNote, NoteKind
 
 
 def note_text(note: AnswerNote) -> str:

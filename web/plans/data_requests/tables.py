@@ -12,10 +12,10 @@ from typing import NamedTuple
 
 from flask_babel import gettext as _
 
-from web.data import labels as request_labels
-from workflows.core.spreadsheets import ExportSheet
-from workflows.plans.data_requests.grid import GridRow
-from workflows.plans.data_requests.workbook import NOT_ASKED, period_heading
+from saanphaen.web.data import labels as request_labels
+from saanphaen.workflows.core.spreadsheets import ExportSheet
+from saanphaen.workflows.plans.data_requests.grid import GridRow
+from saanphaen.workflows.plans.data_requests.workbook import NOT_ASKED, period_heading
 
 
 class NamedRow(NamedTuple):

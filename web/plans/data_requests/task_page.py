@@ -14,25 +14,25 @@ from typing import Final
 from flask import url_for
 from flask_babel import gettext as _
 
-from engine import Task
-from web.core.composition import Reading, current_access, present_user
-from web.core.task_forms.values import RawInputs
-from web.core.task_forms.widgets import WidgetState
-from web.core.task_panels.registry import Panels, TaskSubject
-from web.core.task_panels.slots import Contribution
-from web.core.text.translated_names import translated
-from web.plans.data_requests.grid_widget import GridWidget
-from workflows.core.form_values import mapping
-from workflows.core.thai import canonical
-from workflows.data.permissions import DataAccess
-from workflows.organization.custom_cases import parse_case_key
-from workflows.plans.data_requests.agency_files import files_of, find_data_return
-from workflows.plans.data_requests.expiry_tasks import SUBJECT, UPDATE_REQUEST
-from workflows.plans.data_requests.process import PLAN_REQUESTS
-from workflows.plans.data_requests.queries import request_of_task, requests_of_plan
-from workflows.plans.data_requests.selection import VARIABLE, Suggestion, asked_offices, suggest_measures
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.rules.process_contracts import REQUEST_DATA
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, current_access, present_user
+from saanphaen.web.core.task_forms.values import RawInputs
+from saanphaen.web.core.task_forms.widgets import WidgetState
+from saanphaen.web.core.task_panels.registry import Panels, TaskSubject
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.plans.data_requests.grid_widget import GridWidget
+from saanphaen.workflows.core.form_values import mapping
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.data.permissions import DataAccess
+from saanphaen.workflows.organization.custom_cases import parse_case_key
+from saanphaen.workflows.plans.data_requests.agency_files import files_of, find_data_return
+from saanphaen.workflows.plans.data_requests.expiry_tasks import SUBJECT, UPDATE_REQUEST
+from saanphaen.workflows.plans.data_requests.process import PLAN_REQUESTS
+from saanphaen.workflows.plans.data_requests.queries import request_of_task, requests_of_plan
+from saanphaen.workflows.plans.data_requests.selection import VARIABLE, Suggestion, asked_offices, suggest_measures
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.rules.process_contracts import REQUEST_DATA
 
 _WIDGET_MARKER_FIELD: Final = f"v:{VARIABLE}:all:shown"  # distinguishes an empty choice from a form without the widget
 

@@ -9,26 +9,26 @@ from flask import Blueprint, Response, abort, g, render_template
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import Task
-from web.core.composition import Reading, current_access, current_or_new_reading, present_user, reading
-from web.core.http.downloads import download
-from web.core.pagination import cursor_page, int_cursor
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import requires_role, signed_in
-from web.core.permissions.visibility import may_open_task
-from web.data.catalogues import READER_ROLES, current_catalogue
-from web.plans.data_requests.notes import note_text
-from web.plans.data_requests.tables import build_period_tables, sheets_of
-from web.plans.data_requests.task_page import grid_widget_for_task
-from workflows.core.files.kinds import XLSX
-from workflows.core.spreadsheets import as_workbook
-from workflows.data.permissions import DataAccess
-from workflows.organization.units import get_unit
-from workflows.plans.data_requests.answers import CellAnswer
-from workflows.plans.data_requests.grid import load_grid
-from workflows.plans.data_requests.models import DataRequest
-from workflows.plans.data_requests.queries import (
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, current_access, current_or_new_reading, present_user, reading
+from saanphaen.web.core.http.downloads import download
+from saanphaen.web.core.pagination import cursor_page, int_cursor
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import requires_role, signed_in
+from saanphaen.web.core.permissions.visibility import may_open_task
+from saanphaen.web.data.catalogues import READER_ROLES, current_catalogue
+from saanphaen.web.plans.data_requests.notes import note_text
+from saanphaen.web.plans.data_requests.tables import build_period_tables, sheets_of
+from saanphaen.web.plans.data_requests.task_page import grid_widget_for_task
+from saanphaen.workflows.core.files.kinds import XLSX
+from saanphaen.workflows.core.spreadsheets import as_workbook
+from saanphaen.workflows.data.permissions import DataAccess
+from saanphaen.workflows.organization.units import get_unit
+from saanphaen.workflows.plans.data_requests.answers import CellAnswer
+from saanphaen.workflows.plans.data_requests.grid import load_grid
+from saanphaen.workflows.plans.data_requests.models import DataRequest
+from saanphaen.workflows.plans.data_requests.queries import (
     PAGE_SIZE,
     current_values,
     disputed_numbers,

@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from web.core.task_panels.registry import Panels
-from web.plans.documents import (  # noqa: F401
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.plans.documents import (  # noqa: F401
     form_versions,
     letterhead,
     letters,
     verification,  # they add their pages to the blueprint
 )
-from web.plans.documents.letter_page import letters_slots
-from web.plans.documents.page import pending_documents_panel
-from web.plans.documents.views import blueprint
+from saanphaen.web.plans.documents.letter_page import letters_slots
+from saanphaen.web.plans.documents.page import pending_documents_panel
+from saanphaen.web.plans.documents.views import blueprint
 
 
 def install_panels(panels: Panels) -> None:

@@ -16,49 +16,49 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading, current_or_new_reading, reading, transact
-from web.core.display.change_authors import describe_authors
-from web.core.error_pages.field_errors import specific_error_message
-from web.core.forms.change_commands import register_change_command, register_value_kind, submit_change
-from web.core.forms.repair_fields import reason_problem
-from web.core.http.uploads import scan_problem
-from web.core.inputs import Action, Code, Flag, Parameter, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.installation_scope import served_area_choices
-from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
-from web.core.text.areas import area_name
-from web.core.text.years import format_year
-from web.plans.documents.page import describe_rendering_error
-from web.plans.documents.previews import LETTERS, SAMPLES, plans_to_preview, preview
-from web.plans.documents.views import blueprint
-from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.thai import canonical
-from workflows.core.typed_values.years import parse_year
-from workflows.organization.approvals.change_queries import get_change
-from workflows.organization.approvals.commands import command_of
-from workflows.organization.geography import clusters, provinces
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.plans.documents import form_versions
-from workflows.plans.documents.errors import LAYOUT_ERROR_PREFIXES, FontRefused, FormsChanged, NotPrinted
-from workflows.plans.documents.form_commands import MAX_SOURCE_LENGTH, YEARS, AddFormVersion
-from workflows.plans.documents.models import Template
-from workflows.plans.documents.official_letters.added_fields import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, current_or_new_reading, reading, transact
+from saanphaen.web.core.display.change_authors import describe_authors
+from saanphaen.web.core.error_pages.field_errors import specific_error_message
+from saanphaen.web.core.forms.change_commands import register_change_command, register_value_kind, submit_change
+from saanphaen.web.core.forms.repair_fields import reason_problem
+from saanphaen.web.core.http.uploads import scan_problem
+from saanphaen.web.core.inputs import Action, Code, Flag, Parameter, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.installation_scope import served_area_choices
+from saanphaen.web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.years import format_year
+from saanphaen.web.plans.documents.page import describe_rendering_error
+from saanphaen.web.plans.documents.previews import LETTERS, SAMPLES, plans_to_preview, preview
+from saanphaen.web.plans.documents.views import blueprint
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.core.typed_values.years import parse_year
+from saanphaen.workflows.organization.approvals.change_queries import get_change
+from saanphaen.workflows.organization.approvals.commands import command_of
+from saanphaen.workflows.organization.geography import clusters, provinces
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.plans.documents import form_versions
+from saanphaen.workflows.plans.documents.errors import LAYOUT_ERROR_PREFIXES, FontRefused, FormsChanged, NotPrinted
+from saanphaen.workflows.plans.documents.form_commands import MAX_SOURCE_LENGTH, YEARS, AddFormVersion
+from saanphaen.workflows.plans.documents.models import Template
+from saanphaen.workflows.plans.documents.official_letters.added_fields import (
     added_field_names,
     require_known_added_fields,
 )
-from workflows.plans.documents.rendering.layout import BOOK, fields_by_section
-from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.documents.rendering.letter_layout import (
+from saanphaen.workflows.plans.documents.rendering.layout import BOOK, fields_by_section
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind
+from saanphaen.workflows.plans.documents.rendering.letter_layout import (
     ADDED_FIELD,
     fields_by_letter,
     parse_letter_layout,
     with_added_field,
 )
-from workflows.plans.documents.rendering.pdf import read_font_family
-from workflows.plans.documents.rendering.style import (
+from saanphaen.workflows.plans.documents.rendering.pdf import read_font_family
+from saanphaen.workflows.plans.documents.rendering.style import (
     BUILTIN_FORMS_VERSION,
     BUNDLED_FONT,
     Digits,
@@ -69,7 +69,7 @@ from workflows.plans.documents.rendering.style import (
     shipped_letters,
     shipped_source,
 )
-from workflows.plans.documents.rendering.turns import printing_turn
+from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
 
 _DIGITS: Final[Mapping[str, LazyString]] = {Digits.THAI: _l("Thai digits"), Digits.ARABIC: _l("Arabic digits")}
 _MONEY: Final[Mapping[str, LazyString]] = {

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.inputs import Parameter
-from web.core.record_forms import Form, Text
-from workflows.plans.documents.official_letters.context import LetterContext
+from saanphaen.web.core.inputs import Parameter
+from saanphaen.web.core.record_forms import Form, Text
+from saanphaen.workflows.plans.documents.official_letters.context import LetterContext
 
 
 class LetterNumberForm(Form):

@@ -17,17 +17,17 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import Task
-from web.core.composition import Reading, current_or_new_reading
-from web.core.task_panels.slots import Contribution
-from web.plans.documents.letter_number_form import LetterNumberForm
-from web.plans.documents.views import blueprint, serve_document
-from web.plans.plan_page.page import may_draft
-from web.plans.working_copy import plan_url_arguments
-from workflows.plans.access.edition_access import Reader, classify_reader
-from workflows.plans.documents.models import StoredLetter
-from workflows.plans.documents.official_letters.context import LetterContext
-from workflows.plans.documents.official_letters.printing import (
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, current_or_new_reading
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.plans.documents.letter_number_form import LetterNumberForm
+from saanphaen.web.plans.documents.views import blueprint, serve_document
+from saanphaen.web.plans.plan_page.page import may_draft
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.workflows.plans.access.edition_access import Reader, classify_reader
+from saanphaen.workflows.plans.documents.models import StoredLetter
+from saanphaen.workflows.plans.documents.official_letters.context import LetterContext
+from saanphaen.workflows.plans.documents.official_letters.printing import (
     current_version_and_letterhead,
     file_name,
     find_current_print,
@@ -37,14 +37,14 @@ from workflows.plans.documents.official_letters.printing import (
     may_read_letter,
     resolution_slips_of_task,
 )
-from workflows.plans.documents.rendering.filled_forms import DRAFT
-from workflows.plans.documents.rendering.letter_kinds import LetterKind, letter_kinds_at_step
-from workflows.plans.editions.generated_minutes import CommitteeMeeting, committee_meetings
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.editions.required_files import GIVE_OPINION_STEP
-from workflows.plans.models import Document, PaperRecordKind, PlanFile
-from workflows.plans.queries.provenance import provenance_for_plans
-from workflows.plans.seals.register import own_certificate
+from saanphaen.workflows.plans.documents.rendering.filled_forms import DRAFT
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind, letter_kinds_at_step
+from saanphaen.workflows.plans.editions.generated_minutes import CommitteeMeeting, committee_meetings
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.editions.required_files import GIVE_OPINION_STEP
+from saanphaen.workflows.plans.models import Document, PaperRecordKind, PlanFile
+from saanphaen.workflows.plans.queries.provenance import provenance_for_plans
+from saanphaen.workflows.plans.seals.register import own_certificate
 
 LETTER_NAMES: Final[Mapping[LetterKind, LazyString]] = {
     LetterKind.DATA_REQUEST: _l("Data request letter"),

@@ -8,20 +8,20 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import NotAuthorized
-from web.core.composition import reading
-from web.core.http.request_limits import takes_files
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.plans.documents.letter_page import letters_url
-from web.plans.documents.letterhead_form import LetterheadForm
-from web.plans.documents.views import blueprint
-from web.plans.plan_page.page import may_draft, visible_document
-from web.plans.working_copy import plan_url_arguments
-from workflows.plans.documents.official_letters.letterheads import change_letterhead
-from workflows.plans.models import Document
-from workflows.plans.schedule.cycles import plan_key
+from saanphaen.engine import NotAuthorized
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.plans.documents.letter_page import letters_url
+from saanphaen.web.plans.documents.letterhead_form import LetterheadForm
+from saanphaen.web.plans.documents.views import blueprint
+from saanphaen.web.plans.plan_page.page import may_draft, visible_document
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.workflows.plans.documents.official_letters.letterheads import change_letterhead
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.schedule.cycles import plan_key
 
 
 @blueprint.get("/plans/<cycle>/<unit>/letterhead")

@@ -9,26 +9,26 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading
-from web.core.error_pages.field_errors import specific_error_message
-from web.core.http.uploads import scan_problem
-from web.core.record_forms import Checkbox, Choice, EditForm, LongText, Text
-from web.core.record_forms.field_set import DisplayText, FieldOptions
-from workflows.core.calendar import day_of
-from workflows.core.thai import tidy
-from workflows.plans.documents.errors import EmblemRefused
-from workflows.plans.documents.models import Letterhead
-from workflows.plans.documents.official_letters.letterheads import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.error_pages.field_errors import specific_error_message
+from saanphaen.web.core.http.uploads import scan_problem
+from saanphaen.web.core.record_forms import Checkbox, Choice, EditForm, LongText, Text
+from saanphaen.web.core.record_forms.field_set import DisplayText, FieldOptions
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.plans.documents.errors import EmblemRefused
+from saanphaen.workflows.plans.documents.models import Letterhead
+from saanphaen.workflows.plans.documents.official_letters.letterheads import (
     MAX_EMBLEM_BYTES,
     TEXT_FIELDS,
     check_emblem,
     letterhead_of,
     locked_letterhead,
 )
-from workflows.plans.documents.rendering.style import Digits
-from workflows.plans.documents.rendering.turns import printing_turn
-from workflows.plans.models import Document
+from saanphaen.workflows.plans.documents.rendering.style import Digits
+from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
+from saanphaen.workflows.plans.models import Document
 
 _MAX_LENGTH: Final = 300
 _MAX_LINES: Final = 4

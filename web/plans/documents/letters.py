@@ -17,35 +17,35 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import NotAuthorized
-from web.core.composition import Reading, composition, reading, transact
-from web.core.inputs import Action, Button, Code, Parameter, Query
-from web.core.pagination import int_cursor
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.stored_files import damaged_file_response
-from web.core.task_forms import FormSchemaError
-from web.plans.documents.letter_number_form import LetterNumberForm
-from web.plans.documents.letter_page import (
+from saanphaen.engine import NotAuthorized
+from saanphaen.web.core.composition import Reading, composition, reading, transact
+from saanphaen.web.core.inputs import Action, Button, Code, Parameter, Query
+from saanphaen.web.core.pagination import int_cursor
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.stored_files import damaged_file_response
+from saanphaen.web.core.task_forms import FormSchemaError
+from saanphaen.web.plans.documents.letter_number_form import LetterNumberForm
+from saanphaen.web.plans.documents.letter_page import (
     FULL_ACCESS_READERS,
     current_reader,
     letters_url,
     readable_letters,
     serve_letter,
 )
-from web.plans.documents.page import describe_rendering_error
-from web.plans.documents.views import blueprint
-from web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
-from web.plans.seals.office_seal import office_seal
-from web.processes.tasks.form_loading import read_form
-from web.processes.tasks.page_sections.missing_minutes import minutes_advice
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.documents.errors import NotPrinted
-from workflows.plans.documents.models import StoredLetter
-from workflows.plans.documents.official_letters.context import LetterContext
-from workflows.plans.documents.official_letters.numbering import number_letter
-from workflows.plans.documents.official_letters.printing import (
+from saanphaen.web.plans.documents.page import describe_rendering_error
+from saanphaen.web.plans.documents.views import blueprint
+from saanphaen.web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
+from saanphaen.web.plans.seals.office_seal import office_seal
+from saanphaen.web.processes.tasks.form_loading import read_form
+from saanphaen.web.processes.tasks.page_sections.missing_minutes import minutes_advice
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.documents.errors import NotPrinted
+from saanphaen.workflows.plans.documents.models import StoredLetter
+from saanphaen.workflows.plans.documents.official_letters.context import LetterContext
+from saanphaen.workflows.plans.documents.official_letters.numbering import number_letter
+from saanphaen.workflows.plans.documents.official_letters.printing import (
     SUFFIXES,
     build_letter_order,
     find_current_print,
@@ -54,12 +54,12 @@ from workflows.plans.documents.official_letters.printing import (
     resealing_order,
     store_letter,
 )
-from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.documents.rendering.turns import printing_turn
-from workflows.plans.models import Document
-from workflows.plans.paper_records.wet_signatures import is_signature, wet_signature_refusal
-from workflows.plans.schedule.cycles import plan_key
-from workflows.processes.tasks.drafts import find_draft
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind
+from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.paper_records.wet_signatures import is_signature, wet_signature_refusal
+from saanphaen.workflows.plans.schedule.cycles import plan_key
+from saanphaen.workflows.processes.tasks.drafts import find_draft
 
 _LETTERS_URL: Final = "/plans/<cycle>/<unit>/letters"
 blueprint.add_app_template_global(minutes_advice)

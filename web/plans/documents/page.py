@@ -17,20 +17,20 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 
-from engine import Task
-from web.core.composition import Reading
-from web.core.task_panels.slots import Contribution
-from workflows.core.database.read_cache import once_per_reading
-from workflows.organization.geography import clusters
-from workflows.plans.content.storage.sealing import find_content_file
-from workflows.plans.documents.errors import LAYOUT_ERROR_PREFIXES, PrintProblem
-from workflows.plans.documents.forms import DECISION_FORMATS, EDITABLE_FORMATS, BookFormat, Format
-from workflows.plans.documents.models import GeneratedDocument, Printing, PrintState, RenderingJob
-from workflows.plans.documents.print_orders import PRINTINGS, SETTLED, list_generated_documents
-from workflows.plans.editions.lifecycle import find_document, find_edition, has_content
-from workflows.plans.editions.required_files import ACTION_PLAN_RESOLUTION_STEP, UNIT_DECISION_STEPS
-from workflows.plans.handover.seal_on_send import last_submitted_number
-from workflows.plans.states import is_action_key
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.organization.geography import clusters
+from saanphaen.workflows.plans.content.storage.sealing import find_content_file
+from saanphaen.workflows.plans.documents.errors import LAYOUT_ERROR_PREFIXES, PrintProblem
+from saanphaen.workflows.plans.documents.forms import DECISION_FORMATS, EDITABLE_FORMATS, BookFormat, Format
+from saanphaen.workflows.plans.documents.models import GeneratedDocument, Printing, PrintState, RenderingJob
+from saanphaen.workflows.plans.documents.print_orders import PRINTINGS, SETTLED, list_generated_documents
+from saanphaen.workflows.plans.editions.lifecycle import find_document, find_edition, has_content
+from saanphaen.workflows.plans.editions.required_files import ACTION_PLAN_RESOLUTION_STEP, UNIT_DECISION_STEPS
+from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_number
+from saanphaen.workflows.plans.states import is_action_key
 
 FORMATS: Final[Mapping[str, str | LazyString]] = {
     Format.PDF: "PDF",

@@ -14,23 +14,23 @@ from flask_login import current_user
 from sqlalchemy import select
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, composition, reading
-from web.core.http.downloads import download
-from web.plans.attachments.read_permissions import readable_contents
-from web.plans.documents.letter_page import LETTER_NAMES, readable_letters, serve_letter
-from web.plans.documents.page import FORMATS
-from web.plans.documents.views import serve_document
-from web.plans.plan_page.page import visible_document
-from workflows.plans.documents import form_versions
-from workflows.plans.documents.forms import MEDIA_TYPES, BookFormat, Format, form_file_name, render_letter
-from workflows.plans.documents.official_letters.printing import build_letter_order
-from workflows.plans.documents.print_data import load_manuscript
-from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.documents.rendering.letter_layout import sample_facts
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.documents.rendering.turns import printing_turn
-from workflows.plans.models import Document
-from workflows.plans.states import EditionState
+from saanphaen.web.core.composition import Reading, composition, reading
+from saanphaen.web.core.http.downloads import download
+from saanphaen.web.plans.attachments.read_permissions import readable_contents
+from saanphaen.web.plans.documents.letter_page import LETTER_NAMES, readable_letters, serve_letter
+from saanphaen.web.plans.documents.page import FORMATS
+from saanphaen.web.plans.documents.views import serve_document
+from saanphaen.web.plans.plan_page.page import visible_document
+from saanphaen.workflows.plans.documents import form_versions
+from saanphaen.workflows.plans.documents.forms import MEDIA_TYPES, BookFormat, Format, form_file_name, render_letter
+from saanphaen.workflows.plans.documents.official_letters.printing import build_letter_order
+from saanphaen.workflows.plans.documents.print_data import load_manuscript
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind
+from saanphaen.workflows.plans.documents.rendering.letter_layout import sample_facts
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.states import EditionState
 
 LETTERS: Final = {str(kind): name for kind, name in LETTER_NAMES.items()}
 _LETTER_PREFIX: Final = "letter-"

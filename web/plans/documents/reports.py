@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from flask import Response, abort
 
-from web.core.http.downloads import download
-from web.core.inputs import Code, Query
-from workflows.plans.documents.forms import MEDIA_TYPES
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.documents.rendering.turns import printing_turn
-from workflows.plans.documents.reports.digits import report_in_digits
-from workflows.plans.documents.reports.model import PrintableReport
+from saanphaen.web.core.http.downloads import download
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.workflows.plans.documents.forms import MEDIA_TYPES
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
+from saanphaen.workflows.plans.documents.reports.digits import report_in_digits
+from saanphaen.workflows.plans.documents.reports.model import PrintableReport
 
 
 class ReportQuery(Query):
@@ -21,7 +21,7 @@ class ReportQuery(Query):
 
 def requested_format() -> str:
     """Return the suffix that the `format` parameter names; the default is PDF."""
-    from workflows.plans.documents.reports.printing import SUFFIXES
+    from saanphaen.workflows.plans.documents.reports.printing import SUFFIXES
 
     suffix = ReportQuery().suffix or "pdf"
     if suffix not in SUFFIXES:
@@ -31,7 +31,7 @@ def requested_format() -> str:
 
 def download_report(report: PrintableReport, style: DocumentStyle | None = None) -> Response:
     """Print a report in the requested format. Call this after the database session has closed."""
-    from workflows.plans.documents.reports.printing import print_report
+    from saanphaen.workflows.plans.documents.reports.printing import print_report
 
     suffix = requested_format()
     with printing_turn():

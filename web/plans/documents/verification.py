@@ -13,19 +13,19 @@ from flask import abort, redirect, render_template, request, url_for
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import composition, present_user, reading
-from web.core.error_pages.user_messages import user_message
-from web.core.http.request_limits import ordinary_limit, takes_files
-from web.core.inputs import Code, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import public
-from web.plans.documents.views import blueprint
-from web.plans.seals import labels as seal_labels
-from workflows.core.thai import canonical
-from workflows.plans.documents.print_orders import CODE_LENGTH
-from workflows.plans.documents.queries import find_editions_by_code
-from workflows.plans.seals.verification import MAX_PDF_BYTES, check_file
+from saanphaen.web.core.composition import composition, present_user, reading
+from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.http.request_limits import ordinary_limit, takes_files
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.plans.documents.views import blueprint
+from saanphaen.web.plans.seals import labels as seal_labels
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.plans.documents.print_orders import CODE_LENGTH
+from saanphaen.workflows.plans.documents.queries import find_editions_by_code
+from saanphaen.workflows.plans.seals.verification import MAX_PDF_BYTES, check_file
 
 _VERIFICATION_LOCK: Final = threading.Lock()  # Anybody can send files, and a check may take much memory.
 _WAIT_SECONDS: Final = 3

@@ -18,30 +18,30 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, composition, current_or_new_reading, reading, transact
-from web.core.inputs import Action, Code, Parameter, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import background, signed_in
-from web.plans.attachments.files import respond_to_damaged_file, serve_verified_bytes
-from web.plans.attachments.read_permissions import readable_content, readable_contents
-from web.plans.documents.page import (
+from saanphaen.web.core.composition import Reading, composition, current_or_new_reading, reading, transact
+from saanphaen.web.core.inputs import Action, Code, Parameter, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import background, signed_in
+from saanphaen.web.plans.attachments.files import respond_to_damaged_file, serve_verified_bytes
+from saanphaen.web.plans.attachments.read_permissions import readable_content, readable_contents
+from saanphaen.web.plans.documents.page import (
     GeneratedDocuments,
     describe_editable_forms_failure,
     describe_rendering_error,
     load_generated_documents,
     troubles_of,
 )
-from web.plans.documents.reports import requested_format
-from web.plans.plan_page.page import may_draft
-from web.plans.plan_page.reason_form import ReasonForm
-from web.plans.seals.office_seal import office_seal
-from workflows.core.calendar import day_of
-from workflows.plans.access.edition_access import Reader, classify_reader
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.documents import print_orders
-from workflows.plans.documents.annual_editions import AnnualDocument
-from workflows.plans.documents.book_jobs import (
+from saanphaen.web.plans.documents.reports import requested_format
+from saanphaen.web.plans.plan_page.page import may_draft
+from saanphaen.web.plans.plan_page.reason_form import ReasonForm
+from saanphaen.web.plans.seals.office_seal import office_seal
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.plans.access.edition_access import Reader, classify_reader
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.documents import print_orders
+from saanphaen.workflows.plans.documents.annual_editions import AnnualDocument
+from saanphaen.workflows.plans.documents.book_jobs import (
     BookRenderer,
     ask_for_book,
     book_bytes,
@@ -51,16 +51,16 @@ from workflows.plans.documents.book_jobs import (
     find_book_job,
     read_stored_book,
 )
-from workflows.plans.documents.editable_forms import EditableFormRenderer, retry_forms
-from workflows.plans.documents.errors import NotPrinted
-from workflows.plans.documents.forms import MEDIA_TYPES, BookFormat, Format
-from workflows.plans.documents.models import BookPrinting, EarlierBook
-from workflows.plans.documents.print_data import file_name
-from workflows.plans.documents.queries import stored_document_or_manuscript
-from workflows.plans.documents.render_job import FormRenderer
-from workflows.plans.documents.rendering.turns import printing_turn
-from workflows.plans.editions.lifecycle import latest_edition_status
-from workflows.plans.models import Document, Edition, PlanFile
+from saanphaen.workflows.plans.documents.editable_forms import EditableFormRenderer, retry_forms
+from saanphaen.workflows.plans.documents.errors import NotPrinted
+from saanphaen.workflows.plans.documents.forms import MEDIA_TYPES, BookFormat, Format
+from saanphaen.workflows.plans.documents.models import BookPrinting, EarlierBook
+from saanphaen.workflows.plans.documents.print_data import file_name
+from saanphaen.workflows.plans.documents.queries import stored_document_or_manuscript
+from saanphaen.workflows.plans.documents.render_job import FormRenderer
+from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
+from saanphaen.workflows.plans.editions.lifecycle import latest_edition_status
+from saanphaen.workflows.plans.models import Document, Edition, PlanFile
 
 _GENERATED_DOCUMENTS_URL: Final = "/plans/<cycle>/<unit>/files/<int:file_id>/papers"
 blueprint = Blueprint("papers", __name__)

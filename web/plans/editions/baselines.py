@@ -9,17 +9,17 @@ from __future__ import annotations
 from flask import g, url_for
 from flask_babel import gettext as _
 
-from web.core.composition import current_access, current_or_new_reading
-from web.core.text.periods import period_label
-from web.core.text.years import uses_common_era, year_label
-from workflows.data.permissions import DataAccess
-from workflows.plans.content.baselines.catalogue import CatalogueValue, catalogues_for
-from workflows.plans.content.baselines.choices import find_matching_value, series_by_name
-from workflows.plans.content.checks.cited_baselines import BaselineUpdates, baseline_updates
-from workflows.plans.content.checks.finding_types import CITATION_GAPS, ContentFinding
-from workflows.plans.content.objects.kinds import Indicator
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.values import Baseline, Citation
+from saanphaen.web.core.composition import current_access, current_or_new_reading
+from saanphaen.web.core.text.periods import period_label
+from saanphaen.web.core.text.years import uses_common_era, year_label
+from saanphaen.workflows.data.permissions import DataAccess
+from saanphaen.workflows.plans.content.baselines.catalogue import CatalogueValue, catalogues_for
+from saanphaen.workflows.plans.content.baselines.choices import find_matching_value, series_by_name
+from saanphaen.workflows.plans.content.checks.cited_baselines import BaselineUpdates, baseline_updates
+from saanphaen.workflows.plans.content.checks.finding_types import CITATION_GAPS, ContentFinding
+from saanphaen.workflows.plans.content.objects.kinds import Indicator
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.objects.values import Baseline, Citation
 
 
 def baseline_period(baseline: Baseline, *, short: bool = False) -> str:

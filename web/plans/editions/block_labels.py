@@ -12,13 +12,13 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.display.richtext import block_name
-from workflows.core.richtext.blocks import TEXT_KINDS, Block
-from workflows.core.richtext.plain_text import describe_block
-from workflows.core.thai import shortened
-from workflows.plans.content.diff.block_text import SHORT_HASH_LENGTH
-from workflows.plans.content.diff.blocks import BlockDifference, TableAxis, block_changes
-from workflows.plans.content.live.building import View
+from saanphaen.web.core.display.richtext import block_name
+from saanphaen.workflows.core.richtext.blocks import TEXT_KINDS, Block
+from saanphaen.workflows.core.richtext.plain_text import describe_block
+from saanphaen.workflows.core.thai import shortened
+from saanphaen.workflows.plans.content.diff.block_text import SHORT_HASH_LENGTH
+from saanphaen.workflows.plans.content.diff.blocks import BlockDifference, TableAxis, block_changes
+from saanphaen.workflows.plans.content.live.building import View
 
 LIVE_VIEWS: Final[Mapping[str, LazyString]] = {
     View.LINE: _l("Line chart"),

@@ -11,24 +11,24 @@ from decimal import Decimal
 from flask import url_for
 from flask_login import current_user
 
-from web.core.composition import Reading
-from web.core.text.translated_names import translated
-from web.data.uses import MeasureUse
-from web.plans.attachments.read_permissions import filter_readable_editions
-from web.plans.editions.baselines import baseline_period
-from web.plans.editions.object_descriptions import name_of
-from web.plans.plan_page.page import require_visible_plan
-from web.plans.working_copy import plan_url_arguments
-from workflows.data.models import Measure
-from workflows.data.periods import PeriodKind
-from workflows.data.queries.series import count_partial_dimensions, leading_series
-from workflows.plans.content.baselines.uses import indicators_using, is_based_on, name_keys, recent_plans
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.objects.kinds import Indicator
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.states import EditionState
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.data.uses import MeasureUse
+from saanphaen.web.plans.attachments.read_permissions import filter_readable_editions
+from saanphaen.web.plans.editions.baselines import baseline_period
+from saanphaen.web.plans.editions.object_descriptions import name_of
+from saanphaen.web.plans.plan_page.page import require_visible_plan
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.data.periods import PeriodKind
+from saanphaen.workflows.data.queries.series import count_partial_dimensions, leading_series
+from saanphaen.workflows.plans.content.baselines.uses import indicators_using, is_based_on, name_keys, recent_plans
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.objects.kinds import Indicator
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import Document, Edition, PlanFile
+from saanphaen.workflows.plans.states import EditionState
 
 
 def measure_uses(read: Reading, measure: Measure) -> list[MeasureUse]:

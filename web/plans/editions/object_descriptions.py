@@ -17,21 +17,21 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import current_or_new_reading
-from web.core.text.annual_requests import request_facts
-from web.core.text.areas import area_name
-from web.core.text.formatting import number, short_date
-from web.core.text.plan_content import KINDS, SCHEMES, field_title
-from web.core.text.years import year_label
-from web.plans.editions.baselines import baseline_period
-from web.plans.editions.block_labels import readable_lines
-from workflows.core.money import format_baht, to_baht
-from workflows.imports.readers.values.areas import thai_area_name
-from workflows.organization.geography import province_of
-from workflows.plans.content.annual.requests import request_of
-from workflows.plans.content.objects.annual_values import Evidence
-from workflows.plans.content.objects.issue_numbers import item_label, without_number
-from workflows.plans.content.objects.kinds import (
+from saanphaen.web.core.composition import current_or_new_reading
+from saanphaen.web.core.text.annual_requests import request_facts
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.formatting import number, short_date
+from saanphaen.web.core.text.plan_content import KINDS, SCHEMES, field_title
+from saanphaen.web.core.text.years import year_label
+from saanphaen.web.plans.editions.baselines import baseline_period
+from saanphaen.web.plans.editions.block_labels import readable_lines
+from saanphaen.workflows.core.money import format_baht, to_baht
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.organization.geography import province_of
+from saanphaen.workflows.plans.content.annual.requests import request_of
+from saanphaen.workflows.plans.content.objects.annual_values import Evidence
+from saanphaen.workflows.plans.content.objects.issue_numbers import item_label, without_number
+from saanphaen.workflows.plans.content.objects.kinds import (
     Activity,
     AnnualBasis,
     Body,
@@ -43,12 +43,21 @@ from workflows.plans.content.objects.kinds import (
     Section,
     Target,
 )
-from workflows.plans.content.objects.tree import Content, Item, ObjectOrigin
-from workflows.plans.content.objects.values import Block, Direction, Horizon, NeedSource, Part, Party, Place, Stage
-from workflows.plans.content.projects.budget_totals import unread_amounts
-from workflows.plans.content.projects.served_provinces import provinces_in, provinces_served
-from workflows.plans.references.shipped import shipped_trees
-from workflows.plans.schedule.cycles import find_cycle
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, ObjectOrigin
+from saanphaen.workflows.plans.content.objects.values import (
+    Block,
+    Direction,
+    Horizon,
+    NeedSource,
+    Part,
+    Party,
+    Place,
+    Stage,
+)
+from saanphaen.workflows.plans.content.projects.budget_totals import unread_amounts
+from saanphaen.workflows.plans.content.projects.served_provinces import provinces_in, provinces_served
+from saanphaen.workflows.plans.references.shipped import shipped_trees
+from saanphaen.workflows.plans.schedule.cycles import find_cycle
 
 _Fact = tuple[str | LazyString, str]
 

@@ -9,13 +9,13 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from web.core.pagination import PAGE_SIZE, offset_page
-from web.plans.editions.object_descriptions import ObjectDescription, describe_object, name_of
-from workflows.plans.content.baselines.listing import all_indicators
-from workflows.plans.content.new_plan.default_chapters import numbered_chapters
-from workflows.plans.content.objects.kinds import BODIES, Body, Section
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Kind
+from saanphaen.web.core.pagination import PAGE_SIZE, offset_page
+from saanphaen.web.plans.editions.object_descriptions import ObjectDescription, describe_object, name_of
+from saanphaen.workflows.plans.content.baselines.listing import all_indicators
+from saanphaen.workflows.plans.content.new_plan.default_chapters import numbered_chapters
+from saanphaen.workflows.plans.content.objects.kinds import BODIES, Body, Section
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Kind
 
 _STRATEGY_TITLES: Final[Mapping[Kind, LazyString]] = {
     Kind.NEED: _l("Problems and needs"),

@@ -15,17 +15,17 @@ from flask import request, url_for
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from web.core.inputs import Code, Parameter, Query
-from web.core.pagination import PAGE_SIZE, Page, int_cursor, offset_page
-from web.core.text.plan_content import KINDS, describe_gap
-from web.core.text.years import year_label
-from web.plans.editions.object_descriptions import ObjectDescription, describe_object, mark_unmatched, name_of
-from web.plans.working_copy import plan_url_arguments
-from workflows.plans.content.checks.findings import GAPS_AFFECTING_TOTAL, ContentFinding, Gap
-from workflows.plans.content.objects.kinds import Body, Project
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.projects.budget_totals import money_by_issues, money_by_set, money_by_source
+from saanphaen.web.core.inputs import Code, Parameter, Query
+from saanphaen.web.core.pagination import PAGE_SIZE, Page, int_cursor, offset_page
+from saanphaen.web.core.text.plan_content import KINDS, describe_gap
+from saanphaen.web.core.text.years import year_label
+from saanphaen.web.plans.editions.object_descriptions import ObjectDescription, describe_object, mark_unmatched, name_of
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.workflows.plans.content.checks.findings import GAPS_AFFECTING_TOTAL, ContentFinding, Gap
+from saanphaen.workflows.plans.content.objects.kinds import Body, Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.projects.budget_totals import money_by_issues, money_by_set, money_by_source
 
 T = TypeVar("T")
 

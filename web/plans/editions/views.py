@@ -6,25 +6,25 @@ from flask import Blueprint, make_response, redirect, render_template, request, 
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response as AnyResponse
 
-from web.core.composition import current_or_new_reading, reading
-from web.core.display.richtext import install_richtext
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.plans.attachments.files import log_file_access, respond_to_damaged_file
-from web.plans.attachments.images import send_archive
-from web.plans.attachments.read_permissions import readable_content
-from web.plans.editions.baselines import baseline_period, baseline_update, baseline_url, value_url
-from web.plans.editions.object_descriptions import describe_object_origin, describe_provinces, name_of
-from web.plans.editions.outline import Outline
-from workflows.plans.access.read_log import FileAccessMethod
-from workflows.plans.content.checks.blocking_rules import check_content_file
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.new_plan.default_chapters import numbered_chapters
-from workflows.plans.content.projects.budget_totals import Totals, load_file_totals, unread_amounts
-from workflows.plans.content.storage.image_uses import image_hashes_in
-from workflows.plans.content.storage.sealing import read_content_bytes
-from workflows.plans.models import Edition
+from saanphaen.web.core.composition import current_or_new_reading, reading
+from saanphaen.web.core.display.richtext import install_richtext
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.plans.attachments.files import log_file_access, respond_to_damaged_file
+from saanphaen.web.plans.attachments.images import send_archive
+from saanphaen.web.plans.attachments.read_permissions import readable_content
+from saanphaen.web.plans.editions.baselines import baseline_period, baseline_update, baseline_url, value_url
+from saanphaen.web.plans.editions.object_descriptions import describe_object_origin, describe_provinces, name_of
+from saanphaen.web.plans.editions.outline import Outline
+from saanphaen.workflows.plans.access.read_log import FileAccessMethod
+from saanphaen.workflows.plans.content.checks.blocking_rules import check_content_file
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.new_plan.default_chapters import numbered_chapters
+from saanphaen.workflows.plans.content.projects.budget_totals import Totals, load_file_totals, unread_amounts
+from saanphaen.workflows.plans.content.storage.image_uses import image_hashes_in
+from saanphaen.workflows.plans.content.storage.sealing import read_content_bytes
+from saanphaen.workflows.plans.models import Edition
 
 contents = Blueprint("content", __name__)
 contents.record_once(lambda state: install_richtext(state.app))
@@ -42,7 +42,7 @@ contents.add_app_template_global(value_url)
 @describe_route(_l("The content of an edition, to read"), expect.EDITION_READERS, trace=_l("File access is logged."))
 def show(cycle: str, unit: str, file_id: int) -> AnyResponse:
     """Log the access and show the content. Paging counts as part of the same access."""
-    from web.plans.editions.page import ContentQuery, FindingLink, build_content_page, object_url_in_edition
+    from saanphaen.web.plans.editions.page import ContentQuery, FindingLink, build_content_page, object_url_in_edition
 
     with reading() as read:
         document, file = readable_content(read, cycle, unit, file_id)

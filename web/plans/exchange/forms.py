@@ -16,20 +16,20 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 from werkzeug.datastructures import FileStorage
 
-from web.core.composition import composition, current_or_new_reading
-from web.core.error_pages.field_errors import specific_error_message
-from web.core.http.uploads import largest_file
-from web.core.inputs import Button, Flag, Many
-from web.core.record_forms import Choice, Day, FileField, Form, Text
-from web.core.text.exchange_files import outgoing_label, recipient_label
-from web.organization.approvals.forms import ApprovalForm
-from web.plans.paper_records.letter_fields import RECENT_PAST
-from workflows.core.errors import DomainError
-from workflows.core.files.kinds import SEALED_PDF
-from workflows.plans.paper_records.exchange.errors import PackageMalformed, WrongCycle, WrongRecipient
-from workflows.plans.paper_records.exchange.importing import ImportSealedFile, VerifiedFile, verify_file
-from workflows.plans.paper_records.exchange.issuing import Dispatch
-from workflows.plans.paper_records.exchange.package import MAX_LETTER_NUMBER_LENGTH
+from saanphaen.web.core.composition import composition, current_or_new_reading
+from saanphaen.web.core.error_pages.field_errors import specific_error_message
+from saanphaen.web.core.http.uploads import largest_file
+from saanphaen.web.core.inputs import Button, Flag, Many
+from saanphaen.web.core.record_forms import Choice, Day, FileField, Form, Text
+from saanphaen.web.core.text.exchange_files import outgoing_label, recipient_label
+from saanphaen.web.organization.approvals.forms import ApprovalForm
+from saanphaen.web.plans.paper_records.letter_fields import RECENT_PAST
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.files.kinds import SEALED_PDF
+from saanphaen.workflows.plans.paper_records.exchange.errors import PackageMalformed, WrongCycle, WrongRecipient
+from saanphaen.workflows.plans.paper_records.exchange.importing import ImportSealedFile, VerifiedFile, verify_file
+from saanphaen.workflows.plans.paper_records.exchange.issuing import Dispatch
+from saanphaen.workflows.plans.paper_records.exchange.package import MAX_LETTER_NUMBER_LENGTH
 
 
 class IssueForm(Form):

@@ -11,23 +11,23 @@ from collections.abc import Iterator
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import Reading
-from web.core.text.exchange_files import incoming_label
-from web.core.text.formatting import long_date
-from web.core.text.translated_names import translated
-from web.organization.approvals.descriptions import CommandDescription, describes
-from web.plans.documents.verification import paper_code
-from web.plans.exchange.proposal_changes import change_facts, content_facts
-from web.plans.paper_records.letter_fields import plan_url
-from workflows.core.money import format_baht
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.data_requests.inputs import takes_only_addenda
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import Document
-from workflows.plans.paper_records.exchange.calls import DateChange, cut_off_day, date_changes
-from workflows.plans.paper_records.exchange.importing import ImportSealedFile
-from workflows.plans.paper_records.exchange.package import (
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.text.exchange_files import incoming_label
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.organization.approvals.descriptions import CommandDescription, describes
+from saanphaen.web.plans.documents.verification import paper_code
+from saanphaen.web.plans.exchange.proposal_changes import change_facts, content_facts
+from saanphaen.web.plans.paper_records.letter_fields import plan_url
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.data_requests.inputs import takes_only_addenda
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.paper_records.exchange.calls import DateChange, cut_off_day, date_changes
+from saanphaen.workflows.plans.paper_records.exchange.importing import ImportSealedFile
+from saanphaen.workflows.plans.paper_records.exchange.package import (
     CUT_OFF_STEP,
     CallEntry,
     EditionEntry,
@@ -35,9 +35,9 @@ from workflows.plans.paper_records.exchange.package import (
     Official,
     file_code,
 )
-from workflows.plans.paper_records.exchange.queries import is_newest_package
-from workflows.plans.seals.register import format_fingerprint
-from workflows.processes.calendar_steps import CALENDAR_NAMES
+from saanphaen.workflows.plans.paper_records.exchange.queries import is_newest_package
+from saanphaen.workflows.plans.seals.register import format_fingerprint
+from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES
 
 Fact = tuple[str, str]
 

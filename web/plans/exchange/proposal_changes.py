@@ -6,17 +6,22 @@ from collections.abc import Iterable, Iterator
 
 from flask_babel import gettext as _
 
-from web.core.text.formatting import long_date
-from web.plans.editions.object_descriptions import describe_provinces
-from web.plans.projects.cluster_offers.labels import ACT_LABELS, ANSWER_LABELS, DISAGREEMENT_LABELS, REQUEST_LABELS
-from workflows.core.money import format_baht
-from workflows.plans.content.objects.rows import read_file
-from workflows.plans.content.offers.events import Act, Side
-from workflows.plans.content.offers.queries import OfferState
-from workflows.plans.content.offers.record import STATE_BY_ANSWER, Position, Proposal
-from workflows.plans.content.projects.budget_totals import project_budget
-from workflows.plans.paper_records.exchange.changes import FileChanges, ProposalChange
-from workflows.plans.paper_records.exchange.package import AnswerEntry, AnswerOutcome, ExchangePackage
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.plans.editions.object_descriptions import describe_provinces
+from saanphaen.web.plans.projects.cluster_offers.labels import (
+    ACT_LABELS,
+    ANSWER_LABELS,
+    DISAGREEMENT_LABELS,
+    REQUEST_LABELS,
+)
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.plans.content.objects.rows import read_file
+from saanphaen.workflows.plans.content.offers.events import Act, Side
+from saanphaen.workflows.plans.content.offers.queries import OfferState
+from saanphaen.workflows.plans.content.offers.record import STATE_BY_ANSWER, Position, Proposal
+from saanphaen.workflows.plans.content.projects.budget_totals import project_budget
+from saanphaen.workflows.plans.paper_records.exchange.changes import FileChanges, ProposalChange
+from saanphaen.workflows.plans.paper_records.exchange.package import AnswerEntry, AnswerOutcome, ExchangePackage
 
 
 def change_facts(package: ExchangePackage, found: FileChanges) -> list[tuple[str, str]]:

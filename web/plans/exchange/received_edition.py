@@ -5,20 +5,20 @@ from __future__ import annotations
 from flask import render_template
 from flask_login import current_user
 
-from engine import sought_words
-from web.core.composition import Reading
-from web.core.inputs import Code, Query
-from web.core.text.exchange_files import incoming_label
-from web.plans.editions.page import build_content_page
-from web.plans.plan_page.page import may_draft
-from workflows.plans.content.offers.queries import cluster_project_uids, offers_to
-from workflows.plans.content.offers.received_editions import received_edition
-from workflows.plans.content.overview import overview_of
-from workflows.plans.content.projects.summaries import summary_of
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.models import Document
-from workflows.plans.paper_records.exchange.queries import received_pdf
-from workflows.plans.states import PlanLevel
+from saanphaen.engine import sought_words
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.text.exchange_files import incoming_label
+from saanphaen.web.plans.editions.page import build_content_page
+from saanphaen.web.plans.plan_page.page import may_draft
+from saanphaen.workflows.plans.content.offers.queries import cluster_project_uids, offers_to
+from saanphaen.workflows.plans.content.offers.received_editions import received_edition
+from saanphaen.workflows.plans.content.overview import overview_of
+from saanphaen.workflows.plans.content.projects.summaries import summary_of
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.paper_records.exchange.queries import received_pdf
+from saanphaen.workflows.plans.states import PlanLevel
 
 
 class ReceivedEditionQuery(Query):

@@ -9,16 +9,16 @@ from flask import url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from engine import Task
-from web.core.composition import Reading
-from web.core.task_panels.slots import Contribution
-from web.plans.paper_records.letter_fields import plan_url
-from workflows.core.form_values import mapping, text
-from workflows.organization.approvals.queries import waiting_request_about
-from workflows.plans.editions.lifecycle import find_document, includes_planner_group
-from workflows.plans.models import PackageKind
-from workflows.plans.paper_records.exchange.importing import import_request_subject
-from workflows.plans.rules.paper_source import FROM_MEMBER, TO_CLUSTER
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.plans.paper_records.letter_fields import plan_url
+from saanphaen.workflows.core.form_values import mapping, text
+from saanphaen.workflows.organization.approvals.queries import waiting_request_about
+from saanphaen.workflows.plans.editions.lifecycle import find_document, includes_planner_group
+from saanphaen.workflows.plans.models import PackageKind
+from saanphaen.workflows.plans.paper_records.exchange.importing import import_request_subject
+from saanphaen.workflows.plans.rules.paper_source import FROM_MEMBER, TO_CLUSTER
 
 
 def exchange_slots(read: Reading, task: Task) -> Contribution | None:

@@ -16,40 +16,40 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from engine import ConcurrentUpdate, UnitOfWork
-from web.core.composition import Reading, composition, current_or_new_reading, reading, transact, trying
-from web.core.error_pages.user_messages import user_message
-from web.core.http.downloads import download
-from web.core.http.post_redirect_get import keep_page
-from web.core.http.request_limits import takes_files
-from web.core.inputs import Code, Parameter, QueryOrAction
-from web.core.pagination import PAGE_SIZE, offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.installation_scope import own_unit
-from web.core.permissions.route_guards import background, signed_in
-from web.core.text.exchange_files import incoming_label, outgoing_label, recipient_label
-from web.organization.approvals.forms import send_for_confirmation
-from web.plans.attachments.files import log_file_access
-from web.plans.exchange.forms import ImportForm, IssueForm
-from web.plans.exchange.preview import describe_import, import_choices
-from web.plans.plan_page.page import visible_document
-from workflows.core.calendar import day_of
-from workflows.core.files.kinds import PDF
-from workflows.organization.approvals.queries import may_read
-from workflows.organization.approvals.requests import rehearse, submit
-from workflows.plans.access.read_log import FileAccessMethod, UnattachedFile
-from workflows.plans.content.models import Offer
-from workflows.plans.editions.lifecycle import get_document, includes_planner_group
-from workflows.plans.models import Document
-from workflows.plans.paper_records.exchange import issuing, queries
-from workflows.plans.paper_records.exchange.errors import NoOfficeKey, PackageTooLarge
-from workflows.plans.paper_records.exchange.importing import received_call
-from workflows.plans.paper_records.exchange.package import ExchangePackage
-from workflows.plans.paper_records.exchange.unsent import is_outdated, unsent_offers
-from workflows.plans.paper_records.task_letters import is_letter_due
-from workflows.plans.schedule.cycles import plan_key
-from workflows.plans.states import PlanLevel
+from saanphaen.engine import ConcurrentUpdate, UnitOfWork
+from saanphaen.web.core.composition import Reading, composition, current_or_new_reading, reading, transact, trying
+from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.http.downloads import download
+from saanphaen.web.core.http.post_redirect_get import keep_page
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.inputs import Code, Parameter, QueryOrAction
+from saanphaen.web.core.pagination import PAGE_SIZE, offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.installation_scope import own_unit
+from saanphaen.web.core.permissions.route_guards import background, signed_in
+from saanphaen.web.core.text.exchange_files import incoming_label, outgoing_label, recipient_label
+from saanphaen.web.organization.approvals.forms import send_for_confirmation
+from saanphaen.web.plans.attachments.files import log_file_access
+from saanphaen.web.plans.exchange.forms import ImportForm, IssueForm
+from saanphaen.web.plans.exchange.preview import describe_import, import_choices
+from saanphaen.web.plans.plan_page.page import visible_document
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.files.kinds import PDF
+from saanphaen.workflows.organization.approvals.queries import may_read
+from saanphaen.workflows.organization.approvals.requests import rehearse, submit
+from saanphaen.workflows.plans.access.read_log import FileAccessMethod, UnattachedFile
+from saanphaen.workflows.plans.content.models import Offer
+from saanphaen.workflows.plans.editions.lifecycle import get_document, includes_planner_group
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.paper_records.exchange import issuing, queries
+from saanphaen.workflows.plans.paper_records.exchange.errors import NoOfficeKey, PackageTooLarge
+from saanphaen.workflows.plans.paper_records.exchange.importing import received_call
+from saanphaen.workflows.plans.paper_records.exchange.package import ExchangePackage
+from saanphaen.workflows.plans.paper_records.exchange.unsent import is_outdated, unsent_offers
+from saanphaen.workflows.plans.paper_records.task_letters import is_letter_due
+from saanphaen.workflows.plans.schedule.cycles import plan_key
+from saanphaen.workflows.plans.states import PlanLevel
 
 blueprint = Blueprint("plan_exchange", __name__, url_prefix="/plans/<cycle>/<unit>/exchange")
 set_access_heading(blueprint, "plans")
@@ -198,7 +198,7 @@ def import_file(cycle: str, unit: str) -> ResponseReturnValue:
 @describe_route(_l("Latest imported files"), expect.RUNNING_PLAN_STAFF_AND_OVERSEERS.not_found)
 def edition(cycle: str, unit: str) -> str:
     """Show the newest edition that another unit has sent."""
-    from web.plans.exchange.received_edition import render_received_edition
+    from saanphaen.web.plans.exchange.received_edition import render_received_edition
 
     with reading() as read:
         return render_received_edition(read, _authorised_plan(read, cycle, unit), FileSelection().sender)
@@ -218,7 +218,7 @@ def _rehearse(form: ImportForm) -> int | None:
 
 
 def _issued_files(read: Reading, document: Document) -> dict[str, Any]:
-    from workflows.plans.paper_records.exchange.print_job import ExchangePrinter
+    from saanphaen.workflows.plans.paper_records.exchange.print_job import ExchangePrinter
 
     page = offset_page("page", queries.count_issued(read.session, document))
     files = queries.issued_files(read.session, document, offset=page.offset, limit=PAGE_SIZE)

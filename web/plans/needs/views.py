@@ -7,14 +7,14 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import reading, transact
-from web.core.inputs import Action, Code
-from web.core.pagination import int_cursor, offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.plans.working_copy import load_workspace, plan_to_write
-from workflows.plans.content.editing.agency_needs import adopt_agency_need, agency_needs
+from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.inputs import Action, Code
+from saanphaen.web.core.pagination import int_cursor, offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.plans.working_copy import load_workspace, plan_to_write
+from saanphaen.workflows.plans.content.editing.agency_needs import adopt_agency_need, agency_needs
 
 blueprint = Blueprint("needs", __name__)
 set_access_heading(blueprint, "plans")

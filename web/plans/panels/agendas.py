@@ -12,19 +12,19 @@ from dataclasses import dataclass
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from engine import Task
-from web.core.composition import Reading
-from web.core.task_forms.checks import QUESTIONS, field_warning
-from web.core.task_panels.registry import Panels
-from web.core.task_panels.slots import Contribution
-from web.processes.tasks.assignees import describe_task_holders
-from workflows.core.form_values import mapping, rows, text
-from workflows.plans.editions.required_files import COMMITTEE_STEP
-from workflows.plans.queries.review.meetings import Meeting, last_meeting, plan_titles_by_meeting
-from workflows.plans.review import agendas
-from workflows.plans.review.batches import outstanding_plan_titles
-from workflows.plans.schedule.cycles import get_cycle
-from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.task_forms.checks import QUESTIONS, field_warning
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.processes.tasks.assignees import describe_task_holders
+from saanphaen.workflows.core.form_values import mapping, rows, text
+from saanphaen.workflows.plans.editions.required_files import COMMITTEE_STEP
+from saanphaen.workflows.plans.queries.review.meetings import Meeting, last_meeting, plan_titles_by_meeting
+from saanphaen.workflows.plans.review import agendas
+from saanphaen.workflows.plans.review.batches import outstanding_plan_titles
+from saanphaen.workflows.plans.schedule.cycles import get_cycle
+from saanphaen.workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 
 
 @dataclass(frozen=True, slots=True)

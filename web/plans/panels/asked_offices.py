@@ -9,20 +9,20 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 from flask_login import current_user
 
-from engine import Task
-from web.core.composition import Reading, directory
-from web.core.task_panels.slots import Contribution
-from workflows.core.calendar import day_of, read_calendar
-from workflows.organization.authority import Authority
-from workflows.organization.name_order import name_order
-from workflows.organization.positions.capacities import Directory
-from workflows.organization.structure.calendar_areas import areas_of
-from workflows.plans.access.edition_access import Reader, classify_reader
-from workflows.plans.consultation.organization_parties import KnownParties
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.models import Cycle
-from workflows.plans.queries.registers import agencies_asked_for_data
-from workflows.plans.schedule.cycles import find_cycle_due
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.workflows.core.calendar import day_of, read_calendar
+from saanphaen.workflows.organization.authority import Authority
+from saanphaen.workflows.organization.name_order import name_order
+from saanphaen.workflows.organization.positions.capacities import Directory
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.plans.access.edition_access import Reader, classify_reader
+from saanphaen.workflows.plans.consultation.organization_parties import KnownParties
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.models import Cycle
+from saanphaen.workflows.plans.queries.registers import agencies_asked_for_data
+from saanphaen.workflows.plans.schedule.cycles import find_cycle_due
 
 _WORK_PLAN_STEP: Final = ("provincial-plan", "work_plan")
 _CLOSE_COLLECTION_STEP: Final = ("provincial-plan", "close_collection")

@@ -7,15 +7,15 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import Task, TaskState
-from web.core.composition import Reading
-from web.core.display.instance_history import iter_history_entries
-from web.core.permissions.visibility import sight
-from web.core.task_panels.slots import Contribution
-from workflows.core.form_values import rows, text
-from workflows.plans.access.visibility import seen_plans
-from workflows.plans.queries.review.dossiers import latest_cabinet_resolutions
-from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
+from saanphaen.engine import Task, TaskState
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.display.instance_history import iter_history_entries
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.workflows.core.form_values import rows, text
+from saanphaen.workflows.plans.access.visibility import seen_plans
+from saanphaen.workflows.plans.queries.review.dossiers import latest_cabinet_resolutions
+from saanphaen.workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 
 _CIRCULAR_STEP: Final = "circulate"
 _NOTIFY_STEP: Final = "tell_cabinet"  # the next step, which sends a message to each plan

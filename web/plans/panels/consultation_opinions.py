@@ -11,27 +11,27 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from sqlalchemy import ColumnElement
 
-from web.core.composition import Reading, reading
-from web.core.pagination import cursor_page, int_cursor
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.partner_masking import is_partner, mask_for_partner
-from web.core.permissions.route_guards import signed_in
-from web.plans.panels.round_query import RoundQuery
-from web.plans.plan_page.page import visible_document
-from web.plans.views import blueprint
-from workflows.organization.positions.capacities import split_capacity
-from workflows.plans.access.edition_access import Reader, classify_reader
-from workflows.plans.models import Document, Opinion
-from workflows.plans.queries.consultation_opinions import (
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.pagination import cursor_page, int_cursor
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.partner_masking import is_partner, mask_for_partner
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.plans.panels.round_query import RoundQuery
+from saanphaen.web.plans.plan_page.page import visible_document
+from saanphaen.web.plans.views import blueprint
+from saanphaen.workflows.organization.positions.capacities import split_capacity
+from saanphaen.workflows.plans.access.edition_access import Reader, classify_reader
+from saanphaen.workflows.plans.models import Document, Opinion
+from saanphaen.workflows.plans.queries.consultation_opinions import (
     FROM_TASKS,
     PAGE,
     OpinionView,
     list_round_opinions,
     redact_for_partner,
 )
-from workflows.plans.queries.rounds import ConsultationView, consultations_of
-from workflows.plans.schedule.cycles import plan_key
+from saanphaen.workflows.plans.queries.rounds import ConsultationView, consultations_of
+from saanphaen.workflows.plans.schedule.cycles import plan_key
 
 
 @blueprint.get("/<cycle>/<unit>/spoken")

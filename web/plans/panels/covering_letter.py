@@ -2,19 +2,19 @@
 
 from __future__ import annotations
 
-from engine import Task
-from web.core.composition import Reading
-from web.core.display.correction_notes import describe_corrections_for_staff
-from web.core.task_panels.slots import Contribution
-from web.core.text.dispatch import dispatch_instruction
-from workflows.organization.geography import NATION
-from workflows.organization.structure.installation_scope import served_unit_code
-from workflows.plans.documents.official_letters.decision_facts import find_cited_decision
-from workflows.plans.documents.official_letters.printing import letters_of_task
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.editions.required_files import SIGNING_STEP_IDS
-from workflows.plans.models import Document
-from workflows.plans.rules.correction_notes import corrected_keys, original_of_decision
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.display.correction_notes import describe_corrections_for_staff
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.core.text.dispatch import dispatch_instruction
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
+from saanphaen.workflows.plans.documents.official_letters.decision_facts import find_cited_decision
+from saanphaen.workflows.plans.documents.official_letters.printing import letters_of_task
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.editions.required_files import SIGNING_STEP_IDS
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.rules.correction_notes import corrected_keys, original_of_decision
 
 
 def covering_letter_slots(read: Reading, task: Task) -> Contribution | None:

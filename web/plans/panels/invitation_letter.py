@@ -16,36 +16,40 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from sqlalchemy import select
 
-from engine import Task, TaskState
-from web.core.composition import Reading, current_or_new_reading, directory, reading
-from web.core.display.provenance import describe_provenance_for_staff
-from web.core.display.signers import SignatureBlock, build_signature_block
-from web.core.display.skipped_tasks import skipped_tasks
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.partner_masking import is_partner
-from web.core.permissions.route_guards import signed_in
-from web.core.task_panels.slots import Contribution
-from web.plans.documents.letter_page import readable_letters
-from web.plans.panels.round_query import RoundQuery
-from web.plans.plan_page.page import visible_document
-from web.plans.views import blueprint
-from workflows.core.form_values import rows, text
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.access.edition_access import Reader, classify_reader
-from workflows.plans.documents.official_letters.context import LetterContext
-from workflows.plans.documents.official_letters.facts import printed_number
-from workflows.plans.documents.official_letters.printing import letters_of_task, preview_letter
-from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.editions.lifecycle import find_document, get_document
-from workflows.plans.editions.required_files import HOLD_MEETING_STEP, PLAN_MEETING_STEP, SIGN_INVITATION_STEP
-from workflows.plans.models import Document, PlanStep
-from workflows.plans.queries.letters import InvitationDetails, find_invitation_signing_task, read_invitation_details
-from workflows.plans.queries.rounds import ConsultationView
-from workflows.plans.rules.paper_source import is_before_adoption
-from workflows.plans.schedule.cycles import plan_key
-from workflows.plans.states import Sector
-from workflows.processes.tasks.answers import submitted_variables
+from saanphaen.engine import Task, TaskState
+from saanphaen.web.core.composition import Reading, current_or_new_reading, directory, reading
+from saanphaen.web.core.display.provenance import describe_provenance_for_staff
+from saanphaen.web.core.display.signers import SignatureBlock, build_signature_block
+from saanphaen.web.core.display.skipped_tasks import skipped_tasks
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.partner_masking import is_partner
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.plans.documents.letter_page import readable_letters
+from saanphaen.web.plans.panels.round_query import RoundQuery
+from saanphaen.web.plans.plan_page.page import visible_document
+from saanphaen.web.plans.views import blueprint
+from saanphaen.workflows.core.form_values import rows, text
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.access.edition_access import Reader, classify_reader
+from saanphaen.workflows.plans.documents.official_letters.context import LetterContext
+from saanphaen.workflows.plans.documents.official_letters.facts import printed_number
+from saanphaen.workflows.plans.documents.official_letters.printing import letters_of_task, preview_letter
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind
+from saanphaen.workflows.plans.editions.lifecycle import find_document, get_document
+from saanphaen.workflows.plans.editions.required_files import HOLD_MEETING_STEP, PLAN_MEETING_STEP, SIGN_INVITATION_STEP
+from saanphaen.workflows.plans.models import Document, PlanStep
+from saanphaen.workflows.plans.queries.letters import (
+    InvitationDetails,
+    find_invitation_signing_task,
+    read_invitation_details,
+)
+from saanphaen.workflows.plans.queries.rounds import ConsultationView
+from saanphaen.workflows.plans.rules.paper_source import is_before_adoption
+from saanphaen.workflows.plans.schedule.cycles import plan_key
+from saanphaen.workflows.plans.states import Sector
+from saanphaen.workflows.processes.tasks.answers import submitted_variables
 
 _SIGNING: Final = (PLAN_MEETING_STEP.process_id, SIGN_INVITATION_STEP)
 _LETTER_LOCALE: Final = "th"  # regardless of the user's language

@@ -10,17 +10,22 @@ import datetime as dt
 
 from flask_babel import gettext as _
 
-from engine import Task
-from web.core.composition import Reading
-from web.core.task_panels.slots import Contribution
-from workflows.core.form_values import mapping, text
-from workflows.plans.data_requests.inputs import ACCEPT
-from workflows.plans.editions.lifecycle import find_edition, get_document
-from workflows.plans.editions.required_files import PLAN_MEETING_STEP, SENDING_STEPS, UNIT_DECISION_STEPS, SendingStep
-from workflows.plans.handover.seal_on_send import last_submitted_number
-from workflows.plans.queries import PlanPage
-from workflows.plans.queries.registers import InputView
-from workflows.plans.states import InputState
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.workflows.core.form_values import mapping, text
+from saanphaen.workflows.plans.data_requests.inputs import ACCEPT
+from saanphaen.workflows.plans.editions.lifecycle import find_edition, get_document
+from saanphaen.workflows.plans.editions.required_files import (
+    PLAN_MEETING_STEP,
+    SENDING_STEPS,
+    UNIT_DECISION_STEPS,
+    SendingStep,
+)
+from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_number
+from saanphaen.workflows.plans.queries import PlanPage
+from saanphaen.workflows.plans.queries.registers import InputView
+from saanphaen.workflows.plans.states import InputState
 
 
 def accepted_inputs_panel(

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from engine import Task
-from web.core.composition import Reading
-from web.core.task_panels.slots import Contribution
-from workflows.core.form_values import day, mapping, rows
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.editions.required_files import SIGN_INVITATION_STEP
-from workflows.plans.queries.notice_period import notice_if_signed
-from workflows.plans.states import uninvited
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.workflows.core.form_values import day, mapping, rows
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.editions.required_files import SIGN_INVITATION_STEP
+from saanphaen.workflows.plans.queries.notice_period import notice_if_signed
+from saanphaen.workflows.plans.states import uninvited
 
 
 def notice_slots(read: Reading, task: Task) -> Contribution | None:

@@ -9,19 +9,19 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 from flask_login import current_user
 
-from engine import Task
-from web.core.composition import Reading
-from web.core.permissions.visibility import sight
-from web.core.task_panels.slots import Contribution
-from workflows.core.form_values import mapping, rows, text
-from workflows.organization.bodies import DecisionBody
-from workflows.organization.roles import split_group
-from workflows.plans.access.visibility import seen_plans
-from workflows.plans.editions.lifecycle import find_document, includes_planner_group
-from workflows.plans.editions.required_files import SENDING_STEPS
-from workflows.plans.editions.task_edition import editions_for_task
-from workflows.plans.queries.remarks import RemarkStatus, remarks_for_plans
-from workflows.processes.definitions import stage_of
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.workflows.core.form_values import mapping, rows, text
+from saanphaen.workflows.organization.bodies import DecisionBody
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.plans.access.visibility import seen_plans
+from saanphaen.workflows.plans.editions.lifecycle import find_document, includes_planner_group
+from saanphaen.workflows.plans.editions.required_files import SENDING_STEPS
+from saanphaen.workflows.plans.editions.task_edition import editions_for_task
+from saanphaen.workflows.plans.queries.remarks import RemarkStatus, remarks_for_plans
+from saanphaen.workflows.processes.definitions import stage_of
 
 _UNANSWERED = (RemarkStatus.OPEN, RemarkStatus.CARRIED, RemarkStatus.NEW)
 _BODIES = frozenset(DecisionBody)

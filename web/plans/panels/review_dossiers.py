@@ -11,23 +11,23 @@ from flask import get_template_attribute
 from flask_login import current_user
 from sqlalchemy.orm import Session
 
-from engine import Task, TaskState
-from web.core.composition import Reading
-from web.core.permissions.visibility import sight
-from web.core.task_panels.slots import Contribution
-from workflows.core.database.read_cache import once_per_reading
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.organization.roles import split_group
-from workflows.plans.access.visibility import seen_plans
-from workflows.plans.documents.print_orders import GENERATED_DOCUMENTS, PRINTINGS
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.handover.shown_content import editions_shown_by_task
-from workflows.plans.queries.rejection_answers import answer_to_rejection, explanation_since
-from workflows.plans.queries.review.custom_step_results import custom_step_results_of
-from workflows.plans.queries.review.dossiers import Dossier, build_dossiers, criteria_decisions, plan_in_force
-from workflows.plans.schedule.cycles import find_cycle
-from workflows.plans.states import FileRole
-from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
+from saanphaen.engine import Task, TaskState
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.plans.access.visibility import seen_plans
+from saanphaen.workflows.plans.documents.print_orders import GENERATED_DOCUMENTS, PRINTINGS
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.handover.shown_content import editions_shown_by_task
+from saanphaen.workflows.plans.queries.rejection_answers import answer_to_rejection, explanation_since
+from saanphaen.workflows.plans.queries.review.custom_step_results import custom_step_results_of
+from saanphaen.workflows.plans.queries.review.dossiers import Dossier, build_dossiers, criteria_decisions, plan_in_force
+from saanphaen.workflows.plans.schedule.cycles import find_cycle
+from saanphaen.workflows.plans.states import FileRole
+from saanphaen.workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 
 _TEMPLATE: Final = "plans/slots/dossier.html"
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from web.core.inputs import Parameter, Query
+from saanphaen.web.core.inputs import Parameter, Query
 
 
 class RoundQuery(Query):

@@ -21,37 +21,46 @@ from flask_login import current_user
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from engine import Task
-from web.core.composition import Reading, composition
-from web.core.permissions.visibility import sight
-from web.core.task_forms import Option
-from web.core.task_forms.checks import QUESTIONS, field_warning
-from web.core.task_forms.duplicate_rows import ON_RECORD, duplicate_text_rule
-from web.core.task_forms.translation import translated_option
-from web.core.task_panels.registry import Panels, TaskSubject
-from web.core.task_panels.slots import Contribution
-from web.core.text.translated_names import translated
-from web.plans.correction_notes.template_globals import public_plan_corrections, signature_corrections
-from web.plans.panels.asked_offices import asked_offices_panel, outstanding_offices_panel, passed_deadline_panel
-from web.plans.panels.consultation_opinions import opinions_for_reader
-from web.plans.panels.late_inputs import accepted_inputs_panel, addendum_sender
-from web.plans.panels.remarks import remarks_slots
-from web.plans.panels.review_dossiers import deciding_body
-from web.plans.plan_page.edition_panel import EditionPanel, build_edition_panel
-from web.plans.plan_page.forecast import safe_date_of
-from web.plans.plan_page.page import PlanView, visible_document
-from web.plans.working_copy import plan_url_arguments
-from workflows.core.calendar import day_of
-from workflows.core.database.read_cache import once_per_reading
-from workflows.core.form_values import mapping, text
-from workflows.organization.bodies import DecisionOutcome
-from workflows.participation.opinions.rounds import find_round_of_instance
-from workflows.plans.access.visibility import seen_plans
-from workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS, BEFORE
-from workflows.plans.consultation.unamended_drafts import find_unamended_editions
-from workflows.plans.data_requests.inputs import is_signed
-from workflows.plans.editions.lifecycle import find_document, get_document, newest_draft_number, planner_group_of
-from workflows.plans.editions.required_files import (
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, composition
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.task_forms import Option
+from saanphaen.web.core.task_forms.checks import QUESTIONS, field_warning
+from saanphaen.web.core.task_forms.duplicate_rows import ON_RECORD, duplicate_text_rule
+from saanphaen.web.core.task_forms.translation import translated_option
+from saanphaen.web.core.task_panels.registry import Panels, TaskSubject
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.plans.correction_notes.template_globals import public_plan_corrections, signature_corrections
+from saanphaen.web.plans.panels.asked_offices import (
+    asked_offices_panel,
+    outstanding_offices_panel,
+    passed_deadline_panel,
+)
+from saanphaen.web.plans.panels.consultation_opinions import opinions_for_reader
+from saanphaen.web.plans.panels.late_inputs import accepted_inputs_panel, addendum_sender
+from saanphaen.web.plans.panels.remarks import remarks_slots
+from saanphaen.web.plans.panels.review_dossiers import deciding_body
+from saanphaen.web.plans.plan_page.edition_panel import EditionPanel, build_edition_panel
+from saanphaen.web.plans.plan_page.forecast import safe_date_of
+from saanphaen.web.plans.plan_page.page import PlanView, visible_document
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.core.form_values import mapping, text
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.participation.opinions.rounds import find_round_of_instance
+from saanphaen.workflows.plans.access.visibility import seen_plans
+from saanphaen.workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS, BEFORE
+from saanphaen.workflows.plans.consultation.unamended_drafts import find_unamended_editions
+from saanphaen.workflows.plans.data_requests.inputs import is_signed
+from saanphaen.workflows.plans.editions.lifecycle import (
+    find_document,
+    get_document,
+    newest_draft_number,
+    planner_group_of,
+)
+from saanphaen.workflows.plans.editions.required_files import (
     AMEND_DRAFT_STEP,
     GIVE_OPINION_STEP,
     HOLD_MEETING_STEP,
@@ -59,23 +68,23 @@ from workflows.plans.editions.required_files import (
     SENDING_STEPS,
     SendingStep,
 )
-from workflows.plans.editions.resubmission import unsubmitted_file_names
-from workflows.plans.editions.task_edition import editions_for_task
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.handover.custom_steps import is_sent_back
-from workflows.plans.handover.seal_on_send import find_pending_return, has_newer_draft, last_submitted_number
-from workflows.plans.models import Opinion
-from workflows.plans.queries import SubjectName, edition_choices, file_choices, subjects
-from workflows.plans.queries.consultation_opinions import list_round_opinions
-from workflows.plans.queries.letters import read_invitation_details
-from workflows.plans.queries.registers import inputs_to
-from workflows.plans.review.national_review import list_intake_statuses
-from workflows.plans.review.remark_answers import remarks_to_answer
-from workflows.plans.rules.correction_notes import corrected_keys
-from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP, ANSWER_REJECTION_STEP
-from workflows.plans.schedule.cycles import find_cycle
-from workflows.plans.states import FileRole, InputState
-from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
+from saanphaen.workflows.plans.editions.resubmission import unsubmitted_file_names
+from saanphaen.workflows.plans.editions.task_edition import editions_for_task
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.handover.custom_steps import is_sent_back
+from saanphaen.workflows.plans.handover.seal_on_send import find_pending_return, has_newer_draft, last_submitted_number
+from saanphaen.workflows.plans.models import Opinion
+from saanphaen.workflows.plans.queries import SubjectName, edition_choices, file_choices, subjects
+from saanphaen.workflows.plans.queries.consultation_opinions import list_round_opinions
+from saanphaen.workflows.plans.queries.letters import read_invitation_details
+from saanphaen.workflows.plans.queries.registers import inputs_to
+from saanphaen.workflows.plans.review.national_review import list_intake_statuses
+from saanphaen.workflows.plans.review.remark_answers import remarks_to_answer
+from saanphaen.workflows.plans.rules.correction_notes import corrected_keys
+from saanphaen.workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP, ANSWER_REJECTION_STEP
+from saanphaen.workflows.plans.schedule.cycles import find_cycle
+from saanphaen.workflows.plans.states import FileRole, InputState
+from saanphaen.workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 
 _MAX_WRITTEN_OPINIONS: Final = 1000  # twice the rows that an office's form takes
 

@@ -11,15 +11,15 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from engine import Task
-from web.core.composition import Reading
-from web.core.task_forms.personal_data_check import FOR_PARTNERS, personal_data_check_settings
-from web.core.task_panels.registry import Panels
-from web.core.task_panels.slots import Contribution
-from workflows.core.form_values import mapping, text
-from workflows.plans.access.partner_masking import names_on_record
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.editions.required_files import GIVE_OPINION_STEP, HOLD_MEETING_STEP, SENDING_STEPS
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.task_forms.personal_data_check import FOR_PARTNERS, personal_data_check_settings
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.workflows.core.form_values import mapping, text
+from saanphaen.workflows.plans.access.partner_masking import names_on_record
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.editions.required_files import GIVE_OPINION_STEP, HOLD_MEETING_STEP, SENDING_STEPS
 
 _NOTE: Final = (("comment",), _l("Partners, reviewers and auditors will read your note on this edition."))
 _PARTNER_VISIBLE_FIELDS: Final = {

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from web.plans.paper_records.task_panel import install_panels
-from web.plans.paper_records.views import blueprint
+from saanphaen.web.plans.paper_records.task_panel import install_panels
+from saanphaen.web.plans.paper_records.views import blueprint
 
 __all__ = ["blueprint", "install_panels"]

@@ -10,23 +10,34 @@ from flask import render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import Reading, reading
-from web.core.forms.confirm_effects import MARK, sent_again
-from web.core.forms.date_ranges import limit_years_from_today
-from web.core.inputs import Code
-from web.core.record_forms import Day, LongText, Text
-from web.core.task_forms import told
-from web.core.task_forms.date_limits import TODAY
-from web.core.text.formatting import long_date
-from web.organization.approvals.descriptions import CommandDescription, describes
-from web.organization.approvals.forms import ApprovalForm, earlier_command
-from web.plans.paper_records.letter_fields import RECENT_PAST, letter_facts, letter_from_form, letter_values, scan_field
-from web.plans.working_copy import plan_url_arguments
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.participation.opinions.closing_orders import RecordClosingOrder
-from workflows.participation.opinions.early_closing import MAX_NUMBER_LENGTH, ClosingOrder, check_order, shortenings_of
-from workflows.participation.opinions.rounds import Round, get_round
-from workflows.plans.paper_records.recording import LETTER_DATE_FIELD
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.forms.confirm_effects import MARK, sent_again
+from saanphaen.web.core.forms.date_ranges import limit_years_from_today
+from saanphaen.web.core.inputs import Code
+from saanphaen.web.core.record_forms import Day, LongText, Text
+from saanphaen.web.core.task_forms import told
+from saanphaen.web.core.task_forms.date_limits import TODAY
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.organization.approvals.descriptions import CommandDescription, describes
+from saanphaen.web.organization.approvals.forms import ApprovalForm, earlier_command
+from saanphaen.web.plans.paper_records.letter_fields import (
+    RECENT_PAST,
+    letter_facts,
+    letter_from_form,
+    letter_values,
+    scan_field,
+)
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.participation.opinions.closing_orders import RecordClosingOrder
+from saanphaen.workflows.participation.opinions.early_closing import (
+    MAX_NUMBER_LENGTH,
+    ClosingOrder,
+    check_order,
+    shortenings_of,
+)
+from saanphaen.workflows.participation.opinions.rounds import Round, get_round
+from saanphaen.workflows.plans.paper_records.recording import LETTER_DATE_FIELD
 
 
 class ClosingOrderForm(ApprovalForm):

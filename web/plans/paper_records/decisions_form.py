@@ -12,16 +12,16 @@ from typing import Any
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import Task
-from web.core.composition import Reading
-from web.core.forms.date_ranges import limit_years_from_today
-from web.core.record_forms import Choice, Day, FormField, Group, LongText, Text
-from web.core.text.formatting import long_date
-from web.core.text.labels import BODIES, label
-from web.core.text.translated_names import translated
-from web.organization.approvals.descriptions import CommandDescription, describes
-from web.organization.approvals.forms import ApprovalForm, earlier_command
-from web.plans.paper_records.letter_fields import (
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.date_ranges import limit_years_from_today
+from saanphaen.web.core.record_forms import Choice, Day, FormField, Group, LongText, Text
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.text.labels import BODIES, label
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.organization.approvals.descriptions import CommandDescription, describes
+from saanphaen.web.organization.approvals.forms import ApprovalForm, earlier_command
+from saanphaen.web.plans.paper_records.letter_fields import (
     MAX_COPIED_TEXT_LENGTH,
     MAX_NUMBER_LENGTH,
     RECENT_PAST,
@@ -31,18 +31,18 @@ from web.plans.paper_records.letter_fields import (
     plan_url,
     scan_field,
 )
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import Document
-from workflows.plans.paper_records.errors import PaperIncomplete
-from workflows.plans.paper_records.external_decisions import (
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.paper_records.errors import PaperIncomplete
+from saanphaen.workflows.plans.paper_records.external_decisions import (
     SCREENING_LETTER,
     RecordDecisions,
     ReportedDecision,
     outcome_labels_for_body,
     remaining_review_bodies,
 )
-from workflows.plans.states import ADVANCING_OUTCOMES
+from saanphaen.workflows.plans.states import ADVANCING_OUTCOMES
 
 # The fields of each body's section, in the order of the fields of `ReportedDecision`.
 _SECTION_FIELDS = ("outcome", "date", "observations", "reason", "meeting")

@@ -12,15 +12,15 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import Reading
-from web.core.record_forms import Day, Group, Text, Upload
-from web.core.text.formatting import date_time, long_date
-from web.organization.approvals.descriptions import CommandDescription, describes
-from web.organization.approvals.forms import ApprovalForm, earlier_command
-from web.plans.attachments.personal_data import attachment_concerns
-from web.plans.paper_records.letter_fields import MAX_NUMBER_LENGTH, RECENT_PAST, plan_url
-from workflows.plans.paper_records.before_adoption import STAGES_REQUIRING_FILE, DoneStage, RecordEarlierWork
-from workflows.plans.paper_records.errors import StageMissing
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.record_forms import Day, Group, Text, Upload
+from saanphaen.web.core.text.formatting import date_time, long_date
+from saanphaen.web.organization.approvals.descriptions import CommandDescription, describes
+from saanphaen.web.organization.approvals.forms import ApprovalForm, earlier_command
+from saanphaen.web.plans.attachments.personal_data import attachment_concerns
+from saanphaen.web.plans.paper_records.letter_fields import MAX_NUMBER_LENGTH, RECENT_PAST, plan_url
+from saanphaen.workflows.plans.paper_records.before_adoption import STAGES_REQUIRING_FILE, DoneStage, RecordEarlierWork
+from saanphaen.workflows.plans.paper_records.errors import StageMissing
 
 _STAGE_LABELS: Final = {
     "review_decision": _l("The committee decided to revise the plan"),

@@ -11,16 +11,16 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 from werkzeug.datastructures import FileStorage
 
-from web.core.composition import current_or_new_reading
-from web.core.forms.date_ranges import DateRange, limit_years_from_today
-from web.core.http.uploads import largest_file
-from web.core.record_forms import FileField, Form, Upload
-from web.core.task_forms.date_limits import TODAY
-from web.core.text.formatting import long_date
-from workflows.core.files.kinds import SEALED_PDF
-from workflows.core.form_values import as_day, text
-from workflows.plans.paper_records.recording import LETTER_DATE_FIELD, LETTER_NUMBER_FIELD, Letter
-from workflows.plans.seals.verification import check_file
+from saanphaen.web.core.composition import current_or_new_reading
+from saanphaen.web.core.forms.date_ranges import DateRange, limit_years_from_today
+from saanphaen.web.core.http.uploads import largest_file
+from saanphaen.web.core.record_forms import FileField, Form, Upload
+from saanphaen.web.core.task_forms.date_limits import TODAY
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.workflows.core.files.kinds import SEALED_PDF
+from saanphaen.workflows.core.form_values import as_day, text
+from saanphaen.workflows.plans.paper_records.recording import LETTER_DATE_FIELD, LETTER_NUMBER_FIELD, Letter
+from saanphaen.workflows.plans.seals.verification import check_file
 
 RECENT_PAST: Final[DateRange] = {"earliest": limit_years_from_today(-5), "latest": TODAY}
 """The allowed range for the date on a paper document."""

@@ -14,21 +14,21 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import Task
-from web.core.composition import Reading, composition, directory, evaluate
-from web.core.forms.form_dates import task_reference_dates
-from web.core.inputs import Parameter
-from web.core.record_forms import Day, FieldSet, FileField, LongText, Text
-from web.core.task_forms import BoundForm, Field, TaskForm, parse_form, told
-from web.core.task_forms.schema import FormSchema, without_uploads
-from web.core.task_forms.translation import translated_form
-from web.core.task_panels.briefing import Concern
-from web.core.task_panels.slots import fill_slots
-from web.core.text.formatting import bangkok_date
-from web.core.text.translated_names import translated
-from web.organization.approvals.descriptions import CommandDescription, describes
-from web.organization.approvals.forms import ApprovalForm, earlier_command
-from web.plans.paper_records.letter_fields import (
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, composition, directory, evaluate
+from saanphaen.web.core.forms.form_dates import task_reference_dates
+from saanphaen.web.core.inputs import Parameter
+from saanphaen.web.core.record_forms import Day, FieldSet, FileField, LongText, Text
+from saanphaen.web.core.task_forms import BoundForm, Field, TaskForm, parse_form, told
+from saanphaen.web.core.task_forms.schema import FormSchema, without_uploads
+from saanphaen.web.core.task_forms.translation import translated_form
+from saanphaen.web.core.task_panels.briefing import Concern
+from saanphaen.web.core.task_panels.slots import fill_slots
+from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.organization.approvals.descriptions import CommandDescription, describes
+from saanphaen.web.organization.approvals.forms import ApprovalForm, earlier_command
+from saanphaen.web.plans.paper_records.letter_fields import (
     MAX_COPIED_TEXT_LENGTH,
     MAX_NUMBER_LENGTH,
     RECENT_PAST,
@@ -36,16 +36,16 @@ from web.plans.paper_records.letter_fields import (
     plan_url,
     scan_field,
 )
-from web.processes.tasks.page_sections.panel_answers import keys_answered_before
-from workflows.plans.documents.official_letters.facts import code_on_letters
-from workflows.plans.editions.lifecycle import get_document, get_edition
-from workflows.plans.handover.shown_content import ShownEdition, parse_shown_editions
-from workflows.plans.paper_records.errors import PaperIncomplete
-from workflows.plans.paper_records.exchange.issuing import RecordSentFile
-from workflows.plans.paper_records.exchange.unsent import has_outdated_offers
-from workflows.plans.paper_records.recording import LETTER_DATE_FIELD, LETTER_NUMBER_FIELD
-from workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply, TaskLetter
-from workflows.plans.paper_records.wet_signatures import RecordSignature
+from saanphaen.web.processes.tasks.page_sections.panel_answers import keys_answered_before
+from saanphaen.workflows.plans.documents.official_letters.facts import code_on_letters
+from saanphaen.workflows.plans.editions.lifecycle import get_document, get_edition
+from saanphaen.workflows.plans.handover.shown_content import ShownEdition, parse_shown_editions
+from saanphaen.workflows.plans.paper_records.errors import PaperIncomplete
+from saanphaen.workflows.plans.paper_records.exchange.issuing import RecordSentFile
+from saanphaen.workflows.plans.paper_records.exchange.unsent import has_outdated_offers
+from saanphaen.workflows.plans.paper_records.recording import LETTER_DATE_FIELD, LETTER_NUMBER_FIELD
+from saanphaen.workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply, TaskLetter
+from saanphaen.workflows.plans.paper_records.wet_signatures import RecordSignature
 
 
 class LetterFields(FieldSet):

@@ -12,22 +12,22 @@ from flask import url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from engine import Task
-from web.core.composition import Reading
-from web.core.task_panels.registry import Panels
-from web.core.task_panels.slots import Contribution
-from web.plans.paper_records.letter_fields import plan_url
-from workflows.organization.approvals.models import RequestState
-from workflows.organization.approvals.queries import latest_request_about
-from workflows.organization.geography import NATION
-from workflows.organization.structure.installation_scope import served_unit_code
-from workflows.plans.editions.lifecycle import find_document, includes_planner_group
-from workflows.plans.models import Cycle, Document
-from workflows.plans.paper_records import before_adoption
-from workflows.plans.paper_records.options import LETTER_TASKS, find_paper_option
-from workflows.plans.paper_records.recording import task_request_subject
-from workflows.plans.rules.paper_source import RECORD_LETTER
-from workflows.plans.schedule.cycles import find_cycle_due
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.plans.paper_records.letter_fields import plan_url
+from saanphaen.workflows.organization.approvals.models import RequestState
+from saanphaen.workflows.organization.approvals.queries import latest_request_about
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
+from saanphaen.workflows.plans.editions.lifecycle import find_document, includes_planner_group
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.paper_records import before_adoption
+from saanphaen.workflows.plans.paper_records.options import LETTER_TASKS, find_paper_option
+from saanphaen.workflows.plans.paper_records.recording import task_request_subject
+from saanphaen.workflows.plans.rules.paper_source import RECORD_LETTER
+from saanphaen.workflows.plans.schedule.cycles import find_cycle_due
 
 # The steps at which the link for work done before adoption is offered, each with its step of the calendar.
 _EARLIER_WORK_STEPS: Final = {

@@ -16,45 +16,49 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from engine import Task
-from web.core.composition import Reading, reading, transact
-from web.core.error_pages.error_handlers import error_page
-from web.core.error_pages.error_texts import ErrorText
-from web.core.error_pages.user_messages import user_message
-from web.core.http.request_limits import takes_files, takes_long_form
-from web.core.inputs import Action, Code
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Form
-from web.organization.approvals.descriptions import HEADINGS
-from web.organization.approvals.forms import redirect_to_waiting_request, send_for_confirmation, show_refusal
-from web.plans.attachments.personal_data import search_uploaded_book
-from web.plans.paper_records import closing_order_form, decisions_form, earlier_work_form, task_letter_form
-from web.plans.paper_records.closing_order_form import round_url
-from web.plans.paper_records.letter_fields import plan_url
-from web.plans.plan_page.page import visible_document
-from web.processes.tasks.completion.remedies import remedy_links
-from workflows.core.errors import DomainError
-from workflows.organization.approvals.commands import Command
-from workflows.organization.approvals.queries import may_read
-from workflows.organization.structure.installation_scope import adopted_on
-from workflows.participation.opinions import closing_orders
-from workflows.participation.opinions.comment_period import open_until
-from workflows.participation.opinions.early_closing import may_order_early_closing, shorten_comment_period
-from workflows.participation.opinions.errors import WindowClosed
-from workflows.participation.opinions.process.closing import open_rounds
-from workflows.participation.opinions.rounds import get_round
-from workflows.plans.editions.lifecycle import includes_planner_group
-from workflows.plans.handover.shown_content import editions_shown_by_task, serialise_shown_editions
-from workflows.plans.models import Document
-from workflows.plans.paper_records import before_adoption, wet_signatures
-from workflows.plans.paper_records.errors import PlanMovedOn
-from workflows.plans.paper_records.options import list_paper_options, list_paper_records, paper_command_for_task
-from workflows.plans.paper_records.recording import task_request_subject
-from workflows.plans.paper_records.task_letters import TaskLetter
-from workflows.plans.paper_records.wet_signatures import RecordSignature
-from workflows.plans.schedule.cycles import plan_key
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.error_pages.error_handlers import error_page
+from saanphaen.web.core.error_pages.error_texts import ErrorText
+from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.http.request_limits import takes_files, takes_long_form
+from saanphaen.web.core.inputs import Action, Code
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import Form
+from saanphaen.web.organization.approvals.descriptions import HEADINGS
+from saanphaen.web.organization.approvals.forms import redirect_to_waiting_request, send_for_confirmation, show_refusal
+from saanphaen.web.plans.attachments.personal_data import search_uploaded_book
+from saanphaen.web.plans.paper_records import closing_order_form, decisions_form, earlier_work_form, task_letter_form
+from saanphaen.web.plans.paper_records.closing_order_form import round_url
+from saanphaen.web.plans.paper_records.letter_fields import plan_url
+from saanphaen.web.plans.plan_page.page import visible_document
+from saanphaen.web.processes.tasks.completion.remedies import remedy_links
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.approvals.commands import Command
+from saanphaen.workflows.organization.approvals.queries import may_read
+from saanphaen.workflows.organization.structure.installation_scope import adopted_on
+from saanphaen.workflows.participation.opinions import closing_orders
+from saanphaen.workflows.participation.opinions.comment_period import open_until
+from saanphaen.workflows.participation.opinions.early_closing import may_order_early_closing, shorten_comment_period
+from saanphaen.workflows.participation.opinions.errors import WindowClosed
+from saanphaen.workflows.participation.opinions.process.closing import open_rounds
+from saanphaen.workflows.participation.opinions.rounds import get_round
+from saanphaen.workflows.plans.editions.lifecycle import includes_planner_group
+from saanphaen.workflows.plans.handover.shown_content import editions_shown_by_task, serialise_shown_editions
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.paper_records import before_adoption, wet_signatures
+from saanphaen.workflows.plans.paper_records.errors import PlanMovedOn
+from saanphaen.workflows.plans.paper_records.options import (
+    list_paper_options,
+    list_paper_records,
+    paper_command_for_task,
+)
+from saanphaen.workflows.plans.paper_records.recording import task_request_subject
+from saanphaen.workflows.plans.paper_records.task_letters import TaskLetter
+from saanphaen.workflows.plans.paper_records.wet_signatures import RecordSignature
+from saanphaen.workflows.plans.schedule.cycles import plan_key
 
 blueprint = Blueprint("paper_records", __name__, url_prefix="/plans/<cycle>/<unit>/from-paper")
 set_access_heading(blueprint, "plans")

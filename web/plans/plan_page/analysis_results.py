@@ -6,19 +6,19 @@ from dataclasses import dataclass
 
 from flask_login import current_user
 
-from web.core.composition import Reading
-from workflows.core.form_values import mapping, number, text
-from workflows.plans.access.edition_access import (
+from saanphaen.web.core.composition import Reading
+from saanphaen.workflows.core.form_values import mapping, number, text
+from saanphaen.workflows.plans.access.edition_access import (
     AGENCY_DATA_READERS,
     READERS_BY_STAGE,
     Reader,
     classify_reader,
     load_plan_milestones,
 )
-from workflows.plans.content.live.task_answers import SWOT
-from workflows.plans.models import Document
-from workflows.plans.queries import PlanPage
-from workflows.plans.rules.registry_numbers import numbered_completions
+from saanphaen.workflows.plans.content.live.task_answers import SWOT
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.queries import PlanPage
+from saanphaen.workflows.plans.rules.registry_numbers import numbered_completions
 
 
 @dataclass(frozen=True, slots=True)

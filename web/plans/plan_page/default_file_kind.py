@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from workflows.plans.queries import PlanPage
-from workflows.plans.states import PERSONAL_DATA_FILE_ROLES, EditionState, FileRole, StepState
+from saanphaen.workflows.plans.queries import PlanPage
+from saanphaen.workflows.plans.states import PERSONAL_DATA_FILE_ROLES, EditionState, FileRole, StepState
 
 _FILE_ROLE_BY_STEP: Final = {
     "survey": FileRole.SURVEY,

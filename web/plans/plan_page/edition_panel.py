@@ -12,16 +12,16 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
-from engine import Task
-from workflows.organization.bodies import SIGNERS, DecisionBody, DecisionOutcome
-from workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS
-from workflows.plans.consultation.unamended_drafts import editions_with_same_draft
-from workflows.plans.editions.required_files import COMMITTEE_STEP, SIGN_SUBMISSION_STEP, UNIT_DECISION_STEPS
-from workflows.plans.queries import PlanPage
-from workflows.plans.queries.notice_period import MeetingNotice
-from workflows.plans.queries.registers import DecisionView, EditionView, SendingView, latest_valid_decision
-from workflows.plans.queries.rounds import ConsultationView
-from workflows.plans.states import NATIONAL_BODIES, DecisionSubject, Sector, uninvited
+from saanphaen.engine import Task
+from saanphaen.workflows.organization.bodies import SIGNERS, DecisionBody, DecisionOutcome
+from saanphaen.workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS
+from saanphaen.workflows.plans.consultation.unamended_drafts import editions_with_same_draft
+from saanphaen.workflows.plans.editions.required_files import COMMITTEE_STEP, SIGN_SUBMISSION_STEP, UNIT_DECISION_STEPS
+from saanphaen.workflows.plans.queries import PlanPage
+from saanphaen.workflows.plans.queries.notice_period import MeetingNotice
+from saanphaen.workflows.plans.queries.registers import DecisionView, EditionView, SendingView, latest_valid_decision
+from saanphaen.workflows.plans.queries.rounds import ConsultationView
+from saanphaen.workflows.plans.states import NATIONAL_BODIES, DecisionSubject, Sector, uninvited
 
 _COMMITTEES: Final = frozenset({DecisionBody.PROVINCE_COMMITTEE, DecisionBody.CLUSTER_COMMITTEE})
 

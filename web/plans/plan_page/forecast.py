@@ -7,15 +7,15 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from engine import Task
-from web.core.composition import Reading
-from web.core.permissions.visibility import sight
-from workflows.core.calendar import read_calendar
-from workflows.deadlines.impact.results import SafeDate
-from workflows.deadlines.impact.safe_dates import plan_past_pace, plan_safe_dates, task_safe_dates
-from workflows.deadlines.overview import forecast_plan
-from workflows.organization.geography import areas_or_nation
-from workflows.plans.models import Document
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.workflows.core.calendar import read_calendar
+from saanphaen.workflows.deadlines.impact.results import SafeDate
+from saanphaen.workflows.deadlines.impact.safe_dates import plan_past_pace, plan_safe_dates, task_safe_dates
+from saanphaen.workflows.deadlines.overview import forecast_plan
+from saanphaen.workflows.organization.geography import areas_or_nation
+from saanphaen.workflows.plans.models import Document
 
 
 class _OpenTask(NamedTuple):

@@ -7,17 +7,17 @@ from dataclasses import dataclass
 from flask import request
 from flask_login import current_user
 
-from web.core.composition import Reading, current_or_new_reading
-from web.core.permissions.visibility import sight
-from web.core.text.years import official_years
-from web.plans.plan_page.overview import book_url, edition_to_display
-from web.plans.plan_page.page import PlanView
-from workflows.core.database.read_cache import shared_row
-from workflows.plans.access.edition_access import Reader, classify_reader
-from workflows.plans.access.visibility import sees_document
-from workflows.plans.models import Cycle, Document
-from workflows.plans.queries.plan import PlanPage, PlanSummary
-from workflows.plans.queries.registers import EditionView
+from saanphaen.web.core.composition import Reading, current_or_new_reading
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.text.years import official_years
+from saanphaen.web.plans.plan_page.overview import book_url, edition_to_display
+from saanphaen.web.plans.plan_page.page import PlanView
+from saanphaen.workflows.core.database.read_cache import shared_row
+from saanphaen.workflows.plans.access.edition_access import Reader, classify_reader
+from saanphaen.workflows.plans.access.visibility import sees_document
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.queries.plan import PlanPage, PlanSummary
+from saanphaen.workflows.plans.queries.registers import EditionView
 
 
 @dataclass(frozen=True, slots=True)

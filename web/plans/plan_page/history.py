@@ -13,17 +13,17 @@ from dataclasses import dataclass, replace
 
 from flask_babel import gettext as _
 
-from web.core.text import labels
-from web.core.text.formatting import long_date, short_date
-from web.core.text.translated_names import translated
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.editions.required_files import SIGNING_STEP_IDS
-from workflows.plans.queries import DueView, LeftOutView, PlanPage, PlanSubmission, StepView
-from workflows.plans.queries.registers import SendingView
-from workflows.plans.queries.rejection_answers import ANSWER_STEP_IDS
-from workflows.plans.queries.review.circulars import Circular
-from workflows.plans.queries.review.custom_step_results import CustomStepResult
-from workflows.plans.states import DecisionSubject, StepState
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.formatting import long_date, short_date
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.editions.required_files import SIGNING_STEP_IDS
+from saanphaen.workflows.plans.queries import DueView, LeftOutView, PlanPage, PlanSubmission, StepView
+from saanphaen.workflows.plans.queries.registers import SendingView
+from saanphaen.workflows.plans.queries.rejection_answers import ANSWER_STEP_IDS
+from saanphaen.workflows.plans.queries.review.circulars import Circular
+from saanphaen.workflows.plans.queries.review.custom_step_results import CustomStepResult
+from saanphaen.workflows.plans.states import DecisionSubject, StepState
 
 
 @dataclass(frozen=True, slots=True)

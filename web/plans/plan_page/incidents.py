@@ -7,15 +7,15 @@ from typing import Final
 
 from flask import url_for
 
-from web.core.composition import Reading
-from web.core.display.incident_links import rescue_url
-from web.core.display.instance_labels import describe_incident, element_names
-from web.core.permissions.route_guards import opens
-from workflows.organization.positions.capacities import holders_of_any
-from workflows.organization.roles import ADMIN
-from workflows.plans.models import Document
-from workflows.plans.states import FINAL_STATES, DocumentState
-from workflows.plans.tracking.incidents import find_stuck_instance
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.display.incident_links import rescue_url
+from saanphaen.web.core.display.instance_labels import describe_incident, element_names
+from saanphaen.web.core.permissions.route_guards import opens
+from saanphaen.workflows.organization.positions.capacities import holders_of_any
+from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.states import FINAL_STATES, DocumentState
+from saanphaen.workflows.plans.tracking.incidents import find_stuck_instance
 
 _MAX_ADMINISTRATORS_SHOWN: Final = 3
 

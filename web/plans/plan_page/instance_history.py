@@ -13,20 +13,20 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import HistoryEntry
-from web.core.composition import Reading
-from web.core.display.instance_history import iter_history_entries
-from web.core.text import labels
-from web.core.text.labels import shown_reason
-from web.core.text.translated_names import translated
-from web.plans.plan_page.history import PlanEvent
-from workflows.core.form_values import rows, text
-from workflows.plans.access.edition_access import SPEAKER_NAME_READERS, Reader, may_read_file
-from workflows.plans.access.withheld_files import list_withholdings
-from workflows.plans.editions.required_files import GIVE_OPINION_STEP
-from workflows.plans.models import Document, Withholding
-from workflows.plans.queries import PlanPage
-from workflows.plans.signing.document_evidence import PLAN_FILES_CHANGED, SUPERSEDED_BY
+from saanphaen.engine import HistoryEntry
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.display.instance_history import iter_history_entries
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.labels import shown_reason
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.plans.plan_page.history import PlanEvent
+from saanphaen.workflows.core.form_values import rows, text
+from saanphaen.workflows.plans.access.edition_access import SPEAKER_NAME_READERS, Reader, may_read_file
+from saanphaen.workflows.plans.access.withheld_files import list_withholdings
+from saanphaen.workflows.plans.editions.required_files import GIVE_OPINION_STEP
+from saanphaen.workflows.plans.models import Document, Withholding
+from saanphaen.workflows.plans.queries import PlanPage
+from saanphaen.workflows.plans.signing.document_evidence import PLAN_FILES_CHANGED, SUPERSEDED_BY
 
 TASK_COMPLETED: Final = "task_completed"
 REOPENED: Final = "task_reopened"

@@ -10,18 +10,18 @@ from typing import Final
 from flask import url_for
 from flask_babel import gettext as _
 
-from web.core.composition import Reading
-from web.core.text.dispatch import dispatch_instruction
-from web.plans.plan_page.status import Wait
-from workflows.core.hooks import Hook
-from workflows.organization.approvals.models import RequestState
-from workflows.organization.approvals.queries import latest_request_about
-from workflows.plans.models import Document
-from workflows.plans.paper_records.dispatch import signature_to_dispatch
-from workflows.plans.paper_records.options import LETTER_TASKS
-from workflows.plans.paper_records.recording import task_request_subject
-from workflows.plans.queries import PlanPage, StepView
-from workflows.plans.rules.paper_source import RECORD_LETTER
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.text.dispatch import dispatch_instruction
+from saanphaen.web.plans.plan_page.status import Wait
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.organization.approvals.models import RequestState
+from saanphaen.workflows.organization.approvals.queries import latest_request_about
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.paper_records.dispatch import signature_to_dispatch
+from saanphaen.workflows.plans.paper_records.options import LETTER_TASKS
+from saanphaen.workflows.plans.paper_records.recording import task_request_subject
+from saanphaen.workflows.plans.queries import PlanPage, StepView
+from saanphaen.workflows.plans.rules.paper_source import RECORD_LETTER
 
 
 @dataclass(frozen=True, slots=True)

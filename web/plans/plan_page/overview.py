@@ -12,23 +12,23 @@ from collections.abc import Iterator
 from flask import url_for
 from sqlalchemy.orm import Session
 
-from web.core.composition import current_access
-from web.core.text.years import reader_year
-from workflows.data.permissions import DataAccess
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.content.baselines.catalogue import catalogues_for
-from workflows.plans.content.baselines.trends import build_trend_charts
-from workflows.plans.content.overview import find_overview
-from workflows.plans.documents.annual_editions import AnnualDocument
-from workflows.plans.documents.forms import BookFormat
-from workflows.plans.editions.generated_minutes import CommitteeMeeting, committee_meetings
-from workflows.plans.editions.required_files import SIGN_INVITATION_STEP, SIGNING_STEP_IDS
-from workflows.plans.handover.seal_on_send import last_submitted_number
-from workflows.plans.models import Document
-from workflows.plans.paper_records.wet_signatures import secretary_of
-from workflows.plans.queries import PlanPage, StepView
-from workflows.plans.queries.registers import EditionView, FileView
-from workflows.plans.states import EditionState, FileRole, StepState
+from saanphaen.web.core.composition import current_access
+from saanphaen.web.core.text.years import reader_year
+from saanphaen.workflows.data.permissions import DataAccess
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.content.baselines.catalogue import catalogues_for
+from saanphaen.workflows.plans.content.baselines.trends import build_trend_charts
+from saanphaen.workflows.plans.content.overview import find_overview
+from saanphaen.workflows.plans.documents.annual_editions import AnnualDocument
+from saanphaen.workflows.plans.documents.forms import BookFormat
+from saanphaen.workflows.plans.editions.generated_minutes import CommitteeMeeting, committee_meetings
+from saanphaen.workflows.plans.editions.required_files import SIGN_INVITATION_STEP, SIGNING_STEP_IDS
+from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_number
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.paper_records.wet_signatures import secretary_of
+from saanphaen.workflows.plans.queries import PlanPage, StepView
+from saanphaen.workflows.plans.queries.registers import EditionView, FileView
+from saanphaen.workflows.plans.states import EditionState, FileRole, StepState
 
 
 def edition_to_display(session: Session, document: Document, page: PlanPage, *, is_sent: bool) -> EditionView | None:

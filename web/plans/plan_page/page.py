@@ -16,31 +16,36 @@ from flask import render_template
 from flask_login import current_user
 from sqlalchemy.orm import Session
 
-from engine import Task, TaskFilter
-from web.core.composition import Reading, composition, directory
-from web.core.display.acting_orders import substitution_notes
-from web.core.display.signers import build_signature_block
-from web.core.display.stages import STAGE_LABELS
-from web.core.http.uploads import UploadOptions, UploadProblem
-from web.core.inputs import Code, Query
-from web.core.permissions.partner_masking import hides_opinion_author, mask_for_partner
-from web.core.permissions.visibility import visibility_of_user
-from web.core.record_forms import Form
-from web.core.text.translated_names import translated
-from web.core.users.current_user import SignedIn
-from web.core.users.former_names import HistoricalNames
-from web.plans.plan_page.analysis_results import read_analysis_results
-from web.plans.plan_page.default_file_kind import default_file_role
-from web.plans.plan_page.edition_panel import sendings_with_missing_files, was_signature_skipped
-from web.plans.plan_page.forecast import forecast_template_values
-from web.plans.plan_page.history import build_plan_history
-from web.plans.plan_page.incidents import stuck_notice
-from web.plans.plan_page.instance_history import read_instance_events
-from web.plans.plan_page.next_action import next_action
-from web.plans.plan_page.overview import committee_meeting_on, edition_to_display, edition_values, unnumbered_letters
-from web.plans.plan_page.process_instances import list_plan_instances, repair_url, select_instance
-from web.plans.plan_page.rejections import open_objection, read_step_answers
-from web.plans.plan_page.status import (
+from saanphaen.engine import Task, TaskFilter
+from saanphaen.web.core.composition import Reading, composition, directory
+from saanphaen.web.core.display.acting_orders import substitution_notes
+from saanphaen.web.core.display.signers import build_signature_block
+from saanphaen.web.core.display.stages import STAGE_LABELS
+from saanphaen.web.core.http.uploads import UploadOptions, UploadProblem
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.permissions.partner_masking import hides_opinion_author, mask_for_partner
+from saanphaen.web.core.permissions.visibility import visibility_of_user
+from saanphaen.web.core.record_forms import Form
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.users.current_user import SignedIn
+from saanphaen.web.core.users.former_names import HistoricalNames
+from saanphaen.web.plans.plan_page.analysis_results import read_analysis_results
+from saanphaen.web.plans.plan_page.default_file_kind import default_file_role
+from saanphaen.web.plans.plan_page.edition_panel import sendings_with_missing_files, was_signature_skipped
+from saanphaen.web.plans.plan_page.forecast import forecast_template_values
+from saanphaen.web.plans.plan_page.history import build_plan_history
+from saanphaen.web.plans.plan_page.incidents import stuck_notice
+from saanphaen.web.plans.plan_page.instance_history import read_instance_events
+from saanphaen.web.plans.plan_page.next_action import next_action
+from saanphaen.web.plans.plan_page.overview import (
+    committee_meeting_on,
+    edition_to_display,
+    edition_values,
+    unnumbered_letters,
+)
+from saanphaen.web.plans.plan_page.process_instances import list_plan_instances, repair_url, select_instance
+from saanphaen.web.plans.plan_page.rejections import open_objection, read_step_answers
+from saanphaen.web.plans.plan_page.status import (
     Wait,
     WaitContext,
     describe_plan_status,
@@ -50,41 +55,45 @@ from web.plans.plan_page.status import (
     sort_waits_by_urgency,
     waits_of,
 )
-from web.plans.plan_page.submitted_edition import UnsentDraftNotice, unsent_draft_notice
-from web.plans.plan_page.tabs import PlanPagePart, plan_page_parts
-from web.plans.plan_page.vacant_positions import build_vacancy_notice
-from web.plans.plan_page.whole_process import plan_process_map
-from web.plans.plan_page.withdrawal_history import cancellation_events, content_withdrawal_events
-from web.processes.tasks.assignees import describe_awaited_position, describe_candidate_positions, prefetch_positions
-from workflows.core.calendar import day_of
-from workflows.core.database.read_cache import once_per_reading
-from workflows.core.form_values import number
-from workflows.core.lazy_property import lazy_property
-from workflows.organization.authority import is_head_of
-from workflows.organization.roles import split_group
-from workflows.plans.access.edition_access import Reader, classify_reader
-from workflows.plans.access.visibility import sees_document
-from workflows.plans.data_requests.agency_files import list_sent_files
-from workflows.plans.documents.official_letters.facts import printed_number
-from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.editions.lifecycle import get_document, includes_planner_group
-from workflows.plans.editions.required_files import ACTION_PLAN_RESOLUTION_STEP, UNIT_DECISION_STEPS
-from workflows.plans.editions.resubmission import is_answering_national_decision
-from workflows.plans.editions.task_edition import editions_for_task
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.handover.file_copies import edition_in_force
-from workflows.plans.models import Document
-from workflows.plans.queries import DueView, ObservationView, PlanPage, PlanSubmission, list_plan_submissions
-from workflows.plans.queries.cycle import calendar_of
-from workflows.plans.queries.path import StageState
-from workflows.plans.queries.phases import Phase, phases_of
-from workflows.plans.queries.reader_view import filter_page_for_reader
-from workflows.plans.queries.registers import EditionView, SendingView, input_from
-from workflows.plans.queries.review.circulars import circulars_to
-from workflows.plans.queries.review.custom_step_results import custom_step_results_of
-from workflows.plans.queries.rounds import RoundView
-from workflows.plans.review.answering_editions import find_answering_editions
-from workflows.plans.states import (
+from saanphaen.web.plans.plan_page.submitted_edition import UnsentDraftNotice, unsent_draft_notice
+from saanphaen.web.plans.plan_page.tabs import PlanPagePart, plan_page_parts
+from saanphaen.web.plans.plan_page.vacant_positions import build_vacancy_notice
+from saanphaen.web.plans.plan_page.whole_process import plan_process_map
+from saanphaen.web.plans.plan_page.withdrawal_history import cancellation_events, content_withdrawal_events
+from saanphaen.web.processes.tasks.assignees import (
+    describe_awaited_position,
+    describe_candidate_positions,
+    prefetch_positions,
+)
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.core.form_values import number
+from saanphaen.workflows.core.lazy_property import lazy_property
+from saanphaen.workflows.organization.authority import is_head_of
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.plans.access.edition_access import Reader, classify_reader
+from saanphaen.workflows.plans.access.visibility import sees_document
+from saanphaen.workflows.plans.data_requests.agency_files import list_sent_files
+from saanphaen.workflows.plans.documents.official_letters.facts import printed_number
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind
+from saanphaen.workflows.plans.editions.lifecycle import get_document, includes_planner_group
+from saanphaen.workflows.plans.editions.required_files import ACTION_PLAN_RESOLUTION_STEP, UNIT_DECISION_STEPS
+from saanphaen.workflows.plans.editions.resubmission import is_answering_national_decision
+from saanphaen.workflows.plans.editions.task_edition import editions_for_task
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.handover.file_copies import edition_in_force
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.queries import DueView, ObservationView, PlanPage, PlanSubmission, list_plan_submissions
+from saanphaen.workflows.plans.queries.cycle import calendar_of
+from saanphaen.workflows.plans.queries.path import StageState
+from saanphaen.workflows.plans.queries.phases import Phase, phases_of
+from saanphaen.workflows.plans.queries.reader_view import filter_page_for_reader
+from saanphaen.workflows.plans.queries.registers import EditionView, SendingView, input_from
+from saanphaen.workflows.plans.queries.review.circulars import circulars_to
+from saanphaen.workflows.plans.queries.review.custom_step_results import custom_step_results_of
+from saanphaen.workflows.plans.queries.rounds import RoundView
+from saanphaen.workflows.plans.review.answering_editions import find_answering_editions
+from saanphaen.workflows.plans.states import (
     FINAL_STATES,
     DocumentState,
     EditionState,
@@ -92,7 +101,7 @@ from workflows.plans.states import (
     ObservationState,
     StepState,
 )
-from workflows.plans.tracking.main_line import side_task_ids
+from saanphaen.workflows.plans.tracking.main_line import side_task_ids
 
 ALL_PARTS_TAB = "all"
 """The tab that shows every part one below the other, for printing."""

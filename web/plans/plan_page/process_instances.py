@@ -6,15 +6,15 @@ from collections.abc import Sequence
 
 from flask import url_for
 
-from engine import Instance, InstanceState, TaskFilter
-from web.core.composition import Reading
-from web.core.display.diagrams import InstancePosition, Step, find_instance_position, steps_of
-from web.core.display.stages import LabelledStage, labelled_stages
-from web.core.permissions.route_guards import opens
-from web.core.text.translated_names import translated
-from workflows.core.lazy_property import lazy_property
-from workflows.plans.models import Document
-from workflows.plans.rules.paper_source import RECORD_LETTER
+from saanphaen.engine import Instance, InstanceState, TaskFilter
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.display.diagrams import InstancePosition, Step, find_instance_position, steps_of
+from saanphaen.web.core.display.stages import LabelledStage, labelled_stages
+from saanphaen.web.core.permissions.route_guards import opens
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.core.lazy_property import lazy_property
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.rules.paper_source import RECORD_LETTER
 
 MAX_INSTANCES = 50
 

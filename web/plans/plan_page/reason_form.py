@@ -5,10 +5,10 @@ from __future__ import annotations
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from web.core.composition import Reading
-from web.core.forms.repair_fields import reason_problem
-from web.core.record_forms import Form, LongText
-from workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.repair_fields import reason_problem
+from saanphaen.web.core.record_forms import Form, LongText
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 
 
 class ReasonForm(Form):

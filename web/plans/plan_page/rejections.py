@@ -5,15 +5,15 @@ from __future__ import annotations
 import datetime as dt
 from dataclasses import dataclass
 
-from web.core.composition import Reading
-from web.core.text import labels
-from workflows.core.form_values import mapping, text
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.queries import PlanPage
-from workflows.plans.queries.registers import latest_valid_decision
-from workflows.plans.queries.rejection_answers import ANSWER_STEP_IDS, answer_to_rejection
-from workflows.plans.rules.registry_numbers import numbered_completions
-from workflows.plans.states import NATIONAL_BODIES, DocumentState
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.text import labels
+from saanphaen.workflows.core.form_values import mapping, text
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.queries import PlanPage
+from saanphaen.workflows.plans.queries.registers import latest_valid_decision
+from saanphaen.workflows.plans.queries.rejection_answers import ANSWER_STEP_IDS, answer_to_rejection
+from saanphaen.workflows.plans.rules.registry_numbers import numbered_completions
+from saanphaen.workflows.plans.states import NATIONAL_BODIES, DocumentState
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,16 +14,27 @@ from dataclasses import dataclass
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from web.core.display.signers import decision_skipped_by, skipped_by
-from web.core.text import labels
-from web.core.text.formatting import bangkok_date, clock_time, describe_received_overdue, long_date, weekday_date
-from web.core.text.translated_names import translated
-from workflows.core.calendar import is_late, urgency_sort_key, was_overdue_on_arrival
-from workflows.organization.bodies import DecisionBody
-from workflows.plans.queries import PlanPage, StepView
-from workflows.plans.queries.registers import latest_valid_decision
-from workflows.plans.states import DocumentState, InputState
-from workflows.plans.tracking.plan_status import CLUSTER_INPUTS_STAGE, COMMENT_PERIOD_STEP, REVIEW_STAGE, UPCOMING
+from saanphaen.web.core.display.signers import decision_skipped_by, skipped_by
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.formatting import (
+    bangkok_date,
+    clock_time,
+    describe_received_overdue,
+    long_date,
+    weekday_date,
+)
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.core.calendar import is_late, urgency_sort_key, was_overdue_on_arrival
+from saanphaen.workflows.organization.bodies import DecisionBody
+from saanphaen.workflows.plans.queries import PlanPage, StepView
+from saanphaen.workflows.plans.queries.registers import latest_valid_decision
+from saanphaen.workflows.plans.states import DocumentState, InputState
+from saanphaen.workflows.plans.tracking.plan_status import (
+    CLUSTER_INPUTS_STAGE,
+    COMMENT_PERIOD_STEP,
+    REVIEW_STAGE,
+    UPCOMING,
+)
 
 DaysBetween = Callable[[dt.datetime, dt.datetime], int]
 """Counts the working days after the day of one moment, up to the day of a later one."""

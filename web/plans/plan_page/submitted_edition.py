@@ -6,8 +6,8 @@ from dataclasses import dataclass
 
 from flask_babel import gettext as _
 
-from workflows.plans.queries import PlanPage
-from workflows.plans.states import DocumentState, EditionState
+from saanphaen.workflows.plans.queries import PlanPage
+from saanphaen.workflows.plans.states import DocumentState, EditionState
 
 
 @dataclass(frozen=True, slots=True)

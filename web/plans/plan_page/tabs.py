@@ -11,9 +11,9 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.navigation import Link
-from workflows.plans.queries import PlanPage
-from workflows.plans.states import ObservationState, PlanLevel, is_action_key
+from saanphaen.web.core.navigation import Link
+from saanphaen.workflows.plans.queries import PlanPage
+from saanphaen.workflows.plans.states import ObservationState, PlanLevel, is_action_key
 
 
 @dataclass(frozen=True, slots=True)

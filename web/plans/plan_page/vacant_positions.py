@@ -6,11 +6,11 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Final
 
-from web.core.composition import Reading, directory
-from web.plans.plan_page.status import Wait
-from workflows.organization.authority import appointing_positions
-from workflows.organization.positions.capacities import filter_filled_positions, holders_of_any
-from workflows.organization.roles import ADMIN
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.plans.plan_page.status import Wait
+from saanphaen.workflows.organization.authority import appointing_positions
+from saanphaen.workflows.organization.positions.capacities import filter_filled_positions, holders_of_any
+from saanphaen.workflows.organization.roles import ADMIN
 
 _MAX_CONTACTS_SHOWN: Final = 4
 

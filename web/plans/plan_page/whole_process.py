@@ -9,20 +9,20 @@ from typing import TYPE_CHECKING
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from web.core.composition import Reading
-from web.core.display.whole_process import Note, ProcessMap, StageColumn, StepCard, process_map
-from web.core.text.formatting import short_date
-from web.core.text.labels import word_of
-from web.plans.plan_page.process_instances import PlanInstanceView
-from web.processes.text.step_conditions import name_conditions
-from workflows.plans.queries.path import StageState
-from workflows.plans.states import StepState
-from workflows.processes.stages.marks import overview_code
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.display.whole_process import Note, ProcessMap, StageColumn, StepCard, process_map
+from saanphaen.web.core.text.formatting import short_date
+from saanphaen.web.core.text.labels import word_of
+from saanphaen.web.plans.plan_page.process_instances import PlanInstanceView
+from saanphaen.web.processes.text.step_conditions import name_conditions
+from saanphaen.workflows.plans.queries.path import StageState
+from saanphaen.workflows.plans.states import StepState
+from saanphaen.workflows.processes.stages.marks import overview_code
 
 if TYPE_CHECKING:
-    from web.plans.plan_page.status import Wait
-    from workflows.plans.queries.path import StepView
-    from workflows.plans.queries.phases import Phase
+    from saanphaen.web.plans.plan_page.status import Wait
+    from saanphaen.workflows.plans.queries.path import StepView
+    from saanphaen.workflows.plans.queries.phases import Phase
 
 
 def plan_process_map(

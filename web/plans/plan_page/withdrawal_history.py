@@ -8,15 +8,15 @@ from collections.abc import Iterator
 from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
-from web.core.text.translated_names import translated
-from web.plans.plan_page.history import PlanEvent
-from workflows.core.database.entry_notes.models import EntryNote
-from workflows.core.database.entry_notes.queries import notes_of
-from workflows.plans.content.ownership.withdrawals import ASSIGNMENT_ENTRY, content_withdrawals
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.models import Document
-from workflows.plans.queries import PlanPage
-from workflows.plans.schedule.cancelled_records import PLAN_ENTRY
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.plans.plan_page.history import PlanEvent
+from saanphaen.workflows.core.database.entry_notes.models import EntryNote
+from saanphaen.workflows.core.database.entry_notes.queries import notes_of
+from saanphaen.workflows.plans.content.ownership.withdrawals import ASSIGNMENT_ENTRY, content_withdrawals
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.queries import PlanPage
+from saanphaen.workflows.plans.schedule.cancelled_records import PLAN_ENTRY
 
 
 def cancellation_events(session: Session, document: Document, page: PlanPage) -> Iterator[PlanEvent]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from web.plans.projects import (  # noqa: F401 - Importing registers the routes.
+from saanphaen.web.plans.projects import (  # noqa: F401 - Importing registers the routes.
     grid_views,
     project_views,
     saving,
@@ -11,12 +11,12 @@ from web.plans.projects import (  # noqa: F401 - Importing registers the routes.
     tab_views,
     views,
 )
-from web.plans.projects.call import intake_routes  # noqa: F401
-from web.plans.projects.call import views as call_views  # noqa: F401
-from web.plans.projects.cluster_offers import views as cluster_offers_views  # noqa: F401 - Registers routes.
-from web.plans.projects.cluster_offers.task_panels import install_panels
-from web.plans.projects.importing import views as importing_views  # noqa: F401
-from web.plans.projects.importing import (
+from saanphaen.web.plans.projects.call import intake_routes  # noqa: F401
+from saanphaen.web.plans.projects.call import views as call_views  # noqa: F401
+from saanphaen.web.plans.projects.cluster_offers import views as cluster_offers_views  # noqa: F401 - Registers routes.
+from saanphaen.web.plans.projects.cluster_offers.task_panels import install_panels
+from saanphaen.web.plans.projects.importing import views as importing_views  # noqa: F401
+from saanphaen.web.plans.projects.importing import (
     word_import,  # noqa: F401
 )
 

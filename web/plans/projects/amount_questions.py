@@ -9,12 +9,12 @@ from collections.abc import Collection, Mapping
 
 from typing_extensions import override
 
-from web.core.forms.confirm_questions import amount_question
-from workflows.core.money import is_implausible
-from workflows.core.typed_values.numbers import parse_baht
-from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG
-from workflows.plans.content.imports.lines import MONEY, TOTAL
-from workflows.plans.content.objects.merging import Clash, MergeResult
+from saanphaen.web.core.forms.confirm_questions import amount_question
+from saanphaen.workflows.core.money import is_implausible
+from saanphaen.workflows.core.typed_values.numbers import parse_baht
+from saanphaen.workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG
+from saanphaen.workflows.plans.content.imports.lines import MONEY, TOTAL
+from saanphaen.workflows.plans.content.objects.merging import Clash, MergeResult
 
 
 class AmountQuestion(Clash[str]):

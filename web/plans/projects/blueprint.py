@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from flask import Blueprint
 
-from web.core.permissions.access_expectations import set_access_heading
-from workflows.plans.states import is_action_key
+from saanphaen.web.core.permissions.access_expectations import set_access_heading
+from saanphaen.workflows.plans.states import is_action_key
 
 blueprint = Blueprint("projects", __name__, url_prefix="/plans/<cycle>/<unit>")
 set_access_heading(blueprint, "plans")

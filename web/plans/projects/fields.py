@@ -9,25 +9,25 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Final
 
-from web.core.text.plan_content import SCHEMES
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.money import format_baht
-from workflows.core.thai import canonical
-from workflows.core.typed_values.dates import read_date
-from workflows.core.typed_values.numbers import parse_baht
-from workflows.core.typed_values.years import parse_year
-from workflows.imports.readers.values.amounts import is_blank_cell
-from workflows.imports.readers.values.areas import thai_area_name
-from workflows.organization.geography import provinces
-from workflows.plans.content.editing.form_fields import TICKED
-from workflows.plans.content.imports.lines import MONEY, TOTAL
-from workflows.plans.content.imports.project_money import EXPENSE, SOURCE
-from workflows.plans.content.objects.codec import clean_content_text
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import YEARS, Code, Kind, Link, Part, Party, Place, Stage
-from workflows.plans.content.project_reader.headings import BRIEF_FIELDS
-from workflows.plans.content.projects.coordinates import format_coordinates, read_point
+from saanphaen.web.core.text.plan_content import SCHEMES
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.core.typed_values.dates import read_date
+from saanphaen.workflows.core.typed_values.numbers import parse_baht
+from saanphaen.workflows.core.typed_values.years import parse_year
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.plans.content.editing.form_fields import TICKED
+from saanphaen.workflows.plans.content.imports.lines import MONEY, TOTAL
+from saanphaen.workflows.plans.content.imports.project_money import EXPENSE, SOURCE
+from saanphaen.workflows.plans.content.objects.codec import clean_content_text
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import YEARS, Code, Kind, Link, Part, Party, Place, Stage
+from saanphaen.workflows.plans.content.project_reader.headings import BRIEF_FIELDS
+from saanphaen.workflows.plans.content.projects.coordinates import format_coordinates, read_point
 
 # The long text fields of a project's brief, such as its reason and objectives.
 LONG_TEXT_FIELDS: Final = BRIEF_FIELDS

@@ -16,31 +16,31 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import reading, transact
-from web.core.forms.confirm_questions import amount_question, require_confirmation
-from web.core.http.request_limits import takes_long_form
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Form
-from web.core.text.years import year_label
-from web.plans.projects.blueprint import blueprint
-from web.plans.projects.grid.cells import FieldError, Refused, SubmittedGrid, submitted_edits
-from web.plans.projects.grid.listing import ProjectListing, facets_of, grid_url, issue_name
-from web.plans.projects.views import grid_page
-from web.plans.projects.working_copy import load_project_workspace, require_writable_plan_share
-from web.plans.writing.views import visible_plan_key
-from workflows.core.money import format_baht
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.projects.amounts import requested_total
-from workflows.plans.content.projects.batches import SavedStep
-from workflows.plans.content.projects.budget_totals import omitted_amounts_by_project
-from workflows.plans.content.projects.cell_edits import CellEdit, CellProblem, implausible_amount, save_cells
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.forms.confirm_questions import amount_question, require_confirmation
+from saanphaen.web.core.http.request_limits import takes_long_form
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import Form
+from saanphaen.web.core.text.years import year_label
+from saanphaen.web.plans.projects.blueprint import blueprint
+from saanphaen.web.plans.projects.grid.cells import FieldError, Refused, SubmittedGrid, submitted_edits
+from saanphaen.web.plans.projects.grid.listing import ProjectListing, facets_of, grid_url, issue_name
+from saanphaen.web.plans.projects.views import grid_page
+from saanphaen.web.plans.projects.working_copy import load_project_workspace, require_writable_plan_share
+from saanphaen.web.plans.writing.views import visible_plan_key
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.projects.amounts import requested_total
+from saanphaen.workflows.plans.content.projects.batches import SavedStep
+from saanphaen.workflows.plans.content.projects.budget_totals import omitted_amounts_by_project
+from saanphaen.workflows.plans.content.projects.cell_edits import CellEdit, CellProblem, implausible_amount, save_cells
 
 if TYPE_CHECKING:
-    from workflows.plans.content.projects.bulk_changes import BulkChangePreview, Change
+    from saanphaen.workflows.plans.content.projects.bulk_changes import BulkChangePreview, Change
 
 
 @blueprint.post("/project-cells")
@@ -76,8 +76,8 @@ def save_grid(cycle: str, unit: str) -> Response | tuple[str, int]:
 @describe_route(_l("Change several projects"), expect.DRAFT_EDITORS.checked)
 def change_many(cycle: str, unit: str) -> Response | str | tuple[str, int]:
     """Preview a change to the ticked projects, or to all listed ones. With a preview's token, apply it."""
-    from web.plans.projects.grid.bulk_form import BulkForm, BulkSelection
-    from workflows.plans.content.projects import bulk_changes
+    from saanphaen.web.plans.projects.grid.bulk_form import BulkForm, BulkSelection
+    from saanphaen.workflows.plans.content.projects import bulk_changes
 
     selection = BulkSelection()
     token = selection.token
@@ -138,7 +138,7 @@ def _redirect_to_grid(saved: SavedStep | None) -> Response:
 
 def bulk_preview_context(preview: BulkChangePreview, change: Change) -> dict[str, Any]:
     """Return the variables of the preview's template."""
-    from workflows.plans.content.projects.bulk_changes import ScaleAmounts, Shift
+    from saanphaen.workflows.plans.content.projects.bulk_changes import ScaleAmounts, Shift
 
     sides = (preview.before, preview.after)
     years = preview.before.frame.years
@@ -177,7 +177,13 @@ def bulk_preview_context(preview: BulkChangePreview, change: Change) -> dict[str
 
 def _format_affected_value(content: Content, uid: str, change: Change) -> str:
     """Return the value of a project that a bulk change affects, as the preview shows it."""
-    from workflows.plans.content.projects.bulk_changes import MoveToIssue, MoveToSet, Reassign, ScaleAmounts, Shift
+    from saanphaen.workflows.plans.content.projects.bulk_changes import (
+        MoveToIssue,
+        MoveToSet,
+        Reassign,
+        ScaleAmounts,
+        Shift,
+    )
 
     project = cast("Item[Project]", content.items[uid])
     match change:

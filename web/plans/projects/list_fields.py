@@ -9,8 +9,8 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Final
 
-from web.core.text.years import format_year, format_years_in
-from web.plans.projects.fields import (
+from saanphaen.web.core.text.years import format_year, format_years_in
+from saanphaen.web.plans.projects.fields import (
     CODES,
     FUNDING_FIELDS,
     LINK_KINDS,
@@ -26,8 +26,8 @@ from web.plans.projects.fields import (
     normalise_field_text,
     split_entry,
 )
-from workflows.plans.content.errors import ContentRefused
-from workflows.plans.content.imports.lines import MONEY, TOTAL
+from saanphaen.workflows.plans.content.errors import ContentRefused
+from saanphaen.workflows.plans.content.imports.lines import MONEY, TOTAL
 
 SECOND_INPUT_SUFFIX: Final = "/at"
 """The suffix of the input for the coordinates of a place or the date of a code."""

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from itertools import pairwise
 from typing import Final
 
-from workflows.core.charts.geometry import (
+from saanphaen.workflows.core.charts.geometry import (
     Position,
     district_seats,
     grid_position,
@@ -16,7 +16,7 @@ from workflows.core.charts.geometry import (
     province_polygons,
     separate_circles,
 )
-from workflows.imports.readers.values.areas import DISTRICT
+from saanphaen.workflows.imports.readers.values.areas import DISTRICT
 
 _BORDER_TOLERANCE: Final = 20
 """About six kilometres. The tolerance is needed because the outlines are simplified."""

@@ -10,17 +10,17 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.text.plan_content import field_title, format_cell_value
-from web.core.text.years import year_label
-from web.plans.checks.display import findings_at
-from web.plans.projects.page import LABELS, label_of
-from web.plans.projects.working_copy import AssignedOffice
-from web.plans.working_copy import Workspace
-from workflows.core.money import format_baht
-from workflows.plans.content.history.changes_by_others import ChangesByOthers
-from workflows.plans.content.objects.kinds import Activity
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.projects.summaries import ProjectSummary, summary_of
+from saanphaen.web.core.text.plan_content import field_title, format_cell_value
+from saanphaen.web.core.text.years import year_label
+from saanphaen.web.plans.checks.display import findings_at
+from saanphaen.web.plans.projects.page import LABELS, label_of
+from saanphaen.web.plans.projects.working_copy import AssignedOffice
+from saanphaen.web.plans.working_copy import Workspace
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.plans.content.history.changes_by_others import ChangesByOthers
+from saanphaen.workflows.plans.content.objects.kinds import Activity
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.projects.summaries import ProjectSummary, summary_of
 
 _FORM_FIELD_BY_ATTRIBUTE: Final = {"places": "place", "parties": "unit", "stated_total": "total"}
 

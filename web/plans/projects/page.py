@@ -13,12 +13,12 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.areas import area_name
-from web.core.text.plan_content import KINDS, SCHEMES, field_title, format_cell_value
-from web.core.text.value_messages import INVALID_AMOUNT, INVALID_YEAR
-from web.plans.editions.baselines import baseline_period
-from web.plans.editions.object_descriptions import name_of
-from web.plans.projects.fields import (
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.plan_content import KINDS, SCHEMES, field_title, format_cell_value
+from saanphaen.web.core.text.value_messages import INVALID_AMOUNT, INVALID_YEAR
+from saanphaen.web.plans.editions.baselines import baseline_period
+from saanphaen.web.plans.editions.object_descriptions import name_of
+from saanphaen.web.plans.projects.fields import (
     CODES,
     LINK_KINDS,
     PERIOD,
@@ -27,16 +27,22 @@ from web.plans.projects.fields import (
     UNMATCHED_LINK_PREFIX,
     format_place_entry,
 )
-from web.plans.projects.maps import MapDrawing, MapMarker, district_seat_position, draw_provinces, is_within_provinces
-from workflows.core.charts.geometry import grid_position
-from workflows.core.money import format_baht
-from workflows.core.typed_values.numbers import parse_baht
-from workflows.core.typed_values.years import parse_year
-from workflows.organization.geography import provinces, provinces_overlapping
-from workflows.plans.content.objects.kinds import BODIES, Activity, Indicator, Project
-from workflows.plans.content.objects.merging import Clash
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Kind, Place
+from saanphaen.web.plans.projects.maps import (
+    MapDrawing,
+    MapMarker,
+    district_seat_position,
+    draw_provinces,
+    is_within_provinces,
+)
+from saanphaen.workflows.core.charts.geometry import grid_position
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.core.typed_values.numbers import parse_baht
+from saanphaen.workflows.core.typed_values.years import parse_year
+from saanphaen.workflows.organization.geography import provinces, provinces_overlapping
+from saanphaen.workflows.plans.content.objects.kinds import BODIES, Activity, Indicator, Project
+from saanphaen.workflows.plans.content.objects.merging import Clash
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Kind, Place
 
 LABELS: Final[Mapping[str, LazyString]] = {
     "name": _l("Name of the project"),

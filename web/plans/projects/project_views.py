@@ -17,17 +17,17 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading, reading, transact
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.text.funders import FUNDER_LABELS
-from web.plans.editions.object_descriptions import describe_object
-from web.plans.projects.amount_questions import AmountQuestion
-from web.plans.projects.blueprint import blueprint
-from web.plans.projects.cluster_offers.page import project_offers_context
-from web.plans.projects.fields import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.funders import FUNDER_LABELS
+from saanphaen.web.plans.editions.object_descriptions import describe_object
+from saanphaen.web.plans.projects.amount_questions import AmountQuestion
+from saanphaen.web.plans.projects.blueprint import blueprint
+from saanphaen.web.plans.projects.cluster_offers.page import project_offers_context
+from saanphaen.web.plans.projects.fields import (
     CODES,
     EXPENSES,
     LINK_KINDS,
@@ -35,9 +35,9 @@ from web.plans.projects.fields import (
     SERVED_PROVINCE_PREFIX,
     project_form_fields,
 )
-from web.plans.projects.list_fields import fields_to_inputs, slots_for, slots_in
-from web.plans.projects.office_notices import similar_projects_of_other_offices
-from web.plans.projects.page import (
+from saanphaen.web.plans.projects.list_fields import fields_to_inputs, slots_for, slots_in
+from saanphaen.web.plans.projects.office_notices import similar_projects_of_other_offices
+from saanphaen.web.plans.projects.page import (
     ConflictLabels,
     budget_years,
     build_project_map,
@@ -47,27 +47,31 @@ from web.plans.projects.page import (
     link_choices,
     project_totals,
 )
-from web.plans.projects.working_copy import AssignedOffice, load_single_project_workspace, require_writable_plan_share
-from web.plans.working_copy import Workspace
-from web.plans.writing.offices import office_names
-from web.plans.writing.removing import flash_removal_conflict, remove_if_unchanged
-from web.plans.writing.views import last_other_editor
-from workflows.imports.readers.values.areas import names_within
-from workflows.organization.geography import provinces_overlapping
-from workflows.plans.content import commands
-from workflows.plans.content.checks.findings import REQUIRED_BRIEF_FIELDS
-from workflows.plans.content.editing.chapter_text import diff_segments
-from workflows.plans.content.editing.merging_save import SaveOutcome
-from workflows.plans.content.history.changes_by_others import find_changes_by_others
-from workflows.plans.content.objects.funders import funded_amounts
-from workflows.plans.content.objects.kinds import Activity, Indicator, Project
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.offers.queries import offers_in_projects
-from workflows.plans.content.projects.served_provinces import provinces_served, source_province_by_activity
-from workflows.plans.content.storage.working_copy import new_uid
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.states import PlanLevel
+from saanphaen.web.plans.projects.working_copy import (
+    AssignedOffice,
+    load_single_project_workspace,
+    require_writable_plan_share,
+)
+from saanphaen.web.plans.working_copy import Workspace
+from saanphaen.web.plans.writing.offices import office_names
+from saanphaen.web.plans.writing.removing import flash_removal_conflict, remove_if_unchanged
+from saanphaen.web.plans.writing.views import last_other_editor
+from saanphaen.workflows.imports.readers.values.areas import names_within
+from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.checks.findings import REQUIRED_BRIEF_FIELDS
+from saanphaen.workflows.plans.content.editing.chapter_text import diff_segments
+from saanphaen.workflows.plans.content.editing.merging_save import SaveOutcome
+from saanphaen.workflows.plans.content.history.changes_by_others import find_changes_by_others
+from saanphaen.workflows.plans.content.objects.funders import funded_amounts
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Indicator, Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.offers.queries import offers_in_projects
+from saanphaen.workflows.plans.content.projects.served_provinces import provinces_served, source_province_by_activity
+from saanphaen.workflows.plans.content.storage.working_copy import new_uid
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.states import PlanLevel
 
 _BLANK_ACTIVITIES: Final = 4
 """The number of empty activities in the form. The page shows one at a time."""

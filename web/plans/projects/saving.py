@@ -21,18 +21,18 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import reading, transact
-from web.core.error_pages.field_errors import describe_form_refusal
-from web.core.http.request_limits import takes_long_form
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.text.formatting import clock_time
-from web.core.text.years import year_label
-from web.plans.projects.amount_questions import hold_implausible
-from web.plans.projects.blueprint import blueprint
-from web.plans.projects.fields import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.error_pages.field_errors import describe_form_refusal
+from saanphaen.web.core.http.request_limits import takes_long_form
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.formatting import clock_time
+from saanphaen.web.core.text.years import year_label
+from saanphaen.web.plans.projects.amount_questions import hold_implausible
+from saanphaen.web.plans.projects.blueprint import blueprint
+from saanphaen.web.plans.projects.fields import (
     CODES,
     FUNDING_FIELDS,
     LINK_KINDS,
@@ -51,23 +51,23 @@ from web.plans.projects.fields import (
     parse_place_entry,
     project_form_fields,
 )
-from web.plans.projects.list_fields import fields_to_inputs, inputs_to_fields, slots_in
-from web.plans.projects.project_views import conflicts_context, project_of, render_project_page
-from web.plans.projects.working_copy import load_single_project_workspace
-from web.plans.writing.views import removed_object_response, visible_plan_key
-from workflows.core.typed_values.numbers import parse_baht
-from workflows.core.typed_values.years import parse_year
-from workflows.plans.content.editing.merging_save import SaveOutcome, SubmittedForm, override_conflicts
-from workflows.plans.content.errors import ContentRefused
-from workflows.plans.content.imports.lines import MONEY, TOTAL
-from workflows.plans.content.imports.project_money import SOURCE
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.merging import Clash, MergeResult, merge, years_conflict
-from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Kind, Link, Money, Part, Party, Place, Stage
-from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy_or_share
-from workflows.plans.errors import PlanNotFound
+from saanphaen.web.plans.projects.list_fields import fields_to_inputs, inputs_to_fields, slots_in
+from saanphaen.web.plans.projects.project_views import conflicts_context, project_of, render_project_page
+from saanphaen.web.plans.projects.working_copy import load_single_project_workspace
+from saanphaen.web.plans.writing.views import removed_object_response, visible_plan_key
+from saanphaen.workflows.core.typed_values.numbers import parse_baht
+from saanphaen.workflows.core.typed_values.years import parse_year
+from saanphaen.workflows.plans.content.editing.merging_save import SaveOutcome, SubmittedForm, override_conflicts
+from saanphaen.workflows.plans.content.errors import ContentRefused
+from saanphaen.workflows.plans.content.imports.lines import MONEY, TOTAL
+from saanphaen.workflows.plans.content.imports.project_money import SOURCE
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.merging import Clash, MergeResult, merge, years_conflict
+from saanphaen.workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Kind, Link, Money, Part, Party, Place, Stage
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy_or_share
+from saanphaen.workflows.plans.errors import PlanNotFound
 
 B = TypeVar("B", Project, Activity)
 # Loads the unit's known places and offices. It is called only if one was entered.

@@ -17,37 +17,37 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from web.core.composition import Reading, reading
-from web.core.http.downloads import download_sheet
-from web.core.inputs import OneOf, Query, SearchText
-from web.core.pagination import PAGE_SIZE, offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import sight
-from web.core.runtime.cpu_slots import heavy_computation
-from web.core.text.areas import area_name
-from web.core.text.funders import FUNDER_LABELS
-from web.plans.cycles.views import cycle_header_context
-from web.plans.projects.blueprint import sealed
-from web.plans.projects.choices import districts_of
-from web.plans.projects.maps import (
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.http.downloads import download_sheet
+from saanphaen.web.core.inputs import OneOf, Query, SearchText
+from saanphaen.web.core.pagination import PAGE_SIZE, offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.runtime.cpu_slots import heavy_computation
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.funders import FUNDER_LABELS
+from saanphaen.web.plans.cycles.views import cycle_header_context
+from saanphaen.web.plans.projects.blueprint import sealed
+from saanphaen.web.plans.projects.choices import districts_of
+from saanphaen.web.plans.projects.maps import (
     MapDrawing,
     MapMarker,
     district_seat_position,
     draw_provinces,
     province_label_position,
 )
-from web.plans.projects.search_export import OMISSION_LABELS, goal_label, search_sheet
-from web.plans.working_copy import plan_url_arguments
-from workflows.core.charts.geometry import grid_position
-from workflows.core.typed_values.numbers import parse_baht
-from workflows.imports.readers.values.amounts import is_blank_cell
-from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, thai_area_name
-from workflows.organization.geography import provinces, provinces_overlapping
-from workflows.plans.content.models import SealedProject
-from workflows.plans.content.projects.project_goals import Goal, GoalNames
-from workflows.plans.content.projects.project_search import (
+from saanphaen.web.plans.projects.search_export import OMISSION_LABELS, goal_label, search_sheet
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.workflows.core.charts.geometry import grid_position
+from saanphaen.workflows.core.typed_values.numbers import parse_baht
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
+from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE, thai_area_name
+from saanphaen.workflows.organization.geography import provinces, provinces_overlapping
+from saanphaen.workflows.plans.content.models import SealedProject
+from saanphaen.workflows.plans.content.projects.project_goals import Goal, GoalNames
+from saanphaen.workflows.plans.content.projects.project_search import (
     MAX_POINTS,
     ProjectFilter,
     ProjectSearch,
@@ -56,9 +56,9 @@ from workflows.plans.content.projects.project_search import (
     find_unindexed_editions,
     get_search_scope,
 )
-from workflows.plans.queries.cycle import is_cycle_visible
-from workflows.plans.schedule.cycles import find_cycle
-from workflows.plans.states import is_action_key
+from saanphaen.workflows.plans.queries.cycle import is_cycle_visible
+from saanphaen.workflows.plans.schedule.cycles import find_cycle
+from saanphaen.workflows.plans.states import is_action_key
 
 _AREA_CODE_PATTERN: Final = re.compile(r"(?:[0-9]{2}){1,3}")
 _SHADES: Final = 4

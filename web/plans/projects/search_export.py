@@ -11,15 +11,15 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.areas import area_name
-from web.core.text.funders import FUNDER_LABELS
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.money import to_fixed_baht
-from workflows.core.spreadsheets import ExportSheet, Value
-from workflows.organization.geography import cluster_of
-from workflows.plans.content.projects.national_totals import Omission
-from workflows.plans.content.projects.project_goals import GoalNames, decode_goals
-from workflows.plans.content.projects.project_search import AmountLine, ProjectSearch
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.funders import FUNDER_LABELS
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.money import to_fixed_baht
+from saanphaen.workflows.core.spreadsheets import ExportSheet, Value
+from saanphaen.workflows.organization.geography import cluster_of
+from saanphaen.workflows.plans.content.projects.national_totals import Omission
+from saanphaen.workflows.plans.content.projects.project_goals import GoalNames, decode_goals
+from saanphaen.workflows.plans.content.projects.project_search import AmountLine, ProjectSearch
 
 OMISSION_LABELS: Final[Mapping[Omission, LazyString]] = {
     Omission.COPIED: _l("Counted in the cluster's plan"),

@@ -6,18 +6,18 @@ from flask import render_template, url_for
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from web.core.composition import reading
-from web.core.inputs import Code, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import sight
-from web.plans.projects.blueprint import blueprint, sealed
-from web.plans.projects.search import sealed_project_url
-from web.plans.projects.working_copy import load_project_workspace
-from workflows.plans.content.projects.project_search import get_search_scope
-from workflows.plans.content.projects.summaries import summary_of
-from workflows.plans.content.similarity.similar_names import find_similar_in_plan, find_similar_in_sealed
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.plans.projects.blueprint import blueprint, sealed
+from saanphaen.web.plans.projects.search import sealed_project_url
+from saanphaen.web.plans.projects.working_copy import load_project_workspace
+from saanphaen.workflows.plans.content.projects.project_search import get_search_scope
+from saanphaen.workflows.plans.content.projects.summaries import summary_of
+from saanphaen.workflows.plans.content.similarity.similar_names import find_similar_in_plan, find_similar_in_sealed
 
 
 class NameQuery(Query):

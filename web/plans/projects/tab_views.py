@@ -7,14 +7,14 @@ from functools import partial
 from flask import url_for
 from flask_babel import gettext as _
 
-from web.core.composition import current_or_new_reading
-from web.core.navigation import Link
-from web.plans.projects.blueprint import blueprint
-from web.plans.projects.cluster_offers.page import offers_title
-from web.plans.projects.cluster_offers.task_panels import has_offers
-from workflows.plans.content.offers.usage import proposal_usage
-from workflows.plans.models import Document
-from workflows.plans.states import PlanLevel
+from saanphaen.web.core.composition import current_or_new_reading
+from saanphaen.web.core.navigation import Link
+from saanphaen.web.plans.projects.blueprint import blueprint
+from saanphaen.web.plans.projects.cluster_offers.page import offers_title
+from saanphaen.web.plans.projects.cluster_offers.task_panels import has_offers
+from saanphaen.workflows.plans.content.offers.usage import proposal_usage
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.states import PlanLevel
 
 
 @blueprint.app_template_global()

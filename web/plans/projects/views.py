@@ -17,37 +17,37 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading, directory, reading
-from web.core.pagination import int_cursor, offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.text.years import fiscal_year_label, year_label
-from web.plans.checks.display import unresolved_findings
-from web.plans.projects.blueprint import blueprint
-from web.plans.projects.cluster_offers.page import offers_in_cluster_plan
-from web.plans.projects.grid.cells import NAME_LENGTH, ProjectGrid, Refused
-from web.plans.projects.grid.listing import GridQuery, ProjectListing, grid_url
-from web.plans.projects.office_notices import describe_change_by_others, similar_projects_of_other_offices
-from web.plans.projects.working_copy import load_project_workspace
-from web.plans.working_copy import Workspace, ensure_writer, load_workspace
-from web.plans.writing.name_forms import NewObjectForm, SetForm
-from web.plans.writing.offices import AssignmentForm, submit_assignment_form
-from workflows.core.short_names import short_names
-from workflows.plans.content import commands
-from workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, Gap
-from workflows.plans.content.history.changes_by_others import find_changes_by_others
-from workflows.plans.content.models import ContentObject
-from workflows.plans.content.objects.funders import totals_by_funder
-from workflows.plans.content.objects.kinds import Project, ProjectSet
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.ownership.assigned_parts import assigned_parts
-from workflows.plans.content.projects.batches import SavedStep
-from workflows.plans.content.projects.budget_totals import omitted_amounts_by_project
-from workflows.plans.content.projects.summaries import ProjectSummary
-from workflows.plans.content.storage.working_copy import get_writable_plan
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, directory, reading
+from saanphaen.web.core.pagination import int_cursor, offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.years import fiscal_year_label, year_label
+from saanphaen.web.plans.checks.display import unresolved_findings
+from saanphaen.web.plans.projects.blueprint import blueprint
+from saanphaen.web.plans.projects.cluster_offers.page import offers_in_cluster_plan
+from saanphaen.web.plans.projects.grid.cells import NAME_LENGTH, ProjectGrid, Refused
+from saanphaen.web.plans.projects.grid.listing import GridQuery, ProjectListing, grid_url
+from saanphaen.web.plans.projects.office_notices import describe_change_by_others, similar_projects_of_other_offices
+from saanphaen.web.plans.projects.working_copy import load_project_workspace
+from saanphaen.web.plans.working_copy import Workspace, ensure_writer, load_workspace
+from saanphaen.web.plans.writing.name_forms import NewObjectForm, SetForm
+from saanphaen.web.plans.writing.offices import AssignmentForm, submit_assignment_form
+from saanphaen.workflows.core.short_names import short_names
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, Gap
+from saanphaen.workflows.plans.content.history.changes_by_others import find_changes_by_others
+from saanphaen.workflows.plans.content.models import ContentObject
+from saanphaen.workflows.plans.content.objects.funders import totals_by_funder
+from saanphaen.workflows.plans.content.objects.kinds import Project, ProjectSet
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.ownership.assigned_parts import assigned_parts
+from saanphaen.workflows.plans.content.projects.batches import SavedStep
+from saanphaen.workflows.plans.content.projects.budget_totals import omitted_amounts_by_project
+from saanphaen.workflows.plans.content.projects.summaries import ProjectSummary
+from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan
 
 _ONLY_SETS = ContentObject.kind == Kind.PROJECT_SET
 
@@ -64,7 +64,7 @@ def grid_page(
     cycle: str, unit: str, refused: Refused, assignment: AssignmentForm | None = None, set_form: SetForm | None = None
 ) -> str:
     """Render the grid. Edited and ticked projects stay on the page even if a colleague's change has moved them."""
-    from web.plans.projects.grid.bulk_form import BulkForm, BulkSelection
+    from saanphaen.web.plans.projects.grid.bulk_form import BulkForm, BulkSelection
 
     with reading() as read:
         space, office = load_project_workspace(read, cycle, unit)

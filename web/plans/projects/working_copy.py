@@ -13,17 +13,17 @@ from flask import url_for
 from flask_login import current_user
 from sqlalchemy import ColumnElement, select
 
-from web.core.composition import Reading, current_or_new_reading
-from web.core.permissions.visibility import sight
-from web.plans.projects.blueprint import blueprint
-from web.plans.working_copy import Workspace, load_workspace, plan_url_arguments, resolve_plan_access
-from workflows.plans.content.models import ContentAssignment, Offer
-from workflows.plans.content.offers.permissions import office_among
-from workflows.plans.content.ownership.assigned_parts import AssignedPart, assigned_parts
-from workflows.plans.content.ownership.office_shares import OfficeShare
-from workflows.plans.content.storage.working_copy import get_writable_plan_and_share
-from workflows.plans.models import Document
-from workflows.plans.states import FINAL_STATES, intake_key, is_intake_key
+from saanphaen.web.core.composition import Reading, current_or_new_reading
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.plans.projects.blueprint import blueprint
+from saanphaen.web.plans.working_copy import Workspace, load_workspace, plan_url_arguments, resolve_plan_access
+from saanphaen.workflows.plans.content.models import ContentAssignment, Offer
+from saanphaen.workflows.plans.content.offers.permissions import office_among
+from saanphaen.workflows.plans.content.ownership.assigned_parts import AssignedPart, assigned_parts
+from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
+from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan_and_share
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.states import FINAL_STATES, intake_key, is_intake_key
 
 _MAX_PLANS: Final = 5
 

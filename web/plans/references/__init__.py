@@ -2,6 +2,6 @@
 
 from __future__ import annotations
 
-from web.plans.references.imports import blueprint
+from saanphaen.web.plans.references.imports import blueprint
 
 __all__ = ["blueprint"]

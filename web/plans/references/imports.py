@@ -16,29 +16,29 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading
-from web.core.error_pages.field_errors import specific_error_message
-from web.core.inputs import Action, Code, Parameter
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import opens, requires_role
-from web.core.record_forms import Choice, Form, Text
-from web.core.text.areas import area_name
-from web.core.text.imports.causes import notices
-from web.core.text.imports.spreadsheets import describe_import_finding
-from web.imports import flow, pages
-from web.imports.importer import TABLE_ENDINGS, ImportPage, TableImporter, current_user_office, open_upload
-from workflows.core.thai import tidy
-from workflows.core.typed_values.years import parse_year
-from workflows.imports.errors import PreviewOutdated
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.reading import read_table
-from workflows.imports.store import ParsedFile, outcome_of
-from workflows.organization.geography import NATION, regions
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.plans.references.importing import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.error_pages.field_errors import specific_error_message
+from saanphaen.web.core.inputs import Action, Code, Parameter
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import opens, requires_role
+from saanphaen.web.core.record_forms import Choice, Form, Text
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.imports.causes import notices
+from saanphaen.web.core.text.imports.spreadsheets import describe_import_finding
+from saanphaen.web.imports import flow, pages
+from saanphaen.web.imports.importer import TABLE_ENDINGS, ImportPage, TableImporter, current_user_office, open_upload
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.core.typed_values.years import parse_year
+from saanphaen.workflows.imports.errors import PreviewOutdated
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.reading import read_table
+from saanphaen.workflows.imports.store import ParsedFile, outcome_of
+from saanphaen.workflows.organization.geography import NATION, regions
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.plans.references.importing import (
     MAX_NODES,
     TREE_CODE,
     TreeHeading,
@@ -47,9 +47,9 @@ from workflows.plans.references.importing import (
     is_stored_as,
     nodes_of,
 )
-from workflows.plans.references.shipped import shipped_trees
-from workflows.plans.references.stored_imports import TreeReader, apply_tree, load_tree, lock_trees
-from workflows.plans.references.trees import all_versions
+from saanphaen.workflows.plans.references.shipped import shipped_trees
+from saanphaen.workflows.plans.references.stored_imports import TreeReader, apply_tree, load_tree, lock_trees
+from saanphaen.workflows.plans.references.trees import all_versions
 
 blueprint = Blueprint("references", __name__)
 set_access_heading(blueprint, "administration")

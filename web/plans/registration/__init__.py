@@ -2,6 +2,6 @@
 
 from __future__ import annotations
 
-from web.plans.registration.views import blueprint
+from saanphaen.web.plans.registration.views import blueprint
 
 __all__ = ["blueprint"]

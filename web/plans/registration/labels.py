@@ -11,20 +11,20 @@ from typing import Final, cast
 
 from flask_babel import gettext as _
 
-from web.core.error_pages.field_errors import specific_error_message
-from web.core.text.imports.causes import notices
-from web.core.text.imports.spreadsheets import (
+from saanphaen.web.core.error_pages.field_errors import specific_error_message
+from saanphaen.web.core.text.imports.causes import notices
+from saanphaen.web.core.text.imports.spreadsheets import (
     describe_row_location,
     describe_unreadable_spreadsheet,
 )
-from web.core.text.years import year_label
-from web.plans.registration.questions import answer_text
-from workflows.core.errors import DomainError
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.money import format_baht
-from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.findings import RowLocation
-from workflows.plans.registration.commands import RegisterPlan
+from saanphaen.web.core.text.years import year_label
+from saanphaen.web.plans.registration.questions import answer_text
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.plans.registration.commands import RegisterPlan
 
 _MAX_ROWS_NAMED: Final = 20
 

@@ -13,21 +13,21 @@ from flask import url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from web.core.composition import Reading, current_or_new_reading, directory
-from web.core.display.change_authors import describe_command_line_author
-from web.core.display.provenance import confirmation_warning_in
-from web.core.text.formatting import date_time, long_date
-from web.core.text.translated_names import translated
-from web.core.text.years import format_years_in
-from web.organization.approvals.descriptions import CommandDescription
-from web.plans.attachments.personal_data import attachment_concerns
-from web.plans.registration.labels import list_facts, total_facts
-from workflows.core.form_values import as_day, text
-from workflows.organization.approvals.commands import command_of
-from workflows.organization.approvals.queries import may_read
-from workflows.organization.units import get_unit
-from workflows.plans.registration.commands import RegisterPlan
-from workflows.plans.registration.queries import (
+from saanphaen.web.core.composition import Reading, current_or_new_reading, directory
+from saanphaen.web.core.display.change_authors import describe_command_line_author
+from saanphaen.web.core.display.provenance import confirmation_warning_in
+from saanphaen.web.core.text.formatting import date_time, long_date
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.text.years import format_years_in
+from saanphaen.web.organization.approvals.descriptions import CommandDescription
+from saanphaen.web.plans.attachments.personal_data import attachment_concerns
+from saanphaen.web.plans.registration.labels import list_facts, total_facts
+from saanphaen.workflows.core.form_values import as_day, text
+from saanphaen.workflows.organization.approvals.commands import command_of
+from saanphaen.workflows.organization.approvals.queries import may_read
+from saanphaen.workflows.organization.units import get_unit
+from saanphaen.workflows.plans.registration.commands import RegisterPlan
+from saanphaen.workflows.plans.registration.queries import (
     RegisteredPlan,
     current_registrations,
     find_registered,

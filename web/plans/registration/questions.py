@@ -10,11 +10,11 @@ from dataclasses import dataclass, field
 
 from flask import request
 
-from web.core.text.areas import find_area
-from web.core.text.imports.interpretation import choice_label, question_text, value_label
-from workflows.imports.readers.interpretation.choices import Aspect, InterpretationChoice, split_key
-from workflows.imports.readers.interpretation.model import InterpretationQuestion
-from workflows.imports.readers.pipeline.validation import InvalidChoice, normalize
+from saanphaen.web.core.text.areas import find_area
+from saanphaen.web.core.text.imports.interpretation import choice_label, question_text, value_label
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, InterpretationChoice, split_key
+from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion
+from saanphaen.workflows.imports.readers.pipeline.validation import InvalidChoice, normalize
 
 
 @dataclass(slots=True)

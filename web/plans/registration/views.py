@@ -17,37 +17,47 @@ from typing_extensions import override
 from werkzeug.datastructures import FileStorage
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, composition, file_store, reading
-from web.core.forms.date_ranges import UNTIL_TODAY
-from web.core.http.uploads import describe_file_refusal
-from web.core.inputs import Parameter, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import requires_role
-from web.core.record_forms import Choice, Day, FileField, Text, Upload
-from web.core.text.translated_names import translated
-from web.core.text.years import format_years_in
-from web.imports.importer import TABLE_ENDINGS
-from web.organization.approvals.descriptions import describes
-from web.organization.approvals.forms import ApprovalForm, earlier_command, send_for_confirmation, show_refusal
-from web.plans.attachments.personal_data import search_uploaded_book
-from web.plans.registration.labels import describe_registration_error, list_label
-from web.plans.registration.page import describe_registration, registration_view
-from web.plans.registration.questions import ListQuestions
-from workflows.core.errors import DomainError
-from workflows.core.files.errors import FileGone, FileRefused, ScannerUnavailable, StoreFull
-from workflows.core.files.store import OPAQUE, StoredFile
-from workflows.core.thai import tidy
-from workflows.imports.errors import QuestionsOpen
-from workflows.organization.approvals.commands import Attachment
-from workflows.organization.models import Unit
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.plans.content.imports.lines import FILE_KINDS
-from workflows.plans.content.objects.codec import clean_content_text
-from workflows.plans.registration.commands import MAX_LETTER_NUMBER_LENGTH, RegisterPlan
-from workflows.plans.registration.lists import ListFile, read_lists
-from workflows.plans.registration.period import FiscalYearRange
-from workflows.plans.registration.queries import REGISTERING_ROLES, check_unit, current_registrations, registrable_units
+from saanphaen.web.core.composition import Reading, composition, file_store, reading
+from saanphaen.web.core.forms.date_ranges import UNTIL_TODAY
+from saanphaen.web.core.http.uploads import describe_file_refusal
+from saanphaen.web.core.inputs import Parameter, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.core.record_forms import Choice, Day, FileField, Text, Upload
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.text.years import format_years_in
+from saanphaen.web.imports.importer import TABLE_ENDINGS
+from saanphaen.web.organization.approvals.descriptions import describes
+from saanphaen.web.organization.approvals.forms import (
+    ApprovalForm,
+    earlier_command,
+    send_for_confirmation,
+    show_refusal,
+)
+from saanphaen.web.plans.attachments.personal_data import search_uploaded_book
+from saanphaen.web.plans.registration.labels import describe_registration_error, list_label
+from saanphaen.web.plans.registration.page import describe_registration, registration_view
+from saanphaen.web.plans.registration.questions import ListQuestions
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.files.errors import FileGone, FileRefused, ScannerUnavailable, StoreFull
+from saanphaen.workflows.core.files.store import OPAQUE, StoredFile
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.imports.errors import QuestionsOpen
+from saanphaen.workflows.organization.approvals.commands import Attachment
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.plans.content.imports.lines import FILE_KINDS
+from saanphaen.workflows.plans.content.objects.codec import clean_content_text
+from saanphaen.workflows.plans.registration.commands import MAX_LETTER_NUMBER_LENGTH, RegisterPlan
+from saanphaen.workflows.plans.registration.lists import ListFile, read_lists
+from saanphaen.workflows.plans.registration.period import FiscalYearRange
+from saanphaen.workflows.plans.registration.queries import (
+    REGISTERING_ROLES,
+    check_unit,
+    current_registrations,
+    registrable_units,
+)
 
 _LIST_ENDINGS: Final = ",".join(TABLE_ENDINGS)
 

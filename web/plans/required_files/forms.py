@@ -7,10 +7,10 @@ from http import HTTPStatus
 from flask_babel import gettext as _
 from typing_extensions import override
 
-from web.core.inputs import Button, ByKey
-from web.plans.plan_page.reason_form import ReasonForm
-from workflows.core.errors import DomainError
-from workflows.plans.editions.required_files import RuleChanged
+from saanphaen.web.core.inputs import Button, ByKey
+from saanphaen.web.plans.plan_page.reason_form import ReasonForm
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.plans.editions.required_files import RuleChanged
 
 
 class RulesForm(ReasonForm):

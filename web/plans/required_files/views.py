@@ -18,27 +18,27 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, reading
-from web.core.display.change_authors import describe_authors
-from web.core.display.diagrams import steps_of
-from web.core.forms.change_commands import register_value_kind, submit_change
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
-from web.core.text.labels import FILE_ROLES
-from web.core.text.translated_names import translated
-from web.plans.required_files.forms import RulesForm
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.plans.editions.required_files import (
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.display.change_authors import describe_authors
+from saanphaen.web.core.display.diagrams import steps_of
+from saanphaen.web.core.forms.change_commands import register_value_kind, submit_change
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
+from saanphaen.web.core.text.labels import FILE_ROLES
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.plans.required_files.forms import RulesForm
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.plans.editions.required_files import (
     STEPS_WITH_FILE_RULES,
     Demand,
     FileRequirement,
     SendingStep,
     file_rules_for_step,
 )
-from workflows.plans.process.step_rule_commands import ChangeRequiredFiles, RuleChange
-from workflows.plans.states import UPLOADED_FILE_ROLES, FileRole
-from workflows.processes.definitions import bundle
+from saanphaen.workflows.plans.process.step_rule_commands import ChangeRequiredFiles, RuleChange
+from saanphaen.workflows.plans.states import UPLOADED_FILE_ROLES, FileRole
+from saanphaen.workflows.processes.definitions import bundle
 
 REQUIREMENT_LABELS: Final[dict[Demand, LazyString]] = {
     Demand.REQUIRED: _l("mandatory"),

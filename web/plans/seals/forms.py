@@ -9,17 +9,17 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from web.core.composition import Reading
-from web.core.inputs import Code
-from web.core.record_forms import Choice, Form, Text
-from web.core.text.areas import area_name
-from web.plans.seals.labels import FIELDS, unit_label
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.organization.geography import clusters, provinces
-from workflows.plans.seals.commands import RegisterCertificate, WithdrawCertificate
-from workflows.plans.seals.errors import CertificateRefused
-from workflows.plans.seals.models import SealCertificate
-from workflows.plans.seals.register import format_fingerprint, normalize_fingerprint
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.inputs import Code
+from saanphaen.web.core.record_forms import Choice, Form, Text
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.plans.seals.labels import FIELDS, unit_label
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.organization.geography import clusters, provinces
+from saanphaen.workflows.plans.seals.commands import RegisterCertificate, WithdrawCertificate
+from saanphaen.workflows.plans.seals.errors import CertificateRefused
+from saanphaen.workflows.plans.seals.models import SealCertificate
+from saanphaen.workflows.plans.seals.register import format_fingerprint, normalize_fingerprint
 
 
 class RegisterForm(Form):
@@ -44,7 +44,7 @@ class RegisterForm(Form):
 
     def receive(self, read: Reading) -> None:
         """Read the uploaded certificate, or the one that the form already had."""
-        from workflows.plans.seals.certificates import read_certificate  # The X.509 library loads slowly.
+        from saanphaen.workflows.plans.seals.certificates import read_certificate  # The X.509 library loads slowly.
 
         upload = request.files.get("certificate")
         body = upload.read() if upload else self.pem.encode()

@@ -7,8 +7,8 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.areas import area_name
-from workflows.plans.seals.models import OWN_INSTALLATION, KeyState
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.workflows.plans.seals.models import OWN_INSTALLATION, KeyState
 
 FIELDS: Final = {
     "unit": _l("Sending province or cluster"),

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from web.core.config.settings import Settings
-from web.core.outbound.timestamps import TimestampClient
-from workflows.plans.seals.sealing import OfficeSeal
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.outbound.timestamps import TimestampClient
+from saanphaen.workflows.plans.seals.sealing import OfficeSeal
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 
 def office_seal(engine: ProcessEngine, settings: Settings) -> OfficeSeal:

@@ -11,20 +11,20 @@ from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import composition, reading
-from web.core.forms.change_commands import register_change_command, register_value_kind
-from web.core.http.downloads import download
-from web.core.inputs import Code, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
-from web.plans.seals import labels
-from web.plans.seals.forms import RegisterForm, WithdrawForm
-from web.plans.seals.office_seal import office_seal
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.plans.seals.commands import RegisterCertificate, WithdrawCertificate
-from workflows.plans.seals.models import SealCertificate
-from workflows.plans.seals.register import certificates, format_fingerprint, own_certificate
+from saanphaen.web.core.composition import composition, reading
+from saanphaen.web.core.forms.change_commands import register_change_command, register_value_kind
+from saanphaen.web.core.http.downloads import download
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
+from saanphaen.web.plans.seals import labels
+from saanphaen.web.plans.seals.forms import RegisterForm, WithdrawForm
+from saanphaen.web.plans.seals.office_seal import office_seal
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.plans.seals.commands import RegisterCertificate, WithdrawCertificate
+from saanphaen.workflows.plans.seals.models import SealCertificate
+from saanphaen.workflows.plans.seals.register import certificates, format_fingerprint, own_certificate
 
 blueprint = Blueprint("seals", __name__, url_prefix="/seals")
 set_access_heading(blueprint, "administration")

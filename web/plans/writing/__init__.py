@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from web.core.task_panels.registry import Panels
-from web.plans.writing import (  # noqa: F401
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.plans.writing import (  # noqa: F401
     actions,
     baselines,
     comments,
@@ -14,9 +14,9 @@ from web.plans.writing import (  # noqa: F401
     own_changes,
     presence,
 )
-from web.plans.writing.live import views as live_views  # noqa: F401  # adds its routes
-from web.plans.writing.offices import open_parts_slots, part_slots
-from web.plans.writing.views import blueprint
+from saanphaen.web.plans.writing.live import views as live_views  # noqa: F401  # adds its routes
+from saanphaen.web.plans.writing.offices import open_parts_slots, part_slots
+from saanphaen.web.plans.writing.views import blueprint
 
 
 def install_panels(panels: Panels) -> None:

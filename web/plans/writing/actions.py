@@ -14,27 +14,27 @@ from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 from werkzeug.wrappers import Response
 
-from web.core.composition import reading, transact
-from web.core.inputs import Action, Code, Many, Parameter
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.plans.working_copy import ensure_writer, resolve_plan_access
-from web.plans.writing.inputs import ReturnTarget
-from web.plans.writing.name_forms import NewObjectForm
-from web.plans.writing.offices import submit_assignment_form
-from web.plans.writing.removing import flash_removal_conflict, remove_if_unchanged
-from web.plans.writing.views import blueprint, part_page, visible_plan_key
-from workflows.plans.content import commands
-from workflows.plans.content.assignments import assign_parts
-from workflows.plans.content.editing import form_fields
-from workflows.plans.content.new_plan.copying import carry_over
-from workflows.plans.content.new_plan.default_chapters import begin_with_chapters
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.storage.working_copy import derive_uid
+from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.inputs import Action, Code, Many, Parameter
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.plans.working_copy import ensure_writer, resolve_plan_access
+from saanphaen.web.plans.writing.inputs import ReturnTarget
+from saanphaen.web.plans.writing.name_forms import NewObjectForm
+from saanphaen.web.plans.writing.offices import submit_assignment_form
+from saanphaen.web.plans.writing.removing import flash_removal_conflict, remove_if_unchanged
+from saanphaen.web.plans.writing.views import blueprint, part_page, visible_plan_key
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.assignments import assign_parts
+from saanphaen.workflows.plans.content.editing import form_fields
+from saanphaen.workflows.plans.content.new_plan.copying import carry_over
+from saanphaen.workflows.plans.content.new_plan.default_chapters import begin_with_chapters
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.storage.working_copy import derive_uid
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 class StartAction(Action):

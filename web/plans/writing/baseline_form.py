@@ -5,13 +5,13 @@ from __future__ import annotations
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.inputs import Button, Code, Parameter
-from web.core.record_forms import EditForm, Text
-from workflows.plans.content.baselines.catalogue import citation_key
-from workflows.plans.content.baselines.commands import lock_baseline
-from workflows.plans.content.commands import version_digest
-from workflows.plans.content.objects.values import Baseline
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.inputs import Button, Code, Parameter
+from saanphaen.web.core.record_forms import EditForm, Text
+from saanphaen.workflows.plans.content.baselines.catalogue import citation_key
+from saanphaen.workflows.plans.content.baselines.commands import lock_baseline
+from saanphaen.workflows.plans.content.commands import version_digest
+from saanphaen.workflows.plans.content.objects.values import Baseline
 
 
 class BaselineForm(EditForm[Baseline | None]):

@@ -16,27 +16,27 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork
-from web.core.composition import current_or_new_reading, reading
-from web.core.inputs import Code, Parameter, QueryOrAction
-from web.core.pagination import Page, offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.plans.editions.baselines import usable_catalogues
-from web.plans.working_copy import load_workspace
-from web.plans.writing.baseline_form import BaselineForm
-from web.plans.writing.inputs import record_id
-from web.plans.writing.page import WorkspaceView
-from web.plans.writing.views import blueprint, visible_plan_key
-from workflows.core.calendar import day_of
-from workflows.data.calculations.formulas import Formula
-from workflows.data.models import Measure
-from workflows.plans.content.baselines import choices, commands
-from workflows.plans.content.baselines.catalogue import CatalogueValue
-from workflows.plans.content.checks.cited_baselines import has_expired
-from workflows.plans.content.objects.kinds import Indicator
-from workflows.plans.content.storage.working_copy import derive_uid
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import current_or_new_reading, reading
+from saanphaen.web.core.inputs import Code, Parameter, QueryOrAction
+from saanphaen.web.core.pagination import Page, offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.plans.editions.baselines import usable_catalogues
+from saanphaen.web.plans.working_copy import load_workspace
+from saanphaen.web.plans.writing.baseline_form import BaselineForm
+from saanphaen.web.plans.writing.inputs import record_id
+from saanphaen.web.plans.writing.page import WorkspaceView
+from saanphaen.web.plans.writing.views import blueprint, visible_plan_key
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.data.calculations.formulas import Formula
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.plans.content.baselines import choices, commands
+from saanphaen.workflows.plans.content.baselines.catalogue import CatalogueValue
+from saanphaen.workflows.plans.content.checks.cited_baselines import has_expired
+from saanphaen.workflows.plans.content.objects.kinds import Indicator
+from saanphaen.workflows.plans.content.storage.working_copy import derive_uid
 
 _PAGE_SIZE: Final = 20
 

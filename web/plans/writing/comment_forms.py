@@ -8,16 +8,16 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.inputs import Code, Parameter, QueryOrAction
-from web.core.record_forms import Choice, Form, LongText, Text, WholeNumber
-from web.core.text.typed_text import clean_text
-from web.plans.writing.inputs import record_id
-from workflows.core.thai import shortened
-from workflows.plans.content.editing.anchors import cell_anchor
-from workflows.plans.content.editing.comments import MAX_COMMENT_LENGTH, MAX_QUOTE_LENGTH, add_comment
-from workflows.plans.content.objects.kinds import Body
-from workflows.plans.content.objects.tree import Item
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.inputs import Code, Parameter, QueryOrAction
+from saanphaen.web.core.record_forms import Choice, Form, LongText, Text, WholeNumber
+from saanphaen.web.core.text.typed_text import clean_text
+from saanphaen.web.plans.writing.inputs import record_id
+from saanphaen.workflows.core.thai import shortened
+from saanphaen.workflows.plans.content.editing.anchors import cell_anchor
+from saanphaen.workflows.plans.content.editing.comments import MAX_COMMENT_LENGTH, MAX_QUOTE_LENGTH, add_comment
+from saanphaen.workflows.plans.content.objects.kinds import Body
+from saanphaen.workflows.plans.content.objects.tree import Item
 
 _MAX_SELECTION_LENGTH: Final = 100_000  # The command shortens a long quotation.
 

@@ -13,23 +13,23 @@ from flask_login import current_user
 from sqlalchemy import func, select
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, directory, reading
-from web.core.pagination import PAGE_SIZE, offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.plans.editions.block_labels import place_name
-from web.plans.editions.outline import Outline
-from web.plans.working_copy import Workspace, load_workspace
-from web.plans.writing.comment_forms import CommentForm, CommentTarget, ResolutionForm
-from web.plans.writing.presence import office_share
-from web.plans.writing.views import blueprint
-from workflows.plans.content.editing import comments as content_comments
-from workflows.plans.content.editing.anchors import figures_in, find_anchor
-from workflows.plans.content.models import ContentComment
-from workflows.plans.content.objects.kinds import Body, Section
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.states import FINAL_STATES
+from saanphaen.web.core.composition import Reading, directory, reading
+from saanphaen.web.core.pagination import PAGE_SIZE, offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.plans.editions.block_labels import place_name
+from saanphaen.web.plans.editions.outline import Outline
+from saanphaen.web.plans.working_copy import Workspace, load_workspace
+from saanphaen.web.plans.writing.comment_forms import CommentForm, CommentTarget, ResolutionForm
+from saanphaen.web.plans.writing.presence import office_share
+from saanphaen.web.plans.writing.views import blueprint
+from saanphaen.workflows.plans.content.editing import comments as content_comments
+from saanphaen.workflows.plans.content.editing.anchors import figures_in, find_anchor
+from saanphaen.workflows.plans.content.models import ContentComment
+from saanphaen.workflows.plans.content.objects.kinds import Body, Section
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.states import FINAL_STATES
 
 
 @blueprint.get("/comments")

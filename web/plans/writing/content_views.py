@@ -8,21 +8,21 @@ from functools import partial
 from flask import url_for
 from flask_babel import gettext as _
 
-from web.core.composition import Reading, current_or_new_reading
-from web.core.navigation import Link
-from web.plans.checks.display import findings_at, kinds_among
-from web.plans.plan_page.header import PlanHeader
-from web.plans.plan_page.overview import find_file
-from web.plans.plan_page.tabs import count_open_remarks
-from web.plans.working_copy import Workspace, load_workspace
-from web.plans.writing.presence import others_at
-from web.plans.writing.views import blueprint
-from workflows.plans.content.checks.blocking_rules import check_content_file
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.storage.sealing import read_content_bytes
-from workflows.plans.models import PlanFile
-from workflows.plans.queries import PlanPage
-from workflows.plans.states import FileRole
+from saanphaen.web.core.composition import Reading, current_or_new_reading
+from saanphaen.web.core.navigation import Link
+from saanphaen.web.plans.checks.display import findings_at, kinds_among
+from saanphaen.web.plans.plan_page.header import PlanHeader
+from saanphaen.web.plans.plan_page.overview import find_file
+from saanphaen.web.plans.plan_page.tabs import count_open_remarks
+from saanphaen.web.plans.working_copy import Workspace, load_workspace
+from saanphaen.web.plans.writing.presence import others_at
+from saanphaen.web.plans.writing.views import blueprint
+from saanphaen.workflows.plans.content.checks.blocking_rules import check_content_file
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.storage.sealing import read_content_bytes
+from saanphaen.workflows.plans.models import PlanFile
+from saanphaen.workflows.plans.queries import PlanPage
+from saanphaen.workflows.plans.states import FileRole
 
 
 @blueprint.app_template_global()

@@ -7,17 +7,17 @@ from typing import NamedTuple
 
 from flask import url_for
 
-from engine import Task
-from web.plans.working_copy import plan_url_arguments
-from web.plans.writing.images import refusal_text
-from web.plans.writing.views import blueprint
-from workflows.core.files.errors import ImageRefused
-from workflows.core.files.reencoding import MAX_BYTES
-from workflows.core.form_values import text
-from workflows.core.richtext.numbering import number_book, with_pending_caption
-from workflows.organization.assignees import PART_OF_A_PLAN
-from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.tree import Content
+from saanphaen.engine import Task
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.web.plans.writing.images import refusal_text
+from saanphaen.web.plans.writing.views import blueprint
+from saanphaen.workflows.core.files.errors import ImageRefused
+from saanphaen.workflows.core.files.reencoding import MAX_BYTES
+from saanphaen.workflows.core.form_values import text
+from saanphaen.workflows.core.richtext.numbering import number_book, with_pending_caption
+from saanphaen.workflows.organization.assignees import PART_OF_A_PLAN
+from saanphaen.workflows.plans.content.objects.kinds import Section
+from saanphaen.workflows.plans.content.objects.tree import Content
 
 
 class EditorFacts(NamedTuple):

@@ -10,22 +10,22 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, composition, reading, transact
-from web.core.http.request_limits import takes_files
-from web.core.http.uploads import describe_file_refusal
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.text.formatting import file_size
-from web.plans.attachments.images import send_image
-from web.plans.attachments.read_permissions import readable_contents
-from web.plans.plan_page.page import require_visible_plan
-from web.plans.working_copy import reads_working_copy, resolve_plan_access
-from web.plans.writing.views import blueprint, visible_plan_key
-from workflows.core.files.errors import FileRefused, ImageRefused
-from workflows.core.files.reencoding import MAX_BYTES, MAX_PIXELS, reencode
-from workflows.plans.content.queries import load_full_and_assigned_content
-from workflows.plans.content.storage.images import (
+from saanphaen.web.core.composition import Reading, composition, reading, transact
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.http.uploads import describe_file_refusal
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.formatting import file_size
+from saanphaen.web.plans.attachments.images import send_image
+from saanphaen.web.plans.attachments.read_permissions import readable_contents
+from saanphaen.web.plans.plan_page.page import require_visible_plan
+from saanphaen.web.plans.working_copy import reads_working_copy, resolve_plan_access
+from saanphaen.web.plans.writing.views import blueprint, visible_plan_key
+from saanphaen.workflows.core.files.errors import FileRefused, ImageRefused
+from saanphaen.workflows.core.files.reencoding import MAX_BYTES, MAX_PIXELS, reencode
+from saanphaen.workflows.plans.content.queries import load_full_and_assigned_content
+from saanphaen.workflows.plans.content.storage.images import (
     MAX_UPLOADED_BYTES,
     UPLOAD_RETENTION,
     add_image,
@@ -33,7 +33,7 @@ from workflows.plans.content.storage.images import (
     is_in_working_copy,
     register_store_finder,
 )
-from workflows.plans.content.storage.working_copy import get_writable_plan_and_share
+from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan_and_share
 
 register_store_finder(lambda: composition().files if has_request_context() else None)
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from web.core.inputs import Action, Code
-from workflows.core.database.ids import MAX_ID
+from saanphaen.web.core.inputs import Action, Code
+from saanphaen.workflows.core.database.ids import MAX_ID
 
 
 class ReturnTarget(Action):

@@ -9,11 +9,11 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.plan_content import KINDS, field_title
-from web.core.text.years import year_label
-from web.plans.editions.object_descriptions import VALUE_LABELS
-from workflows.plans.content.imports.lines import VALUES
-from workflows.plans.content.objects.values import Direction, Horizon, Kind, NeedSource
+from saanphaen.web.core.text.plan_content import KINDS, field_title
+from saanphaen.web.core.text.years import year_label
+from saanphaen.web.plans.editions.object_descriptions import VALUE_LABELS
+from saanphaen.workflows.plans.content.imports.lines import VALUES
+from saanphaen.workflows.plans.content.objects.values import Direction, Horizon, Kind, NeedSource
 
 LISTS: Final[Mapping[Kind, LazyString]] = {
     Kind.SECTION: _l("Chapters"),

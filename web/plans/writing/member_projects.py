@@ -8,24 +8,24 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from web.core.composition import reading, transact
-from web.core.inputs import Action, Code, Parameter, Query, SearchText
-from web.core.pagination import PAGE_SIZE, offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import sight
-from web.core.text.exchange_files import incoming_label
-from web.core.text.typed_text import clean_text
-from web.plans.working_copy import load_workspace, plan_to_write
-from web.plans.writing.views import blueprint
-from workflows.plans.content.objects.tree import ObjectOrigin
-from workflows.plans.content.offers.answering import take_from_edition
-from workflows.plans.content.offers.queries import cluster_project_uids, offers_to
-from workflows.plans.content.projects.project_search import ProjectFilter, ProjectSearch, get_search_scope
-from workflows.plans.models import PackageKind
-from workflows.plans.paper_records.exchange.queries import latest_received
-from workflows.plans.states import PlanLevel
+from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.inputs import Action, Code, Parameter, Query, SearchText
+from saanphaen.web.core.pagination import PAGE_SIZE, offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.text.exchange_files import incoming_label
+from saanphaen.web.core.text.typed_text import clean_text
+from saanphaen.web.plans.working_copy import load_workspace, plan_to_write
+from saanphaen.web.plans.writing.views import blueprint
+from saanphaen.workflows.plans.content.objects.tree import ObjectOrigin
+from saanphaen.workflows.plans.content.offers.answering import take_from_edition
+from saanphaen.workflows.plans.content.offers.queries import cluster_project_uids, offers_to
+from saanphaen.workflows.plans.content.projects.project_search import ProjectFilter, ProjectSearch, get_search_scope
+from saanphaen.workflows.plans.models import PackageKind
+from saanphaen.workflows.plans.paper_records.exchange.queries import latest_received
+from saanphaen.workflows.plans.states import PlanLevel
 
 
 class MemberQuery(Query):

@@ -6,8 +6,8 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.inputs import Code, Parameter
-from web.core.record_forms import Form, Hidden, Text
+from saanphaen.web.core.inputs import Code, Parameter
+from saanphaen.web.core.record_forms import Form, Hidden, Text
 
 _MAX_NAME_LENGTH: Final = 10_000
 

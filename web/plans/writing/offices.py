@@ -15,27 +15,27 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from typing_extensions import override
 
-from engine import Task, UnitOfWork
-from web.core.composition import Reading, directory, reading
-from web.core.forms.date_ranges import limit_years_from_today
-from web.core.inputs import Parameter
-from web.core.record_forms import Choice, Day, EditForm, LongText
-from web.core.task_forms.date_limits import TODAY
-from web.core.task_panels.slots import Contribution
-from web.plans.checks.display import build_finding_views, is_own_plan
-from web.plans.working_copy import plan_to_write, plan_url_arguments
-from workflows.core.form_values import day, text
-from workflows.organization.assignees import PART_OF_A_PLAN
-from workflows.organization.geography import provinces_overlapping
-from workflows.organization.structure.offices import offices_by_name
-from workflows.plans.content.assignments.assign_parts import assign, assignable_offices
-from workflows.plans.content.assignments.submit_parts import find_part_submission
-from workflows.plans.content.ownership.assigned_parts import AssignedPart, assigned_parts
-from workflows.plans.content.projects.budget_totals import unread_amounts
-from workflows.plans.content.storage.working_copy import get_writable_plan
-from workflows.plans.editions.lifecycle import find_document, has_content
-from workflows.plans.editions.required_files import SENDING_STEPS, SendingStep
-from workflows.plans.models import Document
+from saanphaen.engine import Task, UnitOfWork
+from saanphaen.web.core.composition import Reading, directory, reading
+from saanphaen.web.core.forms.date_ranges import limit_years_from_today
+from saanphaen.web.core.inputs import Parameter
+from saanphaen.web.core.record_forms import Choice, Day, EditForm, LongText
+from saanphaen.web.core.task_forms.date_limits import TODAY
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.plans.checks.display import build_finding_views, is_own_plan
+from saanphaen.web.plans.working_copy import plan_to_write, plan_url_arguments
+from saanphaen.workflows.core.form_values import day, text
+from saanphaen.workflows.organization.assignees import PART_OF_A_PLAN
+from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.organization.structure.offices import offices_by_name
+from saanphaen.workflows.plans.content.assignments.assign_parts import assign, assignable_offices
+from saanphaen.workflows.plans.content.assignments.submit_parts import find_part_submission
+from saanphaen.workflows.plans.content.ownership.assigned_parts import AssignedPart, assigned_parts
+from saanphaen.workflows.plans.content.projects.budget_totals import unread_amounts
+from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan
+from saanphaen.workflows.plans.editions.lifecycle import find_document, has_content
+from saanphaen.workflows.plans.editions.required_files import SENDING_STEPS, SendingStep
+from saanphaen.workflows.plans.models import Document
 
 _DUE_DATE_RANGE: Final = {"earliest": TODAY, "latest": limit_years_from_today(2)}
 

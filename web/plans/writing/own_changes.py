@@ -19,34 +19,34 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, directory, reading, transact
-from web.core.inputs import Code, Parameter, QueryOrAction
-from web.core.pagination import CursorPage, int_cursor
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.text.bulk_changes import bulk_change_title
-from web.core.text.plan_content import KINDS
-from web.plans.editions.block_labels import titled_differences
-from web.plans.editions.object_descriptions import describe_as_lines, name_of
-from web.plans.working_copy import content_edit_url, load_workspace, resolve_plan_access
-from web.plans.writing.inputs import record_id
-from web.plans.writing.presence import office_share
-from web.plans.writing.views import blueprint, visible_plan_key
-from workflows.core.money import format_baht
-from workflows.core.richtext.blocks import Block
-from workflows.core.thai import shortened
-from workflows.plans.content.history import undo as content_undo
-from workflows.plans.content.history.budgets import budget_of
-from workflows.plans.content.history.change_units import body_from_change_units
-from workflows.plans.content.history.own_changes import TouchedObject, own_steps
-from workflows.plans.content.objects.codec import from_plain as read_value
-from workflows.plans.content.objects.codec import to_plain
-from workflows.plans.content.objects.kinds import Activity, Body
-from workflows.plans.content.objects.rows import item_from_entry
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.storage.working_copy import get_writable_plan_and_share
+from saanphaen.web.core.composition import Reading, directory, reading, transact
+from saanphaen.web.core.inputs import Code, Parameter, QueryOrAction
+from saanphaen.web.core.pagination import CursorPage, int_cursor
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.bulk_changes import bulk_change_title
+from saanphaen.web.core.text.plan_content import KINDS
+from saanphaen.web.plans.editions.block_labels import titled_differences
+from saanphaen.web.plans.editions.object_descriptions import describe_as_lines, name_of
+from saanphaen.web.plans.working_copy import content_edit_url, load_workspace, resolve_plan_access
+from saanphaen.web.plans.writing.inputs import record_id
+from saanphaen.web.plans.writing.presence import office_share
+from saanphaen.web.plans.writing.views import blueprint, visible_plan_key
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.core.richtext.blocks import Block
+from saanphaen.workflows.core.thai import shortened
+from saanphaen.workflows.plans.content.history import undo as content_undo
+from saanphaen.workflows.plans.content.history.budgets import budget_of
+from saanphaen.workflows.plans.content.history.change_units import body_from_change_units
+from saanphaen.workflows.plans.content.history.own_changes import TouchedObject, own_steps
+from saanphaen.workflows.plans.content.objects.codec import from_plain as read_value
+from saanphaen.workflows.plans.content.objects.codec import to_plain
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body
+from saanphaen.workflows.plans.content.objects.rows import item_from_entry
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan_and_share
 
 _MAX_DIFF_LENGTH: Final = 3_000
 

@@ -11,25 +11,25 @@ from functools import cached_property
 
 from flask_login import current_user
 
-from engine import Task, TaskFilter
-from web.core.composition import Reading, directory
-from web.core.text.translated_names import translated
-from web.plans.checks.display import FindingView, remarks_at, unresolved_findings
-from web.plans.editions.object_descriptions import name_of
-from web.plans.plan_page.page import MAX_TASKS
-from web.plans.working_copy import PROJECT_PAGE_KINDS, Workspace
-from workflows.plans.content.assignments.submit_parts import is_fixable_by_office
-from workflows.plans.content.editing import form_fields
-from workflows.plans.content.new_plan.default_chapters import numbered_chapters
-from workflows.plans.content.objects.kinds import BODIES, Body, Issue, Project, Section, Target
-from workflows.plans.content.objects.linked_goals import find_alignment_chapter
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.ownership.assigned_parts import AssignedPart, assigned_parts
-from workflows.plans.editions.required_files import SENDING_STEPS
-from workflows.plans.queries.names import subjects
-from workflows.plans.queries.remarks import ObservationView
-from workflows.plans.states import FINAL_STATES
+from saanphaen.engine import Task, TaskFilter
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.plans.checks.display import FindingView, remarks_at, unresolved_findings
+from saanphaen.web.plans.editions.object_descriptions import name_of
+from saanphaen.web.plans.plan_page.page import MAX_TASKS
+from saanphaen.web.plans.working_copy import PROJECT_PAGE_KINDS, Workspace
+from saanphaen.workflows.plans.content.assignments.submit_parts import is_fixable_by_office
+from saanphaen.workflows.plans.content.editing import form_fields
+from saanphaen.workflows.plans.content.new_plan.default_chapters import numbered_chapters
+from saanphaen.workflows.plans.content.objects.kinds import BODIES, Body, Issue, Project, Section, Target
+from saanphaen.workflows.plans.content.objects.linked_goals import find_alignment_chapter
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.ownership.assigned_parts import AssignedPart, assigned_parts
+from saanphaen.workflows.plans.editions.required_files import SENDING_STEPS
+from saanphaen.workflows.plans.queries.names import subjects
+from saanphaen.workflows.plans.queries.remarks import ObservationView
+from saanphaen.workflows.plans.states import FINAL_STATES
 
 
 class WorkspaceView:

@@ -8,10 +8,10 @@ from typing import NamedTuple
 
 from sqlalchemy import select
 
-from web.core.composition import current_or_new_reading
-from web.core.display.richtext import BlockView, TextRunView
-from workflows.plans.content.editing.presence import CommentPreview
-from workflows.plans.content.models import ContentComment
+from saanphaen.web.core.composition import current_or_new_reading
+from saanphaen.web.core.display.richtext import BlockView, TextRunView
+from saanphaen.workflows.plans.content.editing.presence import CommentPreview
+from saanphaen.workflows.plans.content.models import ContentComment
 
 
 class Passage(NamedTuple):

@@ -14,23 +14,23 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, current_or_new_reading, reading, transact
-from web.core.inputs import Action, Button, Code
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import background, signed_in
-from web.plans.working_copy import Workspace, load_workspace
-from web.plans.writing.views import blueprint
-from workflows.plans.content.editing.comments import readable_share
-from workflows.plans.content.editing.presence import (
+from saanphaen.web.core.composition import Reading, current_or_new_reading, reading, transact
+from saanphaen.web.core.inputs import Action, Button, Code
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import background, signed_in
+from saanphaen.web.plans.working_copy import Workspace, load_workspace
+from saanphaen.web.plans.writing.views import blueprint
+from saanphaen.workflows.plans.content.editing.comments import readable_share
+from saanphaen.workflows.plans.content.editing.presence import (
     Collaboration,
     CommentPreview,
     Writer,
     load_collaboration,
     note_presence,
 )
-from workflows.plans.content.objects.codec import clean_content_text
-from workflows.plans.content.ownership.office_shares import OfficeShare
+from saanphaen.workflows.plans.content.objects.codec import clean_content_text
+from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
 
 
 class PresenceReport(Action):

@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Final
 from flask import flash
 from flask_babel import gettext as _
 
-from web.core.inputs import Action, ByKey, Parameter
-from workflows.plans.content import commands
+from saanphaen.web.core.inputs import Action, ByKey, Parameter
+from saanphaen.workflows.plans.content import commands
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _PART_REVISION_PREFIX: Final = "below:"
 """This prefix and a part's UID name the field that holds the part's revision (macros/removing.html)."""

@@ -22,48 +22,48 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, directory, reading, transact
-from web.core.error_pages.user_messages import user_message
-from web.core.http.request_limits import takes_long_form
-from web.core.inputs import Code, Parameter, Query
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.text.formatting import clock_time
-from web.core.text.plan_content import KINDS
-from web.core.text.years import format_year, reader_year
-from web.plans.checks.display import remarks_at
-from web.plans.editions.object_descriptions import name_of
-from web.plans.editions.outline import Outline
-from web.plans.working_copy import content_edit_url, load_workspace, resolve_plan_access
-from web.plans.writing import labels
-from web.plans.writing.inputs import ReturnTarget
-from web.plans.writing.name_forms import NewObjectForm
-from web.plans.writing.offices import AssignmentForm, office_names, submission_comment
-from web.plans.writing.page import WorkspaceView
-from web.plans.writing.passages import commented_passages
-from workflows.core.charts import Line, LineChart, Point
-from workflows.core.richtext.plain_text import blocks_to_lines
-from workflows.imports.readers.values.areas import names_within
-from workflows.organization.geography import provinces_overlapping
-from workflows.plans.content.annual.requests import basis_of
-from workflows.plans.content.baselines.listing import all_indicators
-from workflows.plans.content.checks.alignment import load_reference_trees
-from workflows.plans.content.editing import chapter_text, form_fields, merging_save
-from workflows.plans.content.editing.form_fields import BLOCKS
-from workflows.plans.content.editing.merging_save import SaveOutcome
-from workflows.plans.content.errors import ChapterTooLarge, ImageUnavailable
-from workflows.plans.content.imports.lines import TARGETS, VALUES
-from workflows.plans.content.new_plan.copying import can_carry_over, follows_earlier_period
-from workflows.plans.content.objects.codec import dumps
-from workflows.plans.content.objects.kinds import BODIES, Body, Indicator, Issue, Need, Section, Target
-from workflows.plans.content.objects.merging import Clash
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Block, Kind, Link
-from workflows.plans.content.offers.queries import offers_in_projects
-from workflows.plans.content.queries import last_writer
-from workflows.plans.content.storage.working_copy import new_uid
+from saanphaen.web.core.composition import Reading, directory, reading, transact
+from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.http.request_limits import takes_long_form
+from saanphaen.web.core.inputs import Code, Parameter, Query
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.formatting import clock_time
+from saanphaen.web.core.text.plan_content import KINDS
+from saanphaen.web.core.text.years import format_year, reader_year
+from saanphaen.web.plans.checks.display import remarks_at
+from saanphaen.web.plans.editions.object_descriptions import name_of
+from saanphaen.web.plans.editions.outline import Outline
+from saanphaen.web.plans.working_copy import content_edit_url, load_workspace, resolve_plan_access
+from saanphaen.web.plans.writing import labels
+from saanphaen.web.plans.writing.inputs import ReturnTarget
+from saanphaen.web.plans.writing.name_forms import NewObjectForm
+from saanphaen.web.plans.writing.offices import AssignmentForm, office_names, submission_comment
+from saanphaen.web.plans.writing.page import WorkspaceView
+from saanphaen.web.plans.writing.passages import commented_passages
+from saanphaen.workflows.core.charts import Line, LineChart, Point
+from saanphaen.workflows.core.richtext.plain_text import blocks_to_lines
+from saanphaen.workflows.imports.readers.values.areas import names_within
+from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.plans.content.annual.requests import basis_of
+from saanphaen.workflows.plans.content.baselines.listing import all_indicators
+from saanphaen.workflows.plans.content.checks.alignment import load_reference_trees
+from saanphaen.workflows.plans.content.editing import chapter_text, form_fields, merging_save
+from saanphaen.workflows.plans.content.editing.form_fields import BLOCKS
+from saanphaen.workflows.plans.content.editing.merging_save import SaveOutcome
+from saanphaen.workflows.plans.content.errors import ChapterTooLarge, ImageUnavailable
+from saanphaen.workflows.plans.content.imports.lines import TARGETS, VALUES
+from saanphaen.workflows.plans.content.new_plan.copying import can_carry_over, follows_earlier_period
+from saanphaen.workflows.plans.content.objects.codec import dumps
+from saanphaen.workflows.plans.content.objects.kinds import BODIES, Body, Indicator, Issue, Need, Section, Target
+from saanphaen.workflows.plans.content.objects.merging import Clash
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Block, Kind, Link
+from saanphaen.workflows.plans.content.offers.queries import offers_in_projects
+from saanphaen.workflows.plans.content.queries import last_writer
+from saanphaen.workflows.plans.content.storage.working_copy import new_uid
 
 _YEARS_BEFORE: Final = 5
 

@@ -13,9 +13,9 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from engine import Change, ChangeKind
-from web.processes.text.expressions.diagram_values import read_due, read_wait
-from web.processes.text.versions import ROLES_SETTING, VersionDescriber, describe_setting_value, setting_label
+from saanphaen.engine import Change, ChangeKind
+from saanphaen.web.processes.text.expressions.diagram_values import read_due, read_wait
+from saanphaen.web.processes.text.versions import ROLES_SETTING, VersionDescriber, describe_setting_value, setting_label
 
 # Keyed by the kind of change and by whether it concerns a sequence flow.
 _CHANGE_MESSAGES: Final = {

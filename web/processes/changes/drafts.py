@@ -11,17 +11,17 @@ from typing import TYPE_CHECKING, Final
 
 from flask_babel import gettext as _
 
-from engine import ChangeKind, DeploymentRejected, ElementKind, differences, form_ids
-from web.core.composition import Reading
-from web.processes.changes.diagram import ChangeDescription, describe_diagram_changes
-from web.processes.changes.versions import describe_file_changes
-from web.processes.text.diagrams import diagrams_in, element_names_in, step_names_by_setting
-from web.processes.text.expressions.known_values import KnownValues
-from web.processes.text.forms import form_title
-from web.processes.text.versions import VersionDescriber
+from saanphaen.engine import ChangeKind, DeploymentRejected, ElementKind, differences, form_ids
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.processes.changes.diagram import ChangeDescription, describe_diagram_changes
+from saanphaen.web.processes.changes.versions import describe_file_changes
+from saanphaen.web.processes.text.diagrams import diagrams_in, element_names_in, step_names_by_setting
+from saanphaen.web.processes.text.expressions.known_values import KnownValues
+from saanphaen.web.processes.text.forms import form_title
+from saanphaen.web.processes.text.versions import VersionDescriber
 
 if TYPE_CHECKING:
-    from engine import Touch
+    from saanphaen.engine import Touch
 
 Files = Mapping[str, bytes]
 MAX_LISTED_CHANGES: Final = 4
@@ -33,7 +33,7 @@ _LABELLED_KINDS: Final = frozenset(
 
 def describe_draft_changes(read: Reading, draft_id: int, before: Files, after: Files) -> list[ChangeDescription]:
     """Describe the changes between two states of a draft's files. A file on only one side was added or removed."""
-    from engine import touched_parts
+    from saanphaen.engine import touched_parts
 
     changed = [name for name in {**before, **after} if before.get(name) != after.get(name)]
     diagrams = [name for name in diagrams_in(changed) if name in before and name in after]

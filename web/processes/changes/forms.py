@@ -6,11 +6,11 @@ from collections.abc import Iterator
 
 from flask_babel import gettext as _
 
-from engine import renamed_fields
-from web.core.task_forms import Field
-from web.core.task_forms.numbers import with_commas
-from web.processes.text.forms import input_fields_in
-from workflows.core.numbers import without_exponent
+from saanphaen.engine import renamed_fields
+from saanphaen.web.core.task_forms import Field
+from saanphaen.web.core.task_forms.numbers import with_commas
+from saanphaen.web.processes.text.forms import input_fields_in
+from saanphaen.workflows.core.numbers import without_exponent
 
 
 def describe_form_changes(name: str, before: bytes, after: bytes) -> list[str]:

@@ -6,11 +6,11 @@ from collections.abc import Callable, Iterator, Sequence
 
 from flask_babel import gettext as _
 
-from engine import DecisionGrids, DeploymentRejected, Grid, GridRule
-from web.core.text.labels import HIT_POLICIES, label
-from web.core.text.translated_names import translated
-from web.processes.text.expressions.known_values import KnownValuesByName
-from web.processes.text.tables.cells import describe_cells
+from saanphaen.engine import DecisionGrids, DeploymentRejected, Grid, GridRule
+from saanphaen.web.core.text.labels import HIT_POLICIES, label
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.text.expressions.known_values import KnownValuesByName
+from saanphaen.web.processes.text.tables.cells import describe_cells
 
 
 def describe_table_changes(

@@ -6,14 +6,14 @@ from collections.abc import Callable, Iterator, Sequence
 
 from flask_babel import gettext as _
 
-from engine import Bundle, BundleFile, ChangeKind, differences
-from web.core.composition import Reading
-from web.core.text.notifications import MESSAGE_TEXTS
-from web.processes.changes.diagram import ChangeDescription, describe_diagram_changes
-from web.processes.changes.forms import describe_form_changes
-from web.processes.changes.tables import describe_table_changes
-from web.processes.text.expressions.known_values import KnownValuesByName
-from web.processes.text.versions import VersionDescriber
+from saanphaen.engine import Bundle, BundleFile, ChangeKind, differences
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.text.notifications import MESSAGE_TEXTS
+from saanphaen.web.processes.changes.diagram import ChangeDescription, describe_diagram_changes
+from saanphaen.web.processes.changes.forms import describe_form_changes
+from saanphaen.web.processes.changes.tables import describe_table_changes
+from saanphaen.web.processes.text.expressions.known_values import KnownValuesByName
+from saanphaen.web.processes.text.versions import VersionDescriber
 
 
 def changes_between(read: Reading, before: Bundle, after: Bundle) -> list[ChangeDescription]:

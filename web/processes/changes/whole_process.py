@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from engine import Bundle, Process
-from web.core.composition import Reading
-from web.core.display.whole_process import ProcessMap, process_map
-from web.processes.text.step_conditions import name_conditions
-from workflows.processes.whole_process.changes import changed_steps
+from saanphaen.engine import Bundle, Process
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.display.whole_process import ProcessMap, process_map
+from saanphaen.web.processes.text.step_conditions import name_conditions
+from saanphaen.workflows.processes.whole_process.changes import changed_steps
 
 
 def map_of_draft(read: Reading, process: Process, bundles: Sequence[Bundle]) -> ProcessMap:

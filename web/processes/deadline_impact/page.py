@@ -18,19 +18,19 @@ from typing import Final
 from flask import url_for
 from flask_babel import gettext as _
 
-from engine import Bundle, Problem, Severity, StuckProblem
-from web.core.composition import Reading
-from web.core.permissions.installation_scope import served_area_choices
-from web.core.permissions.visibility import sight
-from web.processes.deadline_impact.verdicts import (
+from saanphaen.engine import Bundle, Problem, Severity, StuckProblem
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.permissions.installation_scope import served_area_choices
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.processes.deadline_impact.verdicts import (
     AttentionLevel,
     ImpactSummary,
     has_changed,
     not_calculable,
     summarise_comparison,
 )
-from workflows.deadlines.impact.impact import bundles_impact, draft_impact
-from workflows.deadlines.impact.results import (
+from saanphaen.workflows.deadlines.impact.impact import bundles_impact, draft_impact
+from saanphaen.workflows.deadlines.impact.results import (
     Basis,
     CriticalPath,
     DurationSource,

@@ -14,8 +14,8 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from web.core.text.translated_names import translated
-from workflows.deadlines.impact.results import (
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.deadlines.impact.results import (
     DurationSource,
     Milestone,
     MilestoneChange,

@@ -7,11 +7,11 @@ from dataclasses import dataclass
 
 from flask_login import current_user
 
-from engine import Draft
-from web.core.composition import Reading, composition, directory, reading
-from web.processes.blueprint import blueprint
-from workflows.organization.geography import NATION
-from workflows.processes.drafts import approvers
+from saanphaen.engine import Draft
+from saanphaen.web.core.composition import Reading, composition, directory, reading
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.processes.drafts import approvers
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,8 +8,8 @@ from collections.abc import Mapping
 from pathlib import PureWindowsPath
 from typing import Final
 
-from workflows.core.files.archives import Archive
-from workflows.core.files.limits import Limits, UnpackBudget, oversized_file_error
+from saanphaen.workflows.core.files.archives import Archive
+from saanphaen.workflows.core.files.limits import Limits, UnpackBudget, oversized_file_error
 
 SUFFIX: Final = ".zip"
 _FIXED_TIMESTAMP: Final = (1980, 1, 1, 0, 0, 0)

@@ -10,21 +10,21 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import reading
-from web.core.inputs import Action, Code, Parameter
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.core.record_forms import Form
-from web.processes.blueprint import blueprint
-from web.processes.drafts.comments import load_draft_comments
-from web.processes.drafts.file_pages import is_background_request
-from web.processes.drafts.forms import CommentForm, ReplyForm
-from web.processes.inputs import StepQuery
-from web.processes.text.diagrams import steps_by_file
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.processes.drafts.comments import add_comment, answer_comment
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.inputs import Action, Code, Parameter
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.core.record_forms import Form
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.drafts.comments import load_draft_comments
+from saanphaen.web.processes.drafts.file_pages import is_background_request
+from saanphaen.web.processes.drafts.forms import CommentForm, ReplyForm
+from saanphaen.web.processes.inputs import StepQuery
+from saanphaen.web.processes.text.diagrams import steps_by_file
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.processes.drafts.comments import add_comment, answer_comment
 
 
 class CommentTarget(Action):

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from engine import Draft
-from web.core.composition import Reading, directory
-from web.core.record_forms import Form
-from web.processes.drafts.forms import CommentForm, ReplyForm
-from web.processes.text.diagrams import steps_by_file
-from workflows.processes.drafts.comments import comments_of, why_not_comment
-from workflows.processes.drafts.models import DraftComment
+from saanphaen.engine import Draft
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.record_forms import Form
+from saanphaen.web.processes.drafts.forms import CommentForm, ReplyForm
+from saanphaen.web.processes.text.diagrams import steps_by_file
+from saanphaen.workflows.processes.drafts.comments import comments_of, why_not_comment
+from saanphaen.workflows.processes.drafts.models import DraftComment
 
 
 @dataclass(frozen=True, slots=True)

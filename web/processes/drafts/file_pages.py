@@ -14,11 +14,11 @@ from typing import Any, Final
 from flask import Response, make_response, request
 from flask_babel import gettext as _
 
-from engine import ChangeRefused, DeploymentRejected, DiagramSteps, Draft, DraftChanged, UnitOfWork
-from web.core.composition import transact
-from web.core.inputs import Action, Button, Code, Parameter, Query, QueryOrAction
-from web.core.record_forms import Form
-from web.processes.text.diagrams import diagrams_in
+from saanphaen.engine import ChangeRefused, DeploymentRejected, DiagramSteps, Draft, DraftChanged, UnitOfWork
+from saanphaen.web.core.composition import transact
+from saanphaen.web.core.inputs import Action, Button, Code, Parameter, Query, QueryOrAction
+from saanphaen.web.core.record_forms import Form
+from saanphaen.web.processes.text.diagrams import diagrams_in
 
 Files = Mapping[str, bytes]
 # The new content by file name. None deletes the file.

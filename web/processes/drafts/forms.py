@@ -8,15 +8,15 @@ from typing import Final, TypedDict
 
 from flask_babel import lazy_gettext as _l
 
-from engine import Draft, DraftState
-from web.core.composition import Reading
-from web.core.forms.date_ranges import limit_years_from_today
-from web.core.inputs import Flag, Many, Parameter
-from web.core.record_forms import Choice, Day, Form, LongText, Text
-from web.core.task_forms.date_limits import TODAY
-from web.core.text.formatting import bangkok_date
-from workflows.core.calendar import BANGKOK
-from workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.engine import Draft, DraftState
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.date_ranges import limit_years_from_today
+from saanphaen.web.core.inputs import Flag, Many, Parameter
+from saanphaen.web.core.record_forms import Choice, Day, Form, LongText, Text
+from saanphaen.web.core.task_forms.date_limits import TODAY
+from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.workflows.core.calendar import BANGKOK
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 
 MAX_COMMENT_LENGTH: Final = 2000
 NOTE_LABELS: Final = {

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from engine import Bundle, DiagramSteps, InstanceState, Process, ProcessDefinition
-from web.core.composition import Reading
-from web.core.display.whole_process import ProcessMap
-from web.processes.changes.diagram import ChangeDescription
-from web.processes.changes.versions import changed_ids_by_kind, changes_between
-from web.processes.changes.whole_process import map_of_draft
-from web.processes.text.choices import load_picker_choices
-from web.processes.text.expressions.known_values import KnownValues
-from web.processes.text.step_rows import StepRow, build_step_rows
+from saanphaen.engine import Bundle, DiagramSteps, InstanceState, Process, ProcessDefinition
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.display.whole_process import ProcessMap
+from saanphaen.web.processes.changes.diagram import ChangeDescription
+from saanphaen.web.processes.changes.versions import changed_ids_by_kind, changes_between
+from saanphaen.web.processes.changes.whole_process import map_of_draft
+from saanphaen.web.processes.text.choices import load_picker_choices
+from saanphaen.web.processes.text.expressions.known_values import KnownValues
+from saanphaen.web.processes.text.step_rows import StepRow, build_step_rows
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,7 +12,7 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import (
+from saanphaen.engine import (
     DeploymentRejected,
     DraftOvertaken,
     DraftState,
@@ -20,13 +20,13 @@ from engine import (
     NotAuthorized,
     Severity,
 )
-from web.core.error_pages.field_errors import specific_error_message
-from web.core.text.translated_names import translated
-from web.processes.drafts.approvers import approves_alone
-from web.processes.text.findings import DescribedProblem
-from workflows.core.errors import DomainError
-from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS
-from workflows.simulation.test_runs.scenarios import SET_ASIDE
+from saanphaen.web.core.error_pages.field_errors import specific_error_message
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.drafts.approvers import approves_alone
+from saanphaen.web.processes.text.findings import DescribedProblem
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.processes.deploy_rules.required_steps import NEED_GROUNDS
+from saanphaen.workflows.simulation.test_runs.scenarios import SET_ASIDE
 
 STATES: Final[dict[DraftState, LazyString]] = {
     DraftState.EDITING: _l("being edited"),

@@ -12,15 +12,15 @@ from dataclasses import dataclass
 
 from flask_babel import gettext as _
 
-from engine import Draft, InvalidArgument, Overtaken, ProcessDefinition, UnitOfWork, form_ids
-from web.core.composition import Reading
-from web.core.inputs import Action, Code, Flag
-from web.processes.changes.diagram import ChangeDescription
-from web.processes.changes.drafts import describe_draft_changes
-from web.processes.changes.versions import changes_between
-from web.processes.text.diagrams import element_names_in, step_names_by_setting
-from web.processes.text.forms import form_title
-from workflows.simulation.test_runs.scenarios import inherit_scenarios
+from saanphaen.engine import Draft, InvalidArgument, Overtaken, ProcessDefinition, UnitOfWork, form_ids
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.inputs import Action, Code, Flag
+from saanphaen.web.processes.changes.diagram import ChangeDescription
+from saanphaen.web.processes.changes.drafts import describe_draft_changes
+from saanphaen.web.processes.changes.versions import changes_between
+from saanphaen.web.processes.text.diagrams import element_names_in, step_names_by_setting
+from saanphaen.web.processes.text.forms import form_title
+from saanphaen.workflows.simulation.test_runs.scenarios import inherit_scenarios
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,37 +13,42 @@ from typing import Final
 from flask import render_template
 from flask_login import current_user
 
-from engine import (
+from saanphaen.engine import (
     Draft,
     DraftEvent,
     DraftState,
     ProcessDefinition,
     WrittenDecision,
 )
-from web.core.composition import Reading, directory, reading
-from web.core.pagination import cursor_page, int_cursor
-from web.core.permissions.approvals import may_approve
-from web.core.permissions.installation_scope import serves_one_province
-from web.core.task_forms import told
-from web.processes.blueprint import blueprint
-from web.processes.drafts.approvers import DraftApprovers, find_draft_approvers
-from web.processes.drafts.comments import load_draft_comments
-from web.processes.drafts.forms import NOTE_LABELS, DraftActionForm, NewDraftForm, ProposalForm, last_proposal
-from web.processes.drafts.impact import AffectedProcess, VersionUsage, affected_processes, older_versions_in_use
-from web.processes.drafts.labels import EVENTS, STATES, describe_violation
-from web.processes.drafts.outdated_drafts import NewerVersion, describe_newer_version
-from web.processes.drafts.step_notes import step_notes
-from web.processes.inputs import ShowAllQuery
-from web.processes.test_runs.coverage import tested_bundle, unreached_steps
-from web.processes.test_runs.scenario_labels import ScenarioRow, build_scenario_rows
-from web.processes.text.diagrams import diagrams_in
-from web.processes.text.findings import DescribedProblem, describe_problems
-from web.processes.text.grouped_findings import grouped_findings
-from web.processes.text.lanes import analyse_lanes
-from workflows.core.errors import DomainError
-from workflows.organization.assignees import PLANNING_PROCESSES
-from workflows.processes.drafts.presence import people_present
-from workflows.simulation.test_runs.draft_approval import why_not_approve, why_not_propose
+from saanphaen.web.core.composition import Reading, directory, reading
+from saanphaen.web.core.pagination import cursor_page, int_cursor
+from saanphaen.web.core.permissions.approvals import may_approve
+from saanphaen.web.core.permissions.installation_scope import serves_one_province
+from saanphaen.web.core.task_forms import told
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.drafts.approvers import DraftApprovers, find_draft_approvers
+from saanphaen.web.processes.drafts.comments import load_draft_comments
+from saanphaen.web.processes.drafts.forms import NOTE_LABELS, DraftActionForm, NewDraftForm, ProposalForm, last_proposal
+from saanphaen.web.processes.drafts.impact import (
+    AffectedProcess,
+    VersionUsage,
+    affected_processes,
+    older_versions_in_use,
+)
+from saanphaen.web.processes.drafts.labels import EVENTS, STATES, describe_violation
+from saanphaen.web.processes.drafts.outdated_drafts import NewerVersion, describe_newer_version
+from saanphaen.web.processes.drafts.step_notes import step_notes
+from saanphaen.web.processes.inputs import ShowAllQuery
+from saanphaen.web.processes.test_runs.coverage import tested_bundle, unreached_steps
+from saanphaen.web.processes.test_runs.scenario_labels import ScenarioRow, build_scenario_rows
+from saanphaen.web.processes.text.diagrams import diagrams_in
+from saanphaen.web.processes.text.findings import DescribedProblem, describe_problems
+from saanphaen.web.processes.text.grouped_findings import grouped_findings
+from saanphaen.web.processes.text.lanes import analyse_lanes
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.assignees import PLANNING_PROCESSES
+from saanphaen.workflows.processes.drafts.presence import people_present
+from saanphaen.workflows.simulation.test_runs.draft_approval import why_not_approve, why_not_propose
 
 DRAFTS_PER_PAGE: Final = 50
 _OPEN_STATES: Final = (DraftState.PROPOSED, DraftState.APPROVED, DraftState.EDITING)
@@ -147,8 +152,8 @@ def render_draft_page(
     read: Reading, draft_id: int, *, error_message: str = "", form: DraftActionForm | ProposalForm | None = None
 ) -> str:
     """Render the page of a draft, with the error message and the user's input after a failed action."""
-    from web.processes.deadline_impact.page import diagram_urls, impact_view
-    from web.processes.text.tables.decision_tables import describe_decisions
+    from saanphaen.web.processes.deadline_impact.page import diagram_urls, impact_view
+    from saanphaen.web.processes.text.tables.decision_tables import describe_decisions
 
     draft = read.drafts.get(draft_id)
     events = read.drafts.events(draft_id)

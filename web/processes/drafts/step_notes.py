@@ -9,14 +9,14 @@ from dataclasses import dataclass
 from flask import url_for
 from flask_babel import gettext as _
 
-from engine import Bundle, Element, Process
-from web.core.composition import Reading
-from web.core.text.translated_names import translated
-from web.processes.roles import describe_role_shortage, describe_role_vacancies
-from workflows.organization.assignees import candidate_groups_of, has_task_per_role, list_items
-from workflows.organization.roles import is_custom_role
-from workflows.processes.deploy_rules.added_roles import roles_of
-from workflows.processes.deploy_rules.added_steps import Bypass, find_bypasses
+from saanphaen.engine import Bundle, Element, Process
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.roles import describe_role_shortage, describe_role_vacancies
+from saanphaen.workflows.organization.assignees import candidate_groups_of, has_task_per_role, list_items
+from saanphaen.workflows.organization.roles import is_custom_role
+from saanphaen.workflows.processes.deploy_rules.added_roles import roles_of
+from saanphaen.workflows.processes.deploy_rules.added_steps import Bypass, find_bypasses
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,7 +48,7 @@ def step_notes(read: Reading, bundles: Iterable[Bundle], *, only_step_id: str = 
 
 
 def _shortage_notes(read: Reading, step: Element) -> Iterator[StepNote]:
-    from workflows.processes.step_edits import first_role_in
+    from saanphaen.workflows.processes.step_edits import first_role_in
 
     groups = candidate_groups_of(step) if has_task_per_role(step) else None
     positions = list_items(groups.text) if groups else None

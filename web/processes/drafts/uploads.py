@@ -11,12 +11,12 @@ from flask import request
 from flask_babel import gettext as _
 from werkzeug.datastructures import FileStorage
 
-from engine import EngineConfig, in_utf_8, with_layout
-from web.core.http.uploads import scan_problem
-from web.core.task_forms import FormError
-from web.processes.drafts.archives import SUFFIX, unpack_archive
-from web.processes.text.diagrams import diagrams_in
-from workflows.core.files.errors import FileRefused
+from saanphaen.engine import EngineConfig, in_utf_8, with_layout
+from saanphaen.web.core.http.uploads import scan_problem
+from saanphaen.web.core.task_forms import FormError
+from saanphaen.web.processes.drafts.archives import SUFFIX, unpack_archive
+from saanphaen.web.processes.text.diagrams import diagrams_in
+from saanphaen.workflows.core.files.errors import FileRefused
 
 MAX_FILE_NAME_LENGTH = 200
 MAX_FILES = 100

@@ -17,7 +17,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import (
+from saanphaen.engine import (
     DeploymentRejected,
     Draft,
     DraftChanged,
@@ -30,30 +30,30 @@ from engine import (
     ProcessDefinition,
     UnitOfWork,
 )
-from web.core.composition import Reading, composition, directory, reading, transact
-from web.core.http.request_limits import takes_files
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.core.text.translated_names import translated
-from web.processes.blueprint import blueprint
-from web.processes.drafts.forms import DraftActionForm, NewDraftForm, ProposalForm
-from web.processes.drafts.labels import refusal_message
-from web.processes.drafts.outdated_drafts import MergeChoice, update_outdated_draft
-from web.processes.drafts.page import other_users_present, render_draft_list, render_draft_page
-from web.processes.drafts.uploads import diagrams_for_editor, has_upload, read_upload
-from web.processes.drafts.whole_versions import APPROVED, PROPOSED
-from web.processes.inputs import RevisionAction
-from web.processes.test_runs.scenarios import replay_scenarios
-from web.processes.text.findings import describe_problems
-from workflows.core.errors import DomainError
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS
-from workflows.processes.drafts.approvers import adopt_draft
-from workflows.processes.drafts.new_process import new_diagram
-from workflows.processes.drafts.presence import record_presence
-from workflows.simulation.test_runs import draft_approval
-from workflows.simulation.test_runs.scenarios import inherit_scenarios
+from saanphaen.web.core.composition import Reading, composition, directory, reading, transact
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.drafts.forms import DraftActionForm, NewDraftForm, ProposalForm
+from saanphaen.web.processes.drafts.labels import refusal_message
+from saanphaen.web.processes.drafts.outdated_drafts import MergeChoice, update_outdated_draft
+from saanphaen.web.processes.drafts.page import other_users_present, render_draft_list, render_draft_page
+from saanphaen.web.processes.drafts.uploads import diagrams_for_editor, has_upload, read_upload
+from saanphaen.web.processes.drafts.whole_versions import APPROVED, PROPOSED
+from saanphaen.web.processes.inputs import RevisionAction
+from saanphaen.web.processes.test_runs.scenarios import replay_scenarios
+from saanphaen.web.processes.text.findings import describe_problems
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.processes.deploy_rules.required_steps import NEED_GROUNDS
+from saanphaen.workflows.processes.drafts.approvers import adopt_draft
+from saanphaen.workflows.processes.drafts.new_process import new_diagram
+from saanphaen.workflows.processes.drafts.presence import record_presence
+from saanphaen.workflows.simulation.test_runs import draft_approval
+from saanphaen.workflows.simulation.test_runs.scenarios import inherit_scenarios
 
 _OPEN_STATES: Final = (DraftState.EDITING, DraftState.PROPOSED, DraftState.APPROVED)
 _MAX_OTHER_DRAFTS: Final = 3

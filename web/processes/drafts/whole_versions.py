@@ -14,12 +14,12 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import Draft, DraftChanged, DraftNotEditable, DraftOvertaken, DraftState, UnitOfWork
-from web.core.composition import composition, reading, transact
-from web.core.permissions.visibility import sight
-from web.processes.drafts.approvers import approves_alone
-from web.processes.test_runs.scenarios import replay_scenarios
-from workflows.simulation.test_runs.draft_approval import approve_draft
+from saanphaen.engine import Draft, DraftChanged, DraftNotEditable, DraftOvertaken, DraftState, UnitOfWork
+from saanphaen.web.core.composition import composition, reading, transact
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.processes.drafts.approvers import approves_alone
+from saanphaen.web.processes.test_runs.scenarios import replay_scenarios
+from saanphaen.workflows.simulation.test_runs.draft_approval import approve_draft
 
 _PROPOSED_TO_SECOND_PERSON: Final = _l("Proposed. It is locked until a second person has reviewed it.")
 _PROPOSED_TO_SELF: Final = _l("Proposed. Check it, and approve it yourself at the end of this page.")
@@ -61,9 +61,9 @@ def submit_version(propose: Callable[[UnitOfWork], Draft]) -> Draft:
 
 def _needs_review(draft: Draft) -> bool:
     """Return whether even a sole administrator must review a draft: it cites a legal change or misses a deadline."""
-    from web.processes.deadline_impact.page import impact_view
-    from web.processes.deadline_impact.verdicts import AttentionLevel
-    from workflows.deadlines.impact.impact import meets_all_milestones
+    from saanphaen.web.processes.deadline_impact.page import impact_view
+    from saanphaen.web.processes.deadline_impact.verdicts import AttentionLevel
+    from saanphaen.workflows.deadlines.impact.impact import meets_all_milestones
 
     with reading() as read:
         if read.proposals.grounds(draft.id):

@@ -13,18 +13,18 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from engine import DiagramSteps, ElementKind, EventKind, Process, with_layout
-from workflows.core.job_types import PLAN_FACTS, PLAN_TOTAL
-from workflows.core.process_ids import SHIPPED
-from workflows.organization.assignees import (
+from saanphaen.engine import DiagramSteps, ElementKind, EventKind, Process, with_layout
+from saanphaen.workflows.core.job_types import PLAN_FACTS, PLAN_TOTAL
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.organization.assignees import (
     PROCESSES_FOR_BOTH_LEVELS,
     UNIT_VARIABLE,
     has_instances_per_unit,
     unit_kinds_of,
 )
-from workflows.organization.roles import UnitKind
-from workflows.processes.definitions import building_block_files
-from workflows.processes.deploy_rules.lost_results import names_read
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.processes.definitions import building_block_files
+from saanphaen.workflows.processes.deploy_rules.lost_results import names_read
 
 # The placeholders are the ID of the first step and the XML of the block's elements.
 _FRAGMENT_TEMPLATE: Final = (
@@ -150,7 +150,7 @@ def ready_blocks_for(process: Process | None) -> dict[str, BuildingBlock]:
 
 def read_total_before(diagram: DiagramSteps, flow_id: str) -> None:
     """Put a step that reads the plan's total before a flow's gateway, if the flow's condition needs one."""
-    from workflows.processes.step_edits import PLAN_FACTS_FRAGMENT
+    from saanphaen.workflows.processes.step_edits import PLAN_FACTS_FRAGMENT
 
     steps = diagram.steps()
     gateways = {

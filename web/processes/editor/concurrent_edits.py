@@ -12,7 +12,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from web.core.task_forms import BoundForm, DifferentLine, differing, told
+from saanphaen.web.core.task_forms import BoundForm, DifferentLine, differing, told
 
 Inputs = Mapping[str, Sequence[str]]
 PartOfInput = Callable[[str], str]

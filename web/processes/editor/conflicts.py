@@ -10,18 +10,22 @@ from flask_babel import lazy_gettext as _l
 from werkzeug.exceptions import BadRequest
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, reading
-from web.core.http.request_limits import takes_files
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.processes.blueprint import blueprint
-from web.processes.changes.diagram import ChangeDescription
-from web.processes.changes.drafts import describe_draft_changes, summarise_changes
-from web.processes.changes.versions import changed_ids_by_kind
-from web.processes.editor.diagram_submission import DiagramSubmission, read_original_diagram, read_submitted_files
-from web.processes.editor.views import requested_diagram_name
-from workflows.organization.roles import ADMINISTRATOR
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.changes.diagram import ChangeDescription
+from saanphaen.web.processes.changes.drafts import describe_draft_changes, summarise_changes
+from saanphaen.web.processes.changes.versions import changed_ids_by_kind
+from saanphaen.web.processes.editor.diagram_submission import (
+    DiagramSubmission,
+    read_original_diagram,
+    read_submitted_files,
+)
+from saanphaen.web.processes.editor.views import requested_diagram_name
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
 
 
 @dataclass(frozen=True, slots=True)

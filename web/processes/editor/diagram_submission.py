@@ -7,7 +7,7 @@ from pathlib import PureWindowsPath
 from flask import request
 from werkzeug.exceptions import BadRequest
 
-from web.core.inputs import Action, Code, Parameter
+from saanphaen.web.core.inputs import Action, Code, Parameter
 
 
 class DiagramSubmission(Action):

@@ -9,20 +9,20 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import DeploymentRejected, InvalidArgument, LimitExceeded
-from web.core.composition import composition, reading, transact
-from web.core.http.request_limits import takes_files
-from web.core.inputs import Parameter
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.processes.blueprint import blueprint
-from web.processes.drafts.uploads import diagrams_for_editor, read_upload
-from web.processes.editor.quick_fixes import is_of_a_file
-from web.processes.inputs import RevisionAction
-from web.processes.text.findings import describe_problems
-from web.processes.text.grouped_findings import grouped_findings
-from workflows.organization.roles import ADMINISTRATOR
+from saanphaen.engine import DeploymentRejected, InvalidArgument, LimitExceeded
+from saanphaen.web.core.composition import composition, reading, transact
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.inputs import Parameter
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.drafts.uploads import diagrams_for_editor, read_upload
+from saanphaen.web.processes.editor.quick_fixes import is_of_a_file
+from saanphaen.web.processes.inputs import RevisionAction
+from saanphaen.web.processes.text.findings import describe_problems
+from saanphaen.web.processes.text.grouped_findings import grouped_findings
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
 
 blueprint.add_app_template_global(is_of_a_file)
 

@@ -6,7 +6,7 @@ from typing import TypedDict
 
 from flask_babel import gettext as _
 
-from engine import FEEL_FUNCTIONS
+from saanphaen.engine import FEEL_FUNCTIONS
 
 
 class FunctionParameter(TypedDict):

@@ -13,7 +13,7 @@ from dataclasses import asdict, dataclass
 from enum import StrEnum
 from typing import Final
 
-from web.processes.text.findings import DescribedProblem
+from saanphaen.web.processes.text.findings import DescribedProblem
 
 
 class FixAction(StrEnum):

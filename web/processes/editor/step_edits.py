@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import (
+from saanphaen.engine import (
     ChangeRefused,
     DeploymentRejected,
     DiagramSteps,
@@ -22,33 +22,33 @@ from engine import (
     LimitExceeded,
     UnitOfWork,
 )
-from web.core.composition import Reading, reading, transact
-from web.core.http.request_limits import takes_files
-from web.core.inputs import Code
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.core.record_forms import Form
-from web.core.text.escalation import current_role_names, load_role_names
-from web.core.text.translated_names import translated
-from web.processes.blueprint import blueprint
-from web.processes.drafts.file_pages import read_origin_params
-from web.processes.drafts.step_notes import step_notes
-from web.processes.editor.building_blocks import read_total_before
-from web.processes.editor.diagram_submission import DiagramSubmission, read_submitted_files
-from web.processes.editor.steps.actions import REFUSALS
-from web.processes.editor.steps.page import open_steps_page
-from web.processes.editor.views import diagram_translations, requested_diagram_name
-from web.processes.inputs import StepQuery
-from web.processes.text.choices import load_picker_choices
-from web.processes.text.expressions.condition_form import operator_label, value_label
-from web.processes.text.versions import describe_due_dates, dialog_summaries
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.organization.staffing.added_roles import add_role
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.inputs import Code
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.core.record_forms import Form
+from saanphaen.web.core.text.escalation import current_role_names, load_role_names
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.drafts.file_pages import read_origin_params
+from saanphaen.web.processes.drafts.step_notes import step_notes
+from saanphaen.web.processes.editor.building_blocks import read_total_before
+from saanphaen.web.processes.editor.diagram_submission import DiagramSubmission, read_submitted_files
+from saanphaen.web.processes.editor.steps.actions import REFUSALS
+from saanphaen.web.processes.editor.steps.page import open_steps_page
+from saanphaen.web.processes.editor.views import diagram_translations, requested_diagram_name
+from saanphaen.web.processes.inputs import StepQuery
+from saanphaen.web.processes.text.choices import load_picker_choices
+from saanphaen.web.processes.text.expressions.condition_form import operator_label, value_label
+from saanphaen.web.processes.text.versions import describe_due_dates, dialog_summaries
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.organization.staffing.added_roles import add_role
 
 if TYPE_CHECKING:
-    from web.processes.editor.step_dialog.inputs import StepForm, StepRequest
-    from workflows.processes.step_edits import Edit, NewStep
+    from saanphaen.web.processes.editor.step_dialog.inputs import StepForm, StepRequest
+    from saanphaen.workflows.processes.step_edits import Edit, NewStep
 
 
 class NewStepQuery(StepQuery):
@@ -62,8 +62,8 @@ class NewStepQuery(StepQuery):
 @describe_route(_l("The form for a new step"), expect.RECORD_ADMINS.checked)
 def step_dialog(draft_id: int) -> Response | tuple[Response, int]:
     """Return the dialog's fields for the selected step, or for a new one beside it."""
-    from web.processes.editor.step_dialog.choices import NEW_ROLE, StepChoices
-    from web.processes.editor.step_dialog.sentences import describe_step
+    from saanphaen.web.processes.editor.step_dialog.choices import NEW_ROLE, StepChoices
+    from saanphaen.web.processes.editor.step_dialog.sentences import describe_step
 
     with reading() as read:
         files = read.drafts.files(draft_id)
@@ -91,7 +91,7 @@ def step_dialog(draft_id: int) -> Response | tuple[Response, int]:
 @describe_route(_l("Insert or remove a step in the diagram"), expect.RECORD_ADMINS)
 def edit_step(draft_id: int) -> Response | tuple[Response, int]:
     """Insert, change or remove a step, or only say what the step would do."""
-    from web.processes.editor.step_dialog.inputs import StepRequest
+    from saanphaen.web.processes.editor.step_dialog.inputs import StepRequest
 
     asked = StepRequest()
     try:
@@ -108,10 +108,10 @@ def edit_step(draft_id: int) -> Response | tuple[Response, int]:
 
 def _preview(draft_id: int, asked: StepRequest) -> Response:
     """Return the sentences and the deadline impact for the dialog's inputs, or what is wrong with them."""
-    from web.processes.deadline_impact.page import due_date_verdict
-    from web.processes.editor.step_dialog.choices import NEW_ROLE, StepChoices
-    from web.processes.editor.step_dialog.inputs import StepForm
-    from web.processes.editor.step_dialog.sentences import describe_step
+    from saanphaen.web.processes.deadline_impact.page import due_date_verdict
+    from saanphaen.web.processes.editor.step_dialog.choices import NEW_ROLE, StepChoices
+    from saanphaen.web.processes.editor.step_dialog.inputs import StepForm
+    from saanphaen.web.processes.editor.step_dialog.sentences import describe_step
 
     with reading() as read:
         files = read.drafts.files(draft_id)
@@ -196,9 +196,9 @@ def _make_edit(
     files: Mapping[str, bytes], file: str, asked: StepRequest, save: Callable[[UnitOfWork, Edit], None]
 ) -> Edit | StepForm:
     """Make an edit, and run `save` in the transaction that adds any new role. Return the form if it has an error."""
-    from web.processes.editor.step_dialog.choices import NEW_ROLE, StepChoices
-    from web.processes.editor.step_dialog.inputs import StepForm
-    from workflows.processes.step_edits import remove_step
+    from saanphaen.web.processes.editor.step_dialog.choices import NEW_ROLE, StepChoices
+    from saanphaen.web.processes.editor.step_dialog.inputs import StepForm
+    from saanphaen.workflows.processes.step_edits import remove_step
 
     if asked.act in {"remove", "total"}:
         edit = (remove_step if asked.act == "remove" else _read_total)(files, file, asked.step)
@@ -221,7 +221,7 @@ def _make_edit(
 
 def _read_total(files: Mapping[str, bytes], file: str, gateway: str) -> Edit:
     """Insert the step that reads the plan's total before a gateway whose condition needs it."""
-    from workflows.processes.step_edits import Edit
+    from saanphaen.workflows.processes.step_edits import Edit
 
     diagram = DiagramSteps(files[file], file)
     read_total_before(diagram, gateway)
@@ -229,8 +229,8 @@ def _read_total(files: Mapping[str, bytes], file: str, gateway: str) -> Edit:
 
 
 def _insert_or_change(files: Mapping[str, bytes], file: str, asked: StepRequest, settings: NewStep) -> Edit:
-    from web.processes.editor.step_dialog.choices import CHANGE
-    from workflows.processes.step_edits import change_step, insert_step
+    from saanphaen.web.processes.editor.step_dialog.choices import CHANGE
+    from saanphaen.workflows.processes.step_edits import change_step, insert_step
 
     if asked.act == CHANGE:
         return change_step(files, file, asked.step, settings, names=current_role_names())
@@ -240,7 +240,7 @@ def _insert_or_change(files: Mapping[str, bytes], file: str, asked: StepRequest,
 
 
 def _form_error_response(form: StepForm) -> tuple[Response, int]:
-    from workflows.processes.step_edits import StepEditRefused
+    from saanphaen.workflows.processes.step_edits import StepEditRefused
 
     errors = [{"field": field, "message": message} for field, message in form.input_errors]
     refusal = form.refusal

@@ -16,7 +16,7 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import (
+from saanphaen.engine import (
     Bundle,
     DeploymentRejected,
     Draft,
@@ -30,47 +30,51 @@ from engine import (
     in_utf_8,
     with_layout,
 )
-from web.core.composition import Reading, directory, reading, transact
-from web.core.display.stages import labelled_stages
-from web.core.forms.people_picker import Offices
-from web.core.http.request_limits import takes_files
-from web.core.inputs import Code, OneOf
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.installation_scope import serves_one_province
-from web.core.permissions.route_guards import requires_role
-from web.core.text.escalation import current_role_names, diagram_for_reader
-from web.core.text.formatting import date_time
-from web.core.text.template_texts import language
-from web.core.text.translated_names import translated
-from web.processes.blueprint import blueprint
-from web.processes.drafts.archives import pack_archive
-from web.processes.drafts.comments import load_draft_comments
-from web.processes.editor.building_blocks import READY_BLOCKS, blocks_for_editor, ready_blocks_for
-from web.processes.editor.diagram_submission import DiagramSubmission, read_original_diagram, read_submitted_files
-from web.processes.editor.function_help import describe_functions
-from web.processes.editor.quick_fixes import with_remedies
-from web.processes.editor.whole_view import render_whole_view
-from web.processes.inputs import StepQuery
-from web.processes.text.choices import load_picker_choices
-from web.processes.text.diagrams import diagrams_in, element_names_in, lane_names
-from web.processes.text.editor_labels import editor_translations
-from web.processes.text.expressions.editor_values import EditorValues
-from web.processes.text.expressions.known_values import KnownValues, known_values_of_draft
-from web.processes.text.fixed_steps import editor_contract
-from web.processes.text.grouped_findings import grouped_findings
-from web.processes.text.lanes import Lanes, analyse_lanes
-from web.processes.text.versions import dialog_summaries
-from web.processes.versions.exports import send_process_file
-from workflows.core.calendar.durations import UNITS
-from workflows.organization.assignees import PLANNING_PROCESSES, PROCESSES_FOR_BOTH_LEVELS
-from workflows.organization.positions.lane_roles import with_current_lane_names
-from workflows.organization.roles import ADMINISTRATOR, IN_PROVINCES
-from workflows.organization.translations.sources import source_texts
-from workflows.processes.definitions import building_block_files
-from workflows.processes.drafts.comments import copy_comments
-from workflows.processes.stages.marks import declares_stages
-from workflows.simulation.test_runs.scenarios import copy_scenarios
+from saanphaen.web.core.composition import Reading, directory, reading, transact
+from saanphaen.web.core.display.stages import labelled_stages
+from saanphaen.web.core.forms.people_picker import Offices
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.inputs import Code, OneOf
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.installation_scope import serves_one_province
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.core.text.escalation import current_role_names, diagram_for_reader
+from saanphaen.web.core.text.formatting import date_time
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.drafts.archives import pack_archive
+from saanphaen.web.processes.drafts.comments import load_draft_comments
+from saanphaen.web.processes.editor.building_blocks import READY_BLOCKS, blocks_for_editor, ready_blocks_for
+from saanphaen.web.processes.editor.diagram_submission import (
+    DiagramSubmission,
+    read_original_diagram,
+    read_submitted_files,
+)
+from saanphaen.web.processes.editor.function_help import describe_functions
+from saanphaen.web.processes.editor.quick_fixes import with_remedies
+from saanphaen.web.processes.editor.whole_view import render_whole_view
+from saanphaen.web.processes.inputs import StepQuery
+from saanphaen.web.processes.text.choices import load_picker_choices
+from saanphaen.web.processes.text.diagrams import diagrams_in, element_names_in, lane_names
+from saanphaen.web.processes.text.editor_labels import editor_translations
+from saanphaen.web.processes.text.expressions.editor_values import EditorValues
+from saanphaen.web.processes.text.expressions.known_values import KnownValues, known_values_of_draft
+from saanphaen.web.processes.text.fixed_steps import editor_contract
+from saanphaen.web.processes.text.grouped_findings import grouped_findings
+from saanphaen.web.processes.text.lanes import Lanes, analyse_lanes
+from saanphaen.web.processes.text.versions import dialog_summaries
+from saanphaen.web.processes.versions.exports import send_process_file
+from saanphaen.workflows.core.calendar.durations import UNITS
+from saanphaen.workflows.organization.assignees import PLANNING_PROCESSES, PROCESSES_FOR_BOTH_LEVELS
+from saanphaen.workflows.organization.positions.lane_roles import with_current_lane_names
+from saanphaen.workflows.organization.roles import ADMINISTRATOR, IN_PROVINCES
+from saanphaen.workflows.organization.translations.sources import source_texts
+from saanphaen.workflows.processes.definitions import building_block_files
+from saanphaen.workflows.processes.drafts.comments import copy_comments
+from saanphaen.workflows.processes.stages.marks import declares_stages
+from saanphaen.workflows.simulation.test_runs.scenarios import copy_scenarios
 
 _LINKED_PAGES: Final = ("form", "forms", "decision", "decisions")
 """The form and decision pages to which the editor links."""
@@ -101,7 +105,7 @@ def save_merged(
         SameSteps: Both users changed the same property or path, and no winner was chosen.
         DraftChanged: The diagrams cannot be merged, or a third user saved first.
     """
-    from engine import merge_diagrams
+    from saanphaen.engine import merge_diagrams
 
     draft = uow.drafts.get(draft_id)
     stored_files = uow.drafts.files(draft_id)
@@ -197,7 +201,7 @@ def edit_draft(draft_id: int) -> str:
 @describe_route(_l("Save the diagram"), expect.RECORD_ADMINS)
 def save_draft(draft_id: int) -> tuple[Response, int]:
     """Save the diagram, merged with others' changes. If both changed the same step, ask the user first."""
-    from workflows.processes.step_edits import unused_forms
+    from saanphaen.workflows.processes.step_edits import unused_forms
 
     revision, files = read_submitted_files()
     submission = DiagramSubmission()
@@ -328,7 +332,7 @@ def _first_view(query: EditorQuery, bundles: Sequence[Bundle], file: str) -> str
 
 def _deadline_problem(read: Reading, draft_id: int, problems: Sequence[Problem]) -> dict[str, str]:
     """Return the warning about deadlines, and the step whose due date causes it. Either can be empty."""
-    from web.processes.deadline_impact.page import deadline_warning
+    from saanphaen.web.processes.deadline_impact.page import deadline_warning
 
     warning = deadline_warning(read, draft_id, problems)
     return {"deadline": warning.text if warning else "", "deadline_step": warning.step_id if warning else ""}

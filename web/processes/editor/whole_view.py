@@ -11,11 +11,11 @@ from flask import render_template, url_for
 from flask_babel import gettext as _
 from markupsafe import Markup
 
-from engine import Bundle, ElementKind, Process
-from web.core.composition import Reading
-from web.core.display.whole_process import ProcessMap, StageColumn
-from web.core.text.translated_names import translated
-from web.processes.changes.whole_process import map_of_draft
+from saanphaen.engine import Bundle, ElementKind, Process
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.display.whole_process import ProcessMap, StageColumn
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.changes.whole_process import map_of_draft
 
 
 class Rank(IntEnum):

@@ -10,14 +10,14 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from engine import InstanceState, Task, TaskState
-from web.core.composition import Reading
-from web.core.display.instance_labels import element_names
-from web.core.task_panels.slots import Contribution
-from web.core.text.formatting import date_time
-from web.core.text.labels import outcome_word
-from web.core.text.translated_names import translated
-from workflows.organization.custom_cases import is_custom_case, is_multi_instance_step, is_own_case
+from saanphaen.engine import InstanceState, Task, TaskState
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.display.instance_labels import element_names
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.core.text.formatting import date_time
+from saanphaen.web.core.text.labels import outcome_word
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.organization.custom_cases import is_custom_case, is_multi_instance_step, is_own_case
 
 _MAX_ENTRIES_READ: Final = 50
 

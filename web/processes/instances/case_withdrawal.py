@@ -8,9 +8,9 @@ from flask import abort, url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from web.core.composition import Reading
-from web.core.withdrawals.kinds import Entry, Withdrawable
-from workflows.organization.custom_cases import is_own_case, withdraw_case
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.withdrawals.kinds import Entry, Withdrawable
+from saanphaen.workflows.organization.custom_cases import is_own_case, withdraw_case
 
 
 def _load_case(read: Reading, instance_id: int) -> Entry:

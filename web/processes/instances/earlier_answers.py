@@ -17,36 +17,36 @@ from typing import Final, NamedTuple
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from engine import HistoryEntry, Process, Task, TaskState
-from web.core.composition import Reading, directory
-from web.core.display.instance_labels import element_names
-from web.core.permissions.partner_masking import is_partner_by_key
-from web.core.task_panels.slots import Contribution
-from web.core.text.labels import history_entry_label
-from web.processes.repairs.values import InstanceValues
-from web.processes.tasks.form_drafts.renamed_answers import answers_in_version
-from web.processes.text.expressions.instance_data import (
+from saanphaen.engine import HistoryEntry, Process, Task, TaskState
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.display.instance_labels import element_names
+from saanphaen.web.core.permissions.partner_masking import is_partner_by_key
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.core.text.labels import history_entry_label
+from saanphaen.web.processes.repairs.values import InstanceValues
+from saanphaen.web.processes.tasks.form_drafts.renamed_answers import answers_in_version
+from saanphaen.web.processes.text.expressions.instance_data import (
     DescribedData,
     LabelledValue,
     describe_instance_data,
     format_known_value,
     known_values_of_bundle,
 )
-from web.processes.text.expressions.known_values import KnownValue, KnownValues
-from web.processes.text.repairs import describe_applied_repair
-from workflows.core.form_values import mapping
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES, SHIPPED
-from workflows.deadlines.conversation.form_files import is_file_answer
-from workflows.organization.custom_cases import is_multi_instance_step
-from workflows.organization.safeguards.excluded_people import has_rounds, round_task_ids
-from workflows.organization.supervision import is_outside_office
-from workflows.plans.access.masked_variables import masked_variables
-from workflows.processes import definitions
-from workflows.processes.decision_tasks import SHIPPED_DECISIONS
-from workflows.processes.deploy_rules.lost_results import answers_in
-from workflows.processes.deploy_rules.paths import ProcessGraph
-from workflows.processes.rounds import is_decision, runs_side_by_side
-from workflows.processes.tasks.return_paths import repeats_after_return
+from saanphaen.web.processes.text.expressions.known_values import KnownValue, KnownValues
+from saanphaen.web.processes.text.repairs import describe_applied_repair
+from saanphaen.workflows.core.form_values import mapping
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES, SHIPPED
+from saanphaen.workflows.deadlines.conversation.form_files import is_file_answer
+from saanphaen.workflows.organization.custom_cases import is_multi_instance_step
+from saanphaen.workflows.organization.safeguards.excluded_people import has_rounds, round_task_ids
+from saanphaen.workflows.organization.supervision import is_outside_office
+from saanphaen.workflows.plans.access.masked_variables import masked_variables
+from saanphaen.workflows.processes import definitions
+from saanphaen.workflows.processes.decision_tasks import SHIPPED_DECISIONS
+from saanphaen.workflows.processes.deploy_rules.lost_results import answers_in
+from saanphaen.workflows.processes.deploy_rules.paths import ProcessGraph
+from saanphaen.workflows.processes.rounds import is_decision, runs_side_by_side
+from saanphaen.workflows.processes.tasks.return_paths import repeats_after_return
 
 MAX_ENTRIES_SHOWN: Final = 50
 _CONTEXT_LENGTH: Final = 25  # the characters that are shown before a change

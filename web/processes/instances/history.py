@@ -17,27 +17,27 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import SYSTEM, HistoryEntry
-from web.core.composition import Reading, directory
-from web.core.display.instance_labels import AUDIT_ENTRY_LABELS
-from web.core.display.provenance import confirmation_warning_in, describe_provenance_for_staff
-from web.core.display.skipped_tasks import label_skipped_entries, skipped_outcome_label
-from web.core.pagination import CursorPage, cursor_page
-from web.core.task_forms.process_variables import Excerpt, describe_variables
-from web.core.text import labels
-from web.core.text.formatting import date_time
-from web.core.users.former_names import HistoricalNames
-from web.processes.repairs.values import InstanceValues
-from web.processes.text.expressions.instance_data import DescribedData, LabelledValue, describe_instance_data
-from web.processes.text.expressions.known_values import KnownValues
-from web.processes.text.repairs import describe_applied_repair, describe_repair_details
-from workflows.core.form_values import mapping
-from workflows.organization.bodies import DecisionOutcome
-from workflows.organization.positions.capacities import split_capacity
-from workflows.plans.access.masked_variables import masked_variables
-from workflows.plans.queries.provenance import paper_record_ids_for_entries
-from workflows.plans.rules.correction_notes import original_of_entry
-from workflows.plans.signing.document_evidence import EDITION_DECIDED
+from saanphaen.engine import SYSTEM, HistoryEntry
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.display.instance_labels import AUDIT_ENTRY_LABELS
+from saanphaen.web.core.display.provenance import confirmation_warning_in, describe_provenance_for_staff
+from saanphaen.web.core.display.skipped_tasks import label_skipped_entries, skipped_outcome_label
+from saanphaen.web.core.pagination import CursorPage, cursor_page
+from saanphaen.web.core.task_forms.process_variables import Excerpt, describe_variables
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.formatting import date_time
+from saanphaen.web.core.users.former_names import HistoricalNames
+from saanphaen.web.processes.repairs.values import InstanceValues
+from saanphaen.web.processes.text.expressions.instance_data import DescribedData, LabelledValue, describe_instance_data
+from saanphaen.web.processes.text.expressions.known_values import KnownValues
+from saanphaen.web.processes.text.repairs import describe_applied_repair, describe_repair_details
+from saanphaen.workflows.core.form_values import mapping
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.organization.positions.capacities import split_capacity
+from saanphaen.workflows.plans.access.masked_variables import masked_variables
+from saanphaen.workflows.plans.queries.provenance import paper_record_ids_for_entries
+from saanphaen.workflows.plans.rules.correction_notes import original_of_entry
+from saanphaen.workflows.plans.signing.document_evidence import EDITION_DECIDED
 
 _OMITTED_DETAILS: Final = frozenset(
     {"lines", "outcome", "comment", "reason", "task", "words", "job", "incident", "child"}

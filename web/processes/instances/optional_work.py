@@ -8,17 +8,17 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import InstanceNotActive, InstanceNotFound, InvalidArgument, StateConflict, TaskList, UnitOfWork
-from web.core.composition import reading
-from web.core.forms.confirm_effects import Question, transact_with_what_follows
-from web.core.http.double_submit import submission_key
-from web.core.inputs import Action, Code, Flag
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import opens, signed_in
-from web.processes.blueprint import blueprint
-from workflows.organization.authority import may_choose_optional_work, may_perform
-from workflows.plans.process.action_preview import own_cancelled_tasks
+from saanphaen.engine import InstanceNotActive, InstanceNotFound, InvalidArgument, StateConflict, TaskList, UnitOfWork
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.forms.confirm_effects import Question, transact_with_what_follows
+from saanphaen.web.core.http.double_submit import submission_key
+from saanphaen.web.core.inputs import Action, Code, Flag
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import opens, signed_in
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.workflows.organization.authority import may_choose_optional_work, may_perform
+from saanphaen.workflows.plans.process.action_preview import own_cancelled_tasks
 
 
 class OptionalWorkChoice(Action):

@@ -17,7 +17,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import (
+from saanphaen.engine import (
     AdHocChoice,
     HistoryEntry,
     Incident,
@@ -34,35 +34,41 @@ from engine import (
     UnitOfWork,
     write_variables,
 )
-from web.core.composition import Reading, composition, directory, reading, transact
-from web.core.display.diagrams import Step, find_instance_position, steps_of
-from web.core.display.instance_labels import JOB_KINDS, JOB_STATES, MAIN_HISTORY_KINDS, element_names, stuck_elements
-from web.core.display.skipped_tasks import skipped_variable_label
-from web.core.display.stages import LabelledStage, labelled_stages
-from web.core.error_pages.error_handlers import http_status_for_error
-from web.core.error_pages.field_errors import describe_form_refusal
-from web.core.forms.confirm_effects import Question, transact_with_what_follows
-from web.core.http.double_submit import latest_history_number, was_just_done_by_user
-from web.core.http.downloads import download
-from web.core.inputs import Parameter, Query
-from web.core.pagination import int_cursor
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.approvals import request_repair_approval
-from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
-from web.core.task_panels.registry import TaskSubject
-from web.core.text.translated_names import translated
-from web.processes.blueprint import blueprint
-from web.processes.inputs import ReasonForm
-from web.processes.instances.history import InstanceHistory, describe_history
-from web.processes.tasks.assignees import describe_task_holders
-from web.processes.text.expressions.instance_data import DescribedData, instance_data, known_values_of_bundle
-from web.processes.text.instance_rows import InstanceRow, build_instance_rows
-from workflows.core.calendar import late_from
-from workflows.deadlines.due_dates.queries import task_arrival_times
-from workflows.organization.roles import ADMINISTRATOR, unit_of
-from workflows.plans.access.masked_variables import masked_variables
-from workflows.processes.repairs import needs_second_approver
+from saanphaen.web.core.composition import Reading, composition, directory, reading, transact
+from saanphaen.web.core.display.diagrams import Step, find_instance_position, steps_of
+from saanphaen.web.core.display.instance_labels import (
+    JOB_KINDS,
+    JOB_STATES,
+    MAIN_HISTORY_KINDS,
+    element_names,
+    stuck_elements,
+)
+from saanphaen.web.core.display.skipped_tasks import skipped_variable_label
+from saanphaen.web.core.display.stages import LabelledStage, labelled_stages
+from saanphaen.web.core.error_pages.error_handlers import http_status_for_error
+from saanphaen.web.core.error_pages.field_errors import describe_form_refusal
+from saanphaen.web.core.forms.confirm_effects import Question, transact_with_what_follows
+from saanphaen.web.core.http.double_submit import latest_history_number, was_just_done_by_user
+from saanphaen.web.core.http.downloads import download
+from saanphaen.web.core.inputs import Parameter, Query
+from saanphaen.web.core.pagination import int_cursor
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.approvals import request_repair_approval
+from saanphaen.web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
+from saanphaen.web.core.task_panels.registry import TaskSubject
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.inputs import ReasonForm
+from saanphaen.web.processes.instances.history import InstanceHistory, describe_history
+from saanphaen.web.processes.tasks.assignees import describe_task_holders
+from saanphaen.web.processes.text.expressions.instance_data import DescribedData, instance_data, known_values_of_bundle
+from saanphaen.web.processes.text.instance_rows import InstanceRow, build_instance_rows
+from saanphaen.workflows.core.calendar import late_from
+from saanphaen.workflows.deadlines.due_dates.queries import task_arrival_times
+from saanphaen.workflows.organization.roles import ADMINISTRATOR, unit_of
+from saanphaen.workflows.plans.access.masked_variables import masked_variables
+from saanphaen.workflows.processes.repairs import needs_second_approver
 
 ENTRIES_PER_PAGE: Final = 50
 MAX_SHOWN: Final = 100

@@ -6,8 +6,8 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.inputs import Action, ByKey, Code, Flag, Many, Parameter, Query
-from web.processes.inputs import ReasonForm
+from saanphaen.web.core.inputs import Action, ByKey, Code, Flag, Many, Parameter, Query
+from saanphaen.web.processes.inputs import ReasonForm
 
 STEP_FIELD_PREFIX: Final = "place:"
 DEADLINE_FIELD_PREFIX: Final = "time:"

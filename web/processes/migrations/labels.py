@@ -12,9 +12,9 @@ from typing import Final, NamedTuple
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from engine import MigrationVerdict, Obstacle, ObstacleCode, StepOutlook, TimeChoice, TimeMove
-from web.core.text.translated_names import translated
-from web.processes.text.repairs import describe_deadline_change
+from saanphaen.engine import MigrationVerdict, Obstacle, ObstacleCode, StepOutlook, TimeChoice, TimeMove
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.text.repairs import describe_deadline_change
 
 OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ObstacleCode.UNKNOWN_ELEMENT: _l("“%(step)s”, or the step that was chosen for it, is not in the diagram."),

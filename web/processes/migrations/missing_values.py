@@ -12,12 +12,12 @@ from functools import partial
 
 from flask_babel import gettext as _
 
-from engine import MigrationPromise, MigrationVerdict, Process, rename_answers, renamed_variables
-from web.core.composition import Reading
-from web.core.display.instance_labels import element_names
-from web.processes.text.expressions.instance_data import known_values_of_bundle
-from workflows.organization.assignees import OFFICE_VARIABLE
-from workflows.processes.deploy_rules.lost_results import StepResults, expressions_read, names_read
+from saanphaen.engine import MigrationPromise, MigrationVerdict, Process, rename_answers, renamed_variables
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.display.instance_labels import element_names
+from saanphaen.web.processes.text.expressions.instance_data import known_values_of_bundle
+from saanphaen.workflows.organization.assignees import OFFICE_VARIABLE
+from saanphaen.workflows.processes.deploy_rules.lost_results import StepResults, expressions_read, names_read
 
 
 class MissingValueCheck:

@@ -9,18 +9,18 @@ from typing import Any, Final
 from flask import render_template, url_for
 from flask_babel import lazy_gettext as _l
 
-from engine import Draft, Instance, InstanceState, MigrationVerdict
-from web.core.composition import Reading, reading
-from web.core.display.instance_labels import element_names
-from web.core.inputs import Parameter, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.processes.blueprint import blueprint
-from web.processes.drafts.impact import count_running_instances
-from web.processes.migrations.labels import StepOutlookGroup, describe_obstacle, group_steps_by_outlook
-from web.processes.text.instance_rows import InstanceRow, build_instance_rows
-from workflows.organization.roles import ADMINISTRATOR
+from saanphaen.engine import Draft, Instance, InstanceState, MigrationVerdict
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.display.instance_labels import element_names
+from saanphaen.web.core.inputs import Parameter, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.drafts.impact import count_running_instances
+from saanphaen.web.processes.migrations.labels import StepOutlookGroup, describe_obstacle, group_steps_by_outlook
+from saanphaen.web.processes.text.instance_rows import InstanceRow, build_instance_rows
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
 
 PLANS_PER_REQUEST: Final = 25
 """The number of plans that one request checks. The page requests more until all are checked."""

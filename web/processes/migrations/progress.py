@@ -15,7 +15,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import (
+from saanphaen.engine import (
     InstanceState,
     MigrationBatch,
     MigrationItem,
@@ -26,17 +26,17 @@ from engine import (
     ProcessDefinition,
     StateConflict,
 )
-from web.core.composition import Reading, directory, reading, transact
-from web.core.display.instance_labels import element_names
-from web.core.inputs import Action, Code, Parameter, Query
-from web.core.pagination import CursorPage, cursor_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.processes.blueprint import blueprint
-from web.processes.migrations.labels import describe_obstacle
-from web.processes.text.instance_rows import InstanceRow, build_instance_rows
-from workflows.organization.roles import ADMINISTRATOR
+from saanphaen.web.core.composition import Reading, directory, reading, transact
+from saanphaen.web.core.display.instance_labels import element_names
+from saanphaen.web.core.inputs import Action, Code, Parameter, Query
+from saanphaen.web.core.pagination import CursorPage, cursor_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.migrations.labels import describe_obstacle
+from saanphaen.web.processes.text.instance_rows import InstanceRow, build_instance_rows
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
 
 ITEMS_PER_PAGE: Final = 50
 STATES: Final[dict[MigrationState, LazyString]] = {

@@ -21,7 +21,7 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import (
+from saanphaen.engine import (
     ElementKind,
     Instance,
     InstanceNotFound,
@@ -39,32 +39,32 @@ from engine import (
     TimeChoice,
     VersionGetsStuck,
 )
-from web.core.composition import Reading, reading, transact
-from web.core.display.instance_labels import distinct_element_names, element_names
-from web.core.error_pages.user_messages import user_message
-from web.core.http.double_submit import submission_key
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.processes.blueprint import blueprint
-from web.processes.drafts.impact import count_running_instances
-from web.processes.migrations.forms import (
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.display.instance_labels import distinct_element_names, element_names
+from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.http.double_submit import submission_key
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.drafts.impact import count_running_instances
+from saanphaen.web.processes.migrations.forms import (
     DEADLINE_FIELD_PREFIX,
     STEP_FIELD_PREFIX,
     MigrationChoices,
     MigrationForm,
     MigrationQuery,
 )
-from web.processes.migrations.labels import (
+from saanphaen.web.processes.migrations.labels import (
     DEADLINE_CHOICE_LABELS,
     StepOutlookGroup,
     describe_deadline_changes,
     describe_obstacle,
     group_steps_by_outlook,
 )
-from web.processes.migrations.missing_values import MissingValueCheck
-from web.processes.text.instance_rows import InstanceRow, build_instance_rows
-from workflows.organization.roles import ADMINISTRATOR
+from saanphaen.web.processes.migrations.missing_values import MissingValueCheck
+from saanphaen.web.processes.text.instance_rows import InstanceRow, build_instance_rows
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
 
 MAX_INSTANCES_SHOWN: Final = 100
 VERSIONS_SHOWN: Final = 50

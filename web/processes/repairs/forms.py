@@ -15,13 +15,13 @@ from typing import Final
 from flask import request
 from flask_babel import gettext as _
 
-from engine import RepairAct, RepairPlan, RepairStep, TimeChoice, Token
-from web.core.forms.repair_fields import EntryError, TypedRepair, has_words
-from web.core.http.double_submit import submission_key
-from web.processes.repairs.skipped_answers import SkippedStepForm
-from workflows.core.database.ids import MAX_ID
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.processes.repairs import RepairRequested
+from saanphaen.engine import RepairAct, RepairPlan, RepairStep, TimeChoice, Token
+from saanphaen.web.core.forms.repair_fields import EntryError, TypedRepair, has_words
+from saanphaen.web.core.http.double_submit import submission_key
+from saanphaen.web.processes.repairs.skipped_answers import SkippedStepForm
+from saanphaen.workflows.core.database.ids import MAX_ID
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.processes.repairs import RepairRequested
 
 TIME_FIELD_PREFIX: Final = "time:"
 ACTIONS_WITH_TARGET: Final = frozenset({RepairAct.MOVE, RepairAct.REPEAT})

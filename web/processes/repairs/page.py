@@ -14,7 +14,7 @@ from flask import render_template
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from engine import (
+from saanphaen.engine import (
     ElementKind,
     Incident,
     Instance,
@@ -24,26 +24,31 @@ from engine import (
     RepairVerdict,
     Token,
 )
-from web.core.composition import Reading, composition
-from web.core.display.diagrams import InstancePosition, Step, find_instance_position, steps_of
-from web.core.display.instance_labels import describe_incident, distinct_element_names, element_names, stuck_elements
-from web.core.task_forms.process_variables import KIND_NAMES, Variable, describe_variables
-from web.core.text.formatting import date_time
-from web.processes.migrations.labels import DEADLINE_CHOICE_LABELS
-from web.processes.migrations.views import MigrationChoice
-from web.processes.repairs.forms import TIME_FIELD_PREFIX, InstanceRepairForm
-from web.processes.repairs.preview import MAX_SHOWN, RepairSummary, summarize_repair
-from web.processes.repairs.signatures import Signer, awaited_signers
-from web.processes.repairs.skipped_answers import SkippedStepForm, build_skipped_step_forms
-from web.processes.repairs.values import EditableValue, InstanceValues
-from web.processes.tasks.assignees import describe_task_holders
-from web.processes.text.repairs import REPAIR_ACTION_LABELS, describe_token_position
-from workflows.organization.safeguards.two_person_rule import is_exempt_from_approval
-from workflows.plans.access.masked_variables import masked_variables
-from workflows.plans.signing.decision_steps import ReservedDecisionSteps
-from workflows.processes.definitions import legal_bases
-from workflows.processes.deploy_rules.required_steps import legally_protected_steps
-from workflows.processes.repairs import needs_second_approver
+from saanphaen.web.core.composition import Reading, composition
+from saanphaen.web.core.display.diagrams import InstancePosition, Step, find_instance_position, steps_of
+from saanphaen.web.core.display.instance_labels import (
+    describe_incident,
+    distinct_element_names,
+    element_names,
+    stuck_elements,
+)
+from saanphaen.web.core.task_forms.process_variables import KIND_NAMES, Variable, describe_variables
+from saanphaen.web.core.text.formatting import date_time
+from saanphaen.web.processes.migrations.labels import DEADLINE_CHOICE_LABELS
+from saanphaen.web.processes.migrations.views import MigrationChoice
+from saanphaen.web.processes.repairs.forms import TIME_FIELD_PREFIX, InstanceRepairForm
+from saanphaen.web.processes.repairs.preview import MAX_SHOWN, RepairSummary, summarize_repair
+from saanphaen.web.processes.repairs.signatures import Signer, awaited_signers
+from saanphaen.web.processes.repairs.skipped_answers import SkippedStepForm, build_skipped_step_forms
+from saanphaen.web.processes.repairs.values import EditableValue, InstanceValues
+from saanphaen.web.processes.tasks.assignees import describe_task_holders
+from saanphaen.web.processes.text.repairs import REPAIR_ACTION_LABELS, describe_token_position
+from saanphaen.workflows.organization.safeguards.two_person_rule import is_exempt_from_approval
+from saanphaen.workflows.plans.access.masked_variables import masked_variables
+from saanphaen.workflows.plans.signing.decision_steps import ReservedDecisionSteps
+from saanphaen.workflows.processes.definitions import legal_bases
+from saanphaen.workflows.processes.deploy_rules.required_steps import legally_protected_steps
+from saanphaen.workflows.processes.repairs import needs_second_approver
 
 
 @dataclass(frozen=True, slots=True)

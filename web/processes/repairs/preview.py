@@ -16,7 +16,7 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import (
+from saanphaen.engine import (
     Expression,
     Instance,
     InstanceState,
@@ -31,24 +31,24 @@ from engine import (
     Waiting,
     expressions_in,
 )
-from web.core.composition import Reading, composition, directory, evaluate
-from web.core.display.instance_labels import element_names
-from web.core.text import labels
-from web.core.text.formatting import short_date
-from web.core.text.translated_names import translated
-from web.processes.migrations.labels import describe_deadline_changes
-from web.processes.repairs.signatures import Signer, awaited_signers, describe_unsigned_submission
-from web.processes.repairs.values import InstanceValues
-from web.processes.text.expressions.instance_data import describe_instance_data, known_values_of_bundle
-from web.processes.text.repairs import describe_repair_obstacle, describe_token_position, describe_waiting
-from web.processes.text.step_order import steps_before
-from workflows.organization.bodies import DecisionOutcome
-from workflows.organization.roles import split_group
-from workflows.plans.editions.lifecycle import find_document, get_document
-from workflows.plans.editions.task_edition import editions_for_task
-from workflows.plans.paper_records.external_decisions import remaining_review_bodies
-from workflows.plans.queries.registers import DecisionView, decisions_of, latest_valid_decision
-from workflows.plans.rules.paper_source import RECORD_LETTER
+from saanphaen.web.core.composition import Reading, composition, directory, evaluate
+from saanphaen.web.core.display.instance_labels import element_names
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.formatting import short_date
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.migrations.labels import describe_deadline_changes
+from saanphaen.web.processes.repairs.signatures import Signer, awaited_signers, describe_unsigned_submission
+from saanphaen.web.processes.repairs.values import InstanceValues
+from saanphaen.web.processes.text.expressions.instance_data import describe_instance_data, known_values_of_bundle
+from saanphaen.web.processes.text.repairs import describe_repair_obstacle, describe_token_position, describe_waiting
+from saanphaen.web.processes.text.step_order import steps_before
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.plans.editions.lifecycle import find_document, get_document
+from saanphaen.workflows.plans.editions.task_edition import editions_for_task
+from saanphaen.workflows.plans.paper_records.external_decisions import remaining_review_bodies
+from saanphaen.workflows.plans.queries.registers import DecisionView, decisions_of, latest_valid_decision
+from saanphaen.workflows.plans.rules.paper_source import RECORD_LETTER
 
 MAX_TASKS = 200
 Values = Mapping[str, object]

@@ -17,39 +17,39 @@ from flask_login import current_user
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from engine import ObstacleCode, RepairRefused, UnitOfWork
-from web.core.composition import Reading, composition, directory, reading, transact
-from web.core.display.instance_labels import element_names
-from web.core.forms.change_commands import ACTION_LABELS, register_change_command, register_value_kind
-from web.core.forms.repair_fields import reason_problem
-from web.core.pagination import cursor_page, int_cursor
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.approvals import may_approve_repair
-from web.core.permissions.route_guards import opens, requires_admin_or_auditor, requires_role
-from web.core.record_forms import Checklist, EditForm, LongText
-from web.core.record_forms.field_set import Submission
-from web.core.task_forms import told
-from web.processes.blueprint import blueprint
-from web.processes.inputs import ReasonForm, RevisionAction, ShowAllQuery
-from web.processes.repairs.page import instance_title
-from web.processes.repairs.preview import RepairSummary, preview_repair_plan, summarize_repair
-from web.processes.repairs.values import InstanceValues
-from web.processes.text.repairs import describe_repair_obstacle, describe_repair_plan
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.organization.approvals.lifecycle import RequestAnswered
-from workflows.organization.approvals.models import RequestState
-from workflows.organization.approvals.rule_command import ChangeApprovalRule
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.organization.safeguards.last_administrator import is_only_administrator, lock_administration
-from workflows.organization.safeguards.two_person_rule import (
+from saanphaen.engine import ObstacleCode, RepairRefused, UnitOfWork
+from saanphaen.web.core.composition import Reading, composition, directory, reading, transact
+from saanphaen.web.core.display.instance_labels import element_names
+from saanphaen.web.core.forms.change_commands import ACTION_LABELS, register_change_command, register_value_kind
+from saanphaen.web.core.forms.repair_fields import reason_problem
+from saanphaen.web.core.pagination import cursor_page, int_cursor
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.approvals import may_approve_repair
+from saanphaen.web.core.permissions.route_guards import opens, requires_admin_or_auditor, requires_role
+from saanphaen.web.core.record_forms import Checklist, EditForm, LongText
+from saanphaen.web.core.record_forms.field_set import Submission
+from saanphaen.web.core.task_forms import told
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.inputs import ReasonForm, RevisionAction, ShowAllQuery
+from saanphaen.web.processes.repairs.page import instance_title
+from saanphaen.web.processes.repairs.preview import RepairSummary, preview_repair_plan, summarize_repair
+from saanphaen.web.processes.repairs.values import InstanceValues
+from saanphaen.web.processes.text.repairs import describe_repair_obstacle, describe_repair_plan
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.organization.approvals.lifecycle import RequestAnswered
+from saanphaen.workflows.organization.approvals.models import RequestState
+from saanphaen.workflows.organization.approvals.rule_command import ChangeApprovalRule
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.organization.safeguards.last_administrator import is_only_administrator, lock_administration
+from saanphaen.workflows.organization.safeguards.two_person_rule import (
     TWO_PERSON_DEFAULTS,
     actions_needing_approval,
     pending_rule_removals,
     relaxed_actions,
     saved_rule_versions,
 )
-from workflows.processes.repairs import (
+from saanphaen.workflows.processes.repairs import (
     RepairRequested,
     approve_request,
     close_request,

@@ -14,20 +14,20 @@ from flask import url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from engine import Instance
-from web.core.composition import Reading, directory
-from web.core.text import labels
-from workflows.organization.bodies import SIGNERS
-from workflows.organization.roles import split_group
-from workflows.organization.staffing.rules import POLICY
-from workflows.plans.editions.lifecycle import find_document, find_edition
-from workflows.plans.editions.required_files import (
+from saanphaen.engine import Instance
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.text import labels
+from saanphaen.workflows.organization.bodies import SIGNERS
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.staffing.rules import POLICY
+from saanphaen.workflows.plans.editions.lifecycle import find_document, find_edition
+from saanphaen.workflows.plans.editions.required_files import (
     SIGN_SUBMISSION_STEP,
     SIGNING_STEP_IDS,
     missing_files_at_step,
     signing_step_for,
 )
-from workflows.plans.handover.seal_on_send import last_submitted_number
+from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_number
 
 _MAX_TASKS: Final = 100
 

@@ -14,15 +14,24 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import Element, ElementKind, Instance, Process, Task, Token
-from web.core.composition import Reading, composition, evaluate
-from web.core.task_forms import BoundForm, Control, Field, FieldType, FormSchemaError, Option, TaskForm, parse_form
-from web.core.task_forms.date_limits import TODAY
-from web.core.task_forms.parsed_form import References
-from web.core.task_forms.schema import FormSchema
-from web.core.task_forms.translation import translated_form
-from web.core.text.formatting import bangkok_date
-from web.processes.text.expressions.conditions import EMPTY, OR, Clause, read_condition
+from saanphaen.engine import Element, ElementKind, Instance, Process, Task, Token
+from saanphaen.web.core.composition import Reading, composition, evaluate
+from saanphaen.web.core.task_forms import (
+    BoundForm,
+    Control,
+    Field,
+    FieldType,
+    FormSchemaError,
+    Option,
+    TaskForm,
+    parse_form,
+)
+from saanphaen.web.core.task_forms.date_limits import TODAY
+from saanphaen.web.core.task_forms.parsed_form import References
+from saanphaen.web.core.task_forms.schema import FormSchema
+from saanphaen.web.core.task_forms.translation import translated_form
+from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.web.processes.text.expressions.conditions import EMPTY, OR, Clause, read_condition
 
 SubmittedAnswers = Mapping[str, Sequence[str]]
 Values = Mapping[str, object]

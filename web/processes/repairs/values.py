@@ -15,21 +15,21 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import Instance, Process
-from web.core.composition import Reading, evaluate
-from web.core.forms.date_ranges import WIDE_DATE_LIMITS
-from web.core.forms.repair_fields import EntryError, TypedRepair
-from web.core.task_forms import Control, Field, FieldType, Option, TaskForm
-from web.core.task_forms.date_limits import read_limits
-from web.core.task_forms.schema import FormSchema
-from web.core.text.formatting import bangkok_date
-from web.processes.text.expressions.instance_data import format_known_value, known_values_of_bundle
-from web.processes.text.expressions.known_values import KnownValue, is_cycle_value
-from workflows.organization.assignees import OFFICE_VARIABLE, UNIT_VARIABLE
-from workflows.organization.custom_cases import is_custom_case, offices_for
-from workflows.organization.roles import ADMIN
-from workflows.plans.access.masked_variables import masked_variables
-from workflows.plans.signing.decision_steps import ReservedDecisionSteps
+from saanphaen.engine import Instance, Process
+from saanphaen.web.core.composition import Reading, evaluate
+from saanphaen.web.core.forms.date_ranges import WIDE_DATE_LIMITS
+from saanphaen.web.core.forms.repair_fields import EntryError, TypedRepair
+from saanphaen.web.core.task_forms import Control, Field, FieldType, Option, TaskForm
+from saanphaen.web.core.task_forms.date_limits import read_limits
+from saanphaen.web.core.task_forms.schema import FormSchema
+from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.web.processes.text.expressions.instance_data import format_known_value, known_values_of_bundle
+from saanphaen.web.processes.text.expressions.known_values import KnownValue, is_cycle_value
+from saanphaen.workflows.organization.assignees import OFFICE_VARIABLE, UNIT_VARIABLE
+from saanphaen.workflows.organization.custom_cases import is_custom_case, offices_for
+from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.plans.access.masked_variables import masked_variables
+from saanphaen.workflows.plans.signing.decision_steps import ReservedDecisionSteps
 
 Values = Mapping[str, object]
 _FIRST_FIELD_INDEX: Final = 1_000_000  # so that no field of a step has the same id on the page

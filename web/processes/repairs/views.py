@@ -13,36 +13,36 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import (
+from saanphaen.engine import (
     RepairAct,
     RepairPlan,
     RepairRefused,
     RepairVerdict,
     UnitOfWork,
 )
-from web.core.composition import reading, transact
-from web.core.forms.repair_fields import MAX_NAME_LENGTH
-from web.core.http.double_submit import was_just_done_by_user
-from web.core.inputs import Action, Code, Parameter, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.approvals import request_repair_approval
-from web.core.permissions.route_guards import requires_role
-from web.core.task_forms.process_variables import describe_variables
-from web.processes.blueprint import blueprint
-from web.processes.repairs.forms import ACTIONS_ENDING_STEPS, InstanceRepairForm
-from web.processes.repairs.page import (
+from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.forms.repair_fields import MAX_NAME_LENGTH
+from saanphaen.web.core.http.double_submit import was_just_done_by_user
+from saanphaen.web.core.inputs import Action, Code, Parameter, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.approvals import request_repair_approval
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.core.task_forms.process_variables import describe_variables
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.repairs.forms import ACTIONS_ENDING_STEPS, InstanceRepairForm
+from saanphaen.web.processes.repairs.page import (
     decision_step_ids,
     forms_of_skippable_steps,
     render_repair_page,
     steps_with_undecided_deadline,
 )
-from web.processes.repairs.preview import correction_warnings, preview_repair_plan
-from web.processes.repairs.values import InstanceValues
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.plans.access.masked_variables import masked_variables
-from workflows.processes.repairs import get_repair_request, needs_second_approver
-from workflows.processes.repairs.task_reassignment import offer_unassignable_tasks
+from saanphaen.web.processes.repairs.preview import correction_warnings, preview_repair_plan
+from saanphaen.web.processes.repairs.values import InstanceValues
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.plans.access.masked_variables import masked_variables
+from saanphaen.workflows.processes.repairs import get_repair_request, needs_second_approver
+from saanphaen.workflows.processes.repairs.task_reassignment import offer_unassignable_tasks
 
 
 class RepairQuery(Query):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from web.processes.tasks import (  # noqa: F401 - they add their pages to the blueprint
+from saanphaen.web.processes.tasks import (  # noqa: F401 - they add their pages to the blueprint
     agenda,
     autosave,
     due_date_explanation,
@@ -10,11 +10,11 @@ from web.processes.tasks import (  # noqa: F401 - they add their pages to the bl
     required_files_view,
     uploads,
 )
-from web.processes.tasks.completion import (  # noqa: F401 - they add their pages to the blueprint
+from saanphaen.web.processes.tasks.completion import (  # noqa: F401 - they add their pages to the blueprint
     complete,
     correction,
     reopen,
 )
-from web.processes.tasks.views import blueprint
+from saanphaen.web.processes.tasks.views import blueprint
 
 __all__ = ["blueprint"]

@@ -16,19 +16,19 @@ from flask_babel import ngettext
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import NotAuthorized, RepairRefused, StateConflict, Task, TaskList, UnitOfWork
-from web.core.composition import unit_of_work
-from web.core.inputs import Action, Many
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import visible_task
-from web.processes.tasks.return_url import redirect_to_task
-from web.processes.tasks.views import blueprint, show
-from workflows.core.form_values import rows, text
-from workflows.plans.errors import AgendasChanged
-from workflows.plans.review import agendas
-from workflows.processes.tasks import drafts
+from saanphaen.engine import NotAuthorized, RepairRefused, StateConflict, Task, TaskList, UnitOfWork
+from saanphaen.web.core.composition import unit_of_work
+from saanphaen.web.core.inputs import Action, Many
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.permissions.visibility import visible_task
+from saanphaen.web.processes.tasks.return_url import redirect_to_task
+from saanphaen.web.processes.tasks.views import blueprint, show
+from saanphaen.workflows.core.form_values import rows, text
+from saanphaen.workflows.plans.errors import AgendasChanged
+from saanphaen.workflows.plans.review import agendas
+from saanphaen.workflows.processes.tasks import drafts
 
 # Splits an input name in a plan's row into its prefix, the row index and the field.
 _ROW_FIELD_NAME: Final = re.compile(r"(v:outcomes:s)(\d+)(:.*)")

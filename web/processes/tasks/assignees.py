@@ -12,18 +12,18 @@ from typing import Final, NamedTuple
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from engine import Task, TaskFilter, TaskState
-from web.core.composition import Reading, directory
-from web.core.display.skipped_tasks import skipped_tasks
-from web.core.permissions.partner_masking import hidden_office_label, hides_opinion_author
-from web.core.text.template_texts import language
-from web.core.users.current_user import SignedIn
-from workflows.organization.delegation.absences import substitutes_of_absent
-from workflows.organization.positions.acting_orders import displayed_acting_kind
-from workflows.organization.positions.capacities import filter_filled_positions, holders_of_any
-from workflows.organization.positions.titles import acting_title
-from workflows.organization.roles import ROLES, split_group
-from workflows.organization.safeguards.barred_signers import find_barred_signers
+from saanphaen.engine import Task, TaskFilter, TaskState
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.display.skipped_tasks import skipped_tasks
+from saanphaen.web.core.permissions.partner_masking import hidden_office_label, hides_opinion_author
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.core.users.current_user import SignedIn
+from saanphaen.workflows.organization.delegation.absences import substitutes_of_absent
+from saanphaen.workflows.organization.positions.acting_orders import displayed_acting_kind
+from saanphaen.workflows.organization.positions.capacities import filter_filled_positions, holders_of_any
+from saanphaen.workflows.organization.positions.titles import acting_title
+from saanphaen.workflows.organization.roles import ROLES, split_group
+from saanphaen.workflows.organization.safeguards.barred_signers import find_barred_signers
 
 MAX_NAMED: Final = 3
 """The maximum number of positions, or of following tasks, that a message names."""

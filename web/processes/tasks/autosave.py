@@ -8,27 +8,27 @@ from flask import Response, abort, make_response, render_template
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from engine import Task, TaskAlreadyClaimed, TaskNotActive, UnitOfWork
-from web.core.composition import composition, directory, unit_of_work
-from web.core.http.request_limits import takes_long_form
-from web.core.inputs import OneOf, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import visible_task
-from web.processes.tasks.concurrent_edits import merge_with_stored_draft
-from web.processes.tasks.form_drafts.merging import merge_base_of
-from web.processes.tasks.form_drafts.others_drafts import save_form_draft
-from web.processes.tasks.form_drafts.rows import identify_answered_rows
-from web.processes.tasks.form_drafts.unsent_answers import (
+from saanphaen.engine import Task, TaskAlreadyClaimed, TaskNotActive, UnitOfWork
+from saanphaen.web.core.composition import composition, directory, unit_of_work
+from saanphaen.web.core.http.request_limits import takes_long_form
+from saanphaen.web.core.inputs import OneOf, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.permissions.visibility import visible_task
+from saanphaen.web.processes.tasks.concurrent_edits import merge_with_stored_draft
+from saanphaen.web.processes.tasks.form_drafts.merging import merge_base_of
+from saanphaen.web.processes.tasks.form_drafts.others_drafts import save_form_draft
+from saanphaen.web.processes.tasks.form_drafts.rows import identify_answered_rows
+from saanphaen.web.processes.tasks.form_drafts.unsent_answers import (
     describe_task_end,
     was_submitted_with_task,
 )
-from web.processes.tasks.form_loading import read_form
-from web.processes.tasks.submission import TaskSubmission
-from web.processes.tasks.views import blueprint
-from workflows.processes.claiming import claim_for_work
-from workflows.processes.tasks.drafts import DraftTooLarge, StaleDraft, save_unsent_answers
+from saanphaen.web.processes.tasks.form_loading import read_form
+from saanphaen.web.processes.tasks.submission import TaskSubmission
+from saanphaen.web.processes.tasks.views import blueprint
+from saanphaen.workflows.processes.claiming import claim_for_work
+from saanphaen.workflows.processes.tasks.drafts import DraftTooLarge, StaleDraft, save_unsent_answers
 
 
 class AutosaveQuery(Query):

@@ -8,13 +8,13 @@ from dataclasses import dataclass
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from engine import Task
-from web.core.composition import Reading, composition, directory
-from web.core.task_forms import DifferentLine, TaskForm, differing
-from web.processes.tasks.form_drafts.merging import merge_answers
-from web.processes.tasks.form_loading import describe_form_inputs
-from web.processes.tasks.submission import TaskSubmission
-from workflows.processes.tasks.drafts import Draft, DraftAnswers
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, composition, directory
+from saanphaen.web.core.task_forms import DifferentLine, TaskForm, differing
+from saanphaen.web.processes.tasks.form_drafts.merging import merge_answers
+from saanphaen.web.processes.tasks.form_loading import describe_form_inputs
+from saanphaen.web.processes.tasks.submission import TaskSubmission
+from saanphaen.workflows.processes.tasks.drafts import Draft, DraftAnswers
 
 
 @dataclass(frozen=True, slots=True)

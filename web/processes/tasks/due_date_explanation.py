@@ -5,13 +5,13 @@ from __future__ import annotations
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from web.core.composition import reading
-from web.core.display.due_date_explanations import find_task_deadline, render_due_date_explanation
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import readable_task
-from web.processes.tasks.views import blueprint
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.display.due_date_explanations import find_task_deadline, render_due_date_explanation
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.permissions.visibility import readable_task
+from saanphaen.web.processes.tasks.views import blueprint
 
 
 @blueprint.get("/tasks/<task_id>/due")

@@ -6,32 +6,36 @@ from collections.abc import Mapping, Sequence
 
 import structlog
 
-from engine import Task
-from web.core.composition import Reading, composition, evaluate
-from web.core.forms.form_dates import task_reference_dates
-from web.core.task_forms import BoundForm, FormSchemaError, TaskForm, parse_form, told
-from web.core.task_forms.translation import translated_form
-from web.core.text.formatting import bangkok_date
-from web.core.users.current_user import SignedIn
-from web.processes.tasks.form_drafts.others_drafts import OthersDraft, describe_others_draft, is_others_decision_draft
-from web.processes.tasks.form_drafts.renamed_answers import draft_in_current_version
-from web.processes.tasks.form_drafts.rows import EarlierDraft, restore_row_answers
-from web.processes.tasks.form_drafts.unsent_answers import unrecorded_answers
-from web.processes.tasks.page_sections.answers import Answers, describe_form_answers
-from web.processes.tasks.page_sections.handover_forms import adapt_handover_form
-from web.processes.tasks.page_sections.older_forms import upgraded_form_schema
-from web.processes.tasks.page_sections.panel_answers import (
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, composition, evaluate
+from saanphaen.web.core.forms.form_dates import task_reference_dates
+from saanphaen.web.core.task_forms import BoundForm, FormSchemaError, TaskForm, parse_form, told
+from saanphaen.web.core.task_forms.translation import translated_form
+from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.web.core.users.current_user import SignedIn
+from saanphaen.web.processes.tasks.form_drafts.others_drafts import (
+    OthersDraft,
+    describe_others_draft,
+    is_others_decision_draft,
+)
+from saanphaen.web.processes.tasks.form_drafts.renamed_answers import draft_in_current_version
+from saanphaen.web.processes.tasks.form_drafts.rows import EarlierDraft, restore_row_answers
+from saanphaen.web.processes.tasks.form_drafts.unsent_answers import unrecorded_answers
+from saanphaen.web.processes.tasks.page_sections.answers import Answers, describe_form_answers
+from saanphaen.web.processes.tasks.page_sections.handover_forms import adapt_handover_form
+from saanphaen.web.processes.tasks.page_sections.older_forms import upgraded_form_schema
+from saanphaen.web.processes.tasks.page_sections.panel_answers import (
     keys_answered_before,
     with_own_last_answers,
     without_others_comments,
     without_parallel_answers,
 )
-from web.processes.tasks.page_sections.substance_question import with_substance_question
-from workflows.plans.access.masked_variables import masked_variables
-from workflows.processes.tasks.answers import submitted_variables
-from workflows.processes.tasks.drafts import Draft, find_draft, is_unsent
+from saanphaen.web.processes.tasks.page_sections.substance_question import with_substance_question
+from saanphaen.workflows.plans.access.masked_variables import masked_variables
+from saanphaen.workflows.processes.tasks.answers import submitted_variables
+from saanphaen.workflows.processes.tasks.drafts import Draft, find_draft, is_unsent
 
-log = structlog.get_logger("web.tasks")
+log = structlog.get_logger(__name__)
 FormInputs = Mapping[str, Sequence[str]]
 
 

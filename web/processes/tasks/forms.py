@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.inputs import Code
-from web.core.record_forms import Form, LongText
-from workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.web.core.inputs import Code
+from saanphaen.web.core.record_forms import Form, LongText
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 
 
 class ReassignForm(Form):

@@ -16,7 +16,7 @@ import structlog
 from flask_babel import gettext as _
 from markupsafe import Markup
 
-from engine import (
+from saanphaen.engine import (
     EngineError,
     InstanceNotActive,
     Task,
@@ -24,24 +24,24 @@ from engine import (
     TaskFilter,
     TaskState,
 )
-from web.core.composition import Reading, composition, directory
-from web.core.display.acting_orders import describe_acting_assignee
-from web.core.display.diagrams import Step, steps_of
-from web.core.forms import people_picker
-from web.core.help.task_guides import guide_url
-from web.core.navigation import Link
-from web.core.permissions.partner_masking import hidden_office_label, is_anothers_opinion, partner_mask_for
-from web.core.permissions.visibility import visibility_of_user
-from web.core.task_forms import BoundForm, FormSchemaError, Option
-from web.core.task_forms.record_search import Lookup
-from web.core.task_panels.registry import TaskSubject
-from web.core.task_panels.slots import Contribution, Slots, fill_slots
-from web.core.users.current_user import Capacity, SignedIn
-from web.processes.tasks.assignees import describe_task_holders
-from web.processes.tasks.form_drafts.merging import merge_base_of_form
-from web.processes.tasks.form_drafts.others_drafts import OthersDraft
-from web.processes.tasks.form_drafts.rows import EarlierDraft, earlier_draft, unrestored_row_names
-from web.processes.tasks.form_loading import (
+from saanphaen.web.core.composition import Reading, composition, directory
+from saanphaen.web.core.display.acting_orders import describe_acting_assignee
+from saanphaen.web.core.display.diagrams import Step, steps_of
+from saanphaen.web.core.forms import people_picker
+from saanphaen.web.core.help.task_guides import guide_url
+from saanphaen.web.core.navigation import Link
+from saanphaen.web.core.permissions.partner_masking import hidden_office_label, is_anothers_opinion, partner_mask_for
+from saanphaen.web.core.permissions.visibility import visibility_of_user
+from saanphaen.web.core.task_forms import BoundForm, FormSchemaError, Option
+from saanphaen.web.core.task_forms.record_search import Lookup
+from saanphaen.web.core.task_panels.registry import TaskSubject
+from saanphaen.web.core.task_panels.slots import Contribution, Slots, fill_slots
+from saanphaen.web.core.users.current_user import Capacity, SignedIn
+from saanphaen.web.processes.tasks.assignees import describe_task_holders
+from saanphaen.web.processes.tasks.form_drafts.merging import merge_base_of_form
+from saanphaen.web.processes.tasks.form_drafts.others_drafts import OthersDraft
+from saanphaen.web.processes.tasks.form_drafts.rows import EarlierDraft, earlier_draft, unrestored_row_names
+from saanphaen.web.processes.tasks.form_loading import (
     add_row_notes,
     load_answers,
     load_drafts,
@@ -49,46 +49,54 @@ from web.processes.tasks.form_loading import (
     read_form_or_none,
     unsent_answers,
 )
-from web.processes.tasks.forms import ReassignForm
-from web.processes.tasks.inbox_page.other_positions import offered_position, position_for
-from web.processes.tasks.page_sections.answers import Answers
-from web.processes.tasks.page_sections.case_numbers import case_numbers_of
-from web.processes.tasks.page_sections.history_and_diagram import own_slots
-from web.processes.tasks.page_sections.other_signers import describe_other_signers, own_work_elsewhere, own_work_warning
-from web.processes.tasks.page_sections.recorded_decisions import RecordedInTask, decisions_recorded_by
-from web.processes.tasks.page_sections.required_files import EditionCheck, check_task_edition, find_edition_control
-from web.processes.tasks.page_sections.round_answers import RoundAnswer, other_answers_in_round
-from web.processes.tasks.page_sections.withdrawn import advice_after_skip, why_withdrawn
-from web.processes.tasks.withdrawal_offer import REASONS, WithdrawalOffer
-from workflows.core.calendar import late_from
-from workflows.core.errors import DomainError
-from workflows.core.lazy_property import lazy_property
-from workflows.deadlines.due_dates import is_paused
-from workflows.deadlines.due_dates.queries import task_arrival_times
-from workflows.organization.authority import OwnRequest, OwnWork, SecondAnswer
-from workflows.organization.positions.capacities import Holder, holders_of_any
-from workflows.organization.roles import unit_of
-from workflows.organization.safeguards.excluded_people import (
+from saanphaen.web.processes.tasks.forms import ReassignForm
+from saanphaen.web.processes.tasks.inbox_page.other_positions import offered_position, position_for
+from saanphaen.web.processes.tasks.page_sections.answers import Answers
+from saanphaen.web.processes.tasks.page_sections.case_numbers import case_numbers_of
+from saanphaen.web.processes.tasks.page_sections.history_and_diagram import own_slots
+from saanphaen.web.processes.tasks.page_sections.other_signers import (
+    describe_other_signers,
+    own_work_elsewhere,
+    own_work_warning,
+)
+from saanphaen.web.processes.tasks.page_sections.recorded_decisions import RecordedInTask, decisions_recorded_by
+from saanphaen.web.processes.tasks.page_sections.required_files import (
+    EditionCheck,
+    check_task_edition,
+    find_edition_control,
+)
+from saanphaen.web.processes.tasks.page_sections.round_answers import RoundAnswer, other_answers_in_round
+from saanphaen.web.processes.tasks.page_sections.withdrawn import advice_after_skip, why_withdrawn
+from saanphaen.web.processes.tasks.withdrawal_offer import REASONS, WithdrawalOffer
+from saanphaen.workflows.core.calendar import late_from
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.lazy_property import lazy_property
+from saanphaen.workflows.deadlines.due_dates import is_paused
+from saanphaen.workflows.deadlines.due_dates.queries import task_arrival_times
+from saanphaen.workflows.organization.authority import OwnRequest, OwnWork, SecondAnswer
+from saanphaen.workflows.organization.positions.capacities import Holder, holders_of_any
+from saanphaen.workflows.organization.roles import unit_of
+from saanphaen.workflows.organization.safeguards.excluded_people import (
     excluded_people,
 )
-from workflows.plans.access.edition_access import Reader, classify_reader
-from workflows.plans.access.partner_masking import PartnerMask
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.editions.required_files import HOLD_MEETING_STEP
-from workflows.plans.handover.newer_drafts import NewerDraft, newer_draft_for_task, with_new_editions
-from workflows.plans.handover.shown_content import (
+from saanphaen.workflows.plans.access.edition_access import Reader, classify_reader
+from saanphaen.workflows.plans.access.partner_masking import PartnerMask
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.editions.required_files import HOLD_MEETING_STEP
+from saanphaen.workflows.plans.handover.newer_drafts import NewerDraft, newer_draft_for_task, with_new_editions
+from saanphaen.workflows.plans.handover.shown_content import (
     ShownEdition,
     editions_shown_by_task,
     selectable_editions,
     serialise_shown_editions,
 )
-from workflows.plans.process.completion import why_not_complete
-from workflows.plans.process.take_back import why_not_take_back
-from workflows.plans.records import STEPS
-from workflows.processes.tasks.assignment import why_not_release
-from workflows.processes.tasks.drafts import Draft
+from saanphaen.workflows.plans.process.completion import why_not_complete
+from saanphaen.workflows.plans.process.take_back import why_not_take_back
+from saanphaen.workflows.plans.records import STEPS
+from saanphaen.workflows.processes.tasks.assignment import why_not_release
+from saanphaen.workflows.processes.tasks.drafts import Draft
 
-log = structlog.get_logger("web.tasks")
+log = structlog.get_logger(__name__)
 
 
 class TaskPageView:

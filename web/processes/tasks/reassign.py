@@ -11,20 +11,20 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import NotAuthorized, Task
-from web.core.composition import Reading, directory, reading, unit_of_work
-from web.core.http.double_submit import was_just_done_by_user
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import visible_task
-from web.core.task_forms.record_search import Lookup, look_up
-from web.processes.tasks.forms import ReassignForm
-from web.processes.tasks.page import reassignment_candidates
-from web.processes.tasks.views import blueprint
-from workflows.processes.tasks.assignment import CannotDoTask, reassign_task, why_not_reassign
+from saanphaen.engine import NotAuthorized, Task
+from saanphaen.web.core.composition import Reading, directory, reading, unit_of_work
+from saanphaen.web.core.http.double_submit import was_just_done_by_user
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.permissions.visibility import visible_task
+from saanphaen.web.core.task_forms.record_search import Lookup, look_up
+from saanphaen.web.processes.tasks.forms import ReassignForm
+from saanphaen.web.processes.tasks.page import reassignment_candidates
+from saanphaen.web.processes.tasks.views import blueprint
+from saanphaen.workflows.processes.tasks.assignment import CannotDoTask, reassign_task, why_not_reassign
 
-log = structlog.get_logger("web.tasks")
+log = structlog.get_logger(__name__)
 
 
 @blueprint.get("/tasks/<task_id>/hand-over")

@@ -6,15 +6,15 @@ from flask import render_template
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from web.core.composition import reading
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import visible_task
-from web.processes.tasks.form_loading import read_form
-from web.processes.tasks.page import build_page
-from web.processes.tasks.submission import TaskPreviewQuery
-from web.processes.tasks.views import blueprint
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.permissions.visibility import visible_task
+from saanphaen.web.processes.tasks.form_loading import read_form
+from saanphaen.web.processes.tasks.page import build_page
+from saanphaen.web.processes.tasks.submission import TaskPreviewQuery
+from saanphaen.web.processes.tasks.views import blueprint
 
 
 @blueprint.get("/tasks/<task_id>/enclosures")

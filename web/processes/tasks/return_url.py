@@ -7,10 +7,10 @@ from typing import Any
 from flask import redirect, url_for
 from werkzeug.wrappers import Response as AnyResponse
 
-from engine import (
+from saanphaen.engine import (
     TaskList,
 )
-from web.core.inputs import Action, ByKey, Code, Query
+from saanphaen.web.core.inputs import Action, ByKey, Code, Query
 
 LIST_PARAMETERS = ("pane", "tab", "q", "process", "due")
 

@@ -7,9 +7,9 @@ from typing import Final
 from flask import request
 from werkzeug.datastructures import FileStorage
 
-from web.core.forms.confirm_questions import GO_BACK
-from web.core.inputs import Action, Button, Code, Parameter, Query
-from workflows.plans.handover.omitted_files import OMISSION_REASON
+from saanphaen.web.core.forms.confirm_questions import GO_BACK
+from saanphaen.web.core.inputs import Action, Button, Code, Parameter, Query
+from saanphaen.workflows.plans.handover.omitted_files import OMISSION_REASON
 
 _MAX_VERSION_DIGITS: Final = 9
 

@@ -11,34 +11,34 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.datastructures import FileStorage
 
-from engine import NotAuthorized, StateConflict, Task, TaskNotFound
-from web.core.composition import Reading, composition, present_user, reading, unit_of_work
-from web.core.http.uploads import describe_file_refusal, receiving
-from web.core.inputs import Code, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import visible_task
-from web.core.stored_files import damaged_file_response, open_stored, send_bytes
-from web.core.task_forms import Field, FormSchemaError, Option, parse_form
-from web.core.task_forms.values import Wrong
-from web.core.task_panels.slots import Contribution
-from web.processes.tasks.submission import TaskSubmission
-from web.processes.tasks.views import blueprint
-from workflows.core.files.errors import FileRefused
-from workflows.core.files.kinds import KIND_OF_TYPE
-from workflows.core.files.names import clean_name
-from workflows.deadlines.conversation.form_files import (
+from saanphaen.engine import NotAuthorized, StateConflict, Task, TaskNotFound
+from saanphaen.web.core.composition import Reading, composition, present_user, reading, unit_of_work
+from saanphaen.web.core.http.uploads import describe_file_refusal, receiving
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.permissions.visibility import visible_task
+from saanphaen.web.core.stored_files import damaged_file_response, open_stored, send_bytes
+from saanphaen.web.core.task_forms import Field, FormSchemaError, Option, parse_form
+from saanphaen.web.core.task_forms.values import Wrong
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.processes.tasks.submission import TaskSubmission
+from saanphaen.web.processes.tasks.views import blueprint
+from saanphaen.workflows.core.files.errors import FileRefused
+from saanphaen.workflows.core.files.kinds import KIND_OF_TYPE
+from saanphaen.workflows.core.files.names import clean_name
+from saanphaen.workflows.deadlines.conversation.form_files import (
     attach_to_form,
     file_answer,
     files_of_task,
     is_file_answer,
     may_read_files,
 )
-from workflows.deadlines.conversation.models import CaseFile
-from workflows.organization.approvals.commands import Attachment
-from workflows.organization.custom_cases import is_custom_case, is_multi_instance_step
-from workflows.processes.claiming import can_work_on
+from saanphaen.workflows.deadlines.conversation.models import CaseFile
+from saanphaen.workflows.organization.approvals.commands import Attachment
+from saanphaen.workflows.organization.custom_cases import is_custom_case, is_multi_instance_step
+from saanphaen.workflows.processes.claiming import can_work_on
 
 
 class FileQuery(Query):

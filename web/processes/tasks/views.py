@@ -15,45 +15,49 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response as AnyResponse
 
-from engine import (
+from saanphaen.engine import (
     PART_LIMIT,
     StateConflict,
     Task,
     TaskList,
     TaskNotFound,
 )
-from web.core.composition import Reading, composition, directory, present_user, reading, unit_of_work
-from web.core.http.double_submit import was_just_done_by_user
-from web.core.inputs import Code
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.approvals import waiting_change_requests, waiting_proposals, waiting_repairs
-from web.core.permissions.route_guards import opens, signed_in
-from web.core.permissions.visibility import readable_task, visible_task
-from web.core.task_panels.slots import DETAILS
-from web.core.text.escalation import diagram_for_reader
-from web.core.text.formatting import Urgency
-from web.organization.staffing.absence_notices import absence_notice_for
-from web.processes.tasks.assignees import assignee_labels
-from web.processes.tasks.inbox_page.asked_notes import asked_rows
-from web.processes.tasks.inbox_page.awaited_inputs import add_to_tab_counts, owed_inputs
-from web.processes.tasks.inbox_page.lists import TABS, InboxCriteria, read_inbox
-from web.processes.tasks.inbox_page.open_consultations import open_consultations
-from web.processes.tasks.inbox_page.optional_work import OptionalPage, optional_work
-from web.processes.tasks.inbox_page.other_positions import administrator_position, confirmations_for, offered_position
-from web.processes.tasks.inbox_page.rows import make_row_renderer
-from web.processes.tasks.inbox_page.submitted_plans import find_submitted_plans, plans_to_send
-from web.processes.tasks.page import (
+from saanphaen.web.core.composition import Reading, composition, directory, present_user, reading, unit_of_work
+from saanphaen.web.core.http.double_submit import was_just_done_by_user
+from saanphaen.web.core.inputs import Code
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.approvals import waiting_change_requests, waiting_proposals, waiting_repairs
+from saanphaen.web.core.permissions.route_guards import opens, signed_in
+from saanphaen.web.core.permissions.visibility import readable_task, visible_task
+from saanphaen.web.core.task_panels.slots import DETAILS
+from saanphaen.web.core.text.escalation import diagram_for_reader
+from saanphaen.web.core.text.formatting import Urgency
+from saanphaen.web.organization.staffing.absence_notices import absence_notice_for
+from saanphaen.web.processes.tasks.assignees import assignee_labels
+from saanphaen.web.processes.tasks.inbox_page.asked_notes import asked_rows
+from saanphaen.web.processes.tasks.inbox_page.awaited_inputs import add_to_tab_counts, owed_inputs
+from saanphaen.web.processes.tasks.inbox_page.lists import TABS, InboxCriteria, read_inbox
+from saanphaen.web.processes.tasks.inbox_page.open_consultations import open_consultations
+from saanphaen.web.processes.tasks.inbox_page.optional_work import OptionalPage, optional_work
+from saanphaen.web.processes.tasks.inbox_page.other_positions import (
+    administrator_position,
+    confirmations_for,
+    offered_position,
+)
+from saanphaen.web.processes.tasks.inbox_page.rows import make_row_renderer
+from saanphaen.web.processes.tasks.inbox_page.submitted_plans import find_submitted_plans, plans_to_send
+from saanphaen.web.processes.tasks.page import (
     TaskPageView,
     build_detail,
     build_page,
 )
-from web.processes.tasks.return_url import ListQuery, redirect_to_task
-from web.processes.tasks.withdrawal_offer import WithdrawalOffer, find_withdrawal_offer
-from workflows.organization.authority import administers
-from workflows.organization.roles import READ_ONLY_ROLES
-from workflows.plans.queries import any_cycle
-from workflows.processes.tasks.assignment import release_task
+from saanphaen.web.processes.tasks.return_url import ListQuery, redirect_to_task
+from saanphaen.web.processes.tasks.withdrawal_offer import WithdrawalOffer, find_withdrawal_offer
+from saanphaen.workflows.organization.authority import administers
+from saanphaen.workflows.organization.roles import READ_ONLY_ROLES
+from saanphaen.workflows.plans.queries import any_cycle
+from saanphaen.workflows.processes.tasks.assignment import release_task
 
 blueprint = Blueprint("tasks", __name__)
 set_access_heading(blueprint, "tasks")

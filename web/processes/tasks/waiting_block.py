@@ -10,13 +10,19 @@ import datetime as dt
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from engine import Task
-from web.core.composition import Reading, directory, present_user
-from web.core.users.current_user import Capacity
-from web.processes.tasks.inbox_page.other_positions import position_for
-from workflows.processes.bindings.binding import Binding, Record
-from workflows.processes.bindings.waiting import AddedDecision, OpenStep, Waiting, added_decisions, load_waiting_states
-from workflows.processes.claiming import can_work_on
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, directory, present_user
+from saanphaen.web.core.users.current_user import Capacity
+from saanphaen.web.processes.tasks.inbox_page.other_positions import position_for
+from saanphaen.workflows.processes.bindings.binding import Binding, Record
+from saanphaen.workflows.processes.bindings.waiting import (
+    AddedDecision,
+    OpenStep,
+    Waiting,
+    added_decisions,
+    load_waiting_states,
+)
+from saanphaen.workflows.processes.claiming import can_work_on
 
 
 @dataclass(frozen=True, slots=True)

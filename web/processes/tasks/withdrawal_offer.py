@@ -13,7 +13,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from engine import (
+from saanphaen.engine import (
     EngineError,
     InstanceNotActive,
     InstanceState,
@@ -23,31 +23,39 @@ from engine import (
     TaskFollowed,
     TaskState,
 )
-from web.core.composition import Reading, composition, current_access, directory, present_user, reading, trying
-from web.core.display.instance_labels import AUDIT_ENTRY_LABELS
-from web.core.error_pages.field_errors import describe_form_refusal
-from web.core.permissions.visibility import is_own_task
-from web.core.text import labels
-from web.core.text.formatting import date_time
-from web.core.text.translated_names import translated
-from web.core.withdrawals.kinds import Refusal, take_back_url
-from web.processes.tasks.assignees import describe_task_holders
-from web.processes.tasks.page_sections.recorded_decisions import decisions_recorded_by
-from workflows.core.errors import DomainError
-from workflows.data.permissions import DataAccess
-from workflows.deadlines.conversation.models import ENTRY_KIND
-from workflows.deadlines.conversation.queries import unanswered_return_requests
-from workflows.deadlines.conversation.return_requests import find_holding_tasks, why_not_ask_approvers
-from workflows.plans.content.ownership.assigned_parts import PROPOSE
-from workflows.plans.data_requests.queries import request_of_task
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.process.correction_notes.errors import OriginalNotFound
-from workflows.plans.process.correction_notes.originals import correctable_original
-from workflows.plans.process.take_back import try_take_back, why_not_take_back
-from workflows.plans.rules.correction_notes import OriginalKind
-from workflows.plans.rules.paper_source import is_from_paper
-from workflows.processes.final_steps import Dependent, FinalReason
-from workflows.processes.tasks.approvals import open_approvals_of
+from saanphaen.web.core.composition import (
+    Reading,
+    composition,
+    current_access,
+    directory,
+    present_user,
+    reading,
+    trying,
+)
+from saanphaen.web.core.display.instance_labels import AUDIT_ENTRY_LABELS
+from saanphaen.web.core.error_pages.field_errors import describe_form_refusal
+from saanphaen.web.core.permissions.visibility import is_own_task
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.formatting import date_time
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.withdrawals.kinds import Refusal, take_back_url
+from saanphaen.web.processes.tasks.assignees import describe_task_holders
+from saanphaen.web.processes.tasks.page_sections.recorded_decisions import decisions_recorded_by
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.data.permissions import DataAccess
+from saanphaen.workflows.deadlines.conversation.models import ENTRY_KIND
+from saanphaen.workflows.deadlines.conversation.queries import unanswered_return_requests
+from saanphaen.workflows.deadlines.conversation.return_requests import find_holding_tasks, why_not_ask_approvers
+from saanphaen.workflows.plans.content.ownership.assigned_parts import PROPOSE
+from saanphaen.workflows.plans.data_requests.queries import request_of_task
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.process.correction_notes.errors import OriginalNotFound
+from saanphaen.workflows.plans.process.correction_notes.originals import correctable_original
+from saanphaen.workflows.plans.process.take_back import try_take_back, why_not_take_back
+from saanphaen.workflows.plans.rules.correction_notes import OriginalKind
+from saanphaen.workflows.plans.rules.paper_source import is_from_paper
+from saanphaen.workflows.processes.final_steps import Dependent, FinalReason
+from saanphaen.workflows.processes.tasks.approvals import open_approvals_of
 
 _MAX_LINKS: Final = 5
 # The obstacles that the holder of the next task can remove.

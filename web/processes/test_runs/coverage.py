@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from engine import Bundle, Draft, differences
-from web.core.composition import Reading
-from workflows.simulation.test_runs.coverage import affected_steps, unreached_elements
-from workflows.simulation.test_runs.outcomes import TrialRunOutcome
+from saanphaen.engine import Bundle, Draft, differences
+from saanphaen.web.core.composition import Reading
+from saanphaen.workflows.simulation.test_runs.coverage import affected_steps, unreached_elements
+from saanphaen.workflows.simulation.test_runs.outcomes import TrialRunOutcome
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,32 +15,41 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import Task
-from web.core.composition import Reading, evaluate, evaluate_typed_feel
-from web.core.forms.date_ranges import limit_years_from_today
-from web.core.inputs import Action, Button, Code, Flag, Parameter, Query, QueryOrAction
-from web.core.permissions.installation_scope import served_area_choices
-from web.core.record_forms import Choice, Day, FieldSet, Form, Rows, Text
-from web.core.task_forms import BoundForm, Control, Field, FieldType, FormSchemaError, Option, TaskForm, parse_form
-from web.core.task_forms.checks import SURE
-from web.core.task_forms.controls import TEMPLATE_ROW_ID
-from web.core.task_forms.date_limits import TODAY
-from web.core.task_forms.process_variables import KIND_NAMES, UnreadableValue, describe_variables, read_value
-from web.core.task_forms.translation import translated_form
-from web.core.task_forms.values import value_to_inputs
-from web.core.text.formatting import bangkok_date
-from web.core.text.translated_names import translated
-from web.processes.tasks.page_sections.panel_answers import keys_answered_before
-from workflows.core.calendar import BANGKOK, OFFICE_OPENS, moment_of
-from workflows.core.numbers import format_plain
-from workflows.organization.assignees import ACTION_CYCLE, ACTION_PLAN
-from workflows.organization.geography import clusters, provinces
-from workflows.plans.queries.cycle import cycles
-from workflows.plans.states import CycleKind
-from workflows.simulation.test_runs.runner import MoveRefused, RefusalReason, Trial
-from workflows.simulation.test_runs.scenarios import MAX_NAME_LENGTH
-from workflows.simulation.test_runs.script import Script, TaskAnswer
-from workflows.simulation.test_runs.start_data import planning_data
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, evaluate, evaluate_typed_feel
+from saanphaen.web.core.forms.date_ranges import limit_years_from_today
+from saanphaen.web.core.inputs import Action, Button, Code, Flag, Parameter, Query, QueryOrAction
+from saanphaen.web.core.permissions.installation_scope import served_area_choices
+from saanphaen.web.core.record_forms import Choice, Day, FieldSet, Form, Rows, Text
+from saanphaen.web.core.task_forms import (
+    BoundForm,
+    Control,
+    Field,
+    FieldType,
+    FormSchemaError,
+    Option,
+    TaskForm,
+    parse_form,
+)
+from saanphaen.web.core.task_forms.checks import SURE
+from saanphaen.web.core.task_forms.controls import TEMPLATE_ROW_ID
+from saanphaen.web.core.task_forms.date_limits import TODAY
+from saanphaen.web.core.task_forms.process_variables import KIND_NAMES, UnreadableValue, describe_variables, read_value
+from saanphaen.web.core.task_forms.translation import translated_form
+from saanphaen.web.core.task_forms.values import value_to_inputs
+from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.tasks.page_sections.panel_answers import keys_answered_before
+from saanphaen.workflows.core.calendar import BANGKOK, OFFICE_OPENS, moment_of
+from saanphaen.workflows.core.numbers import format_plain
+from saanphaen.workflows.organization.assignees import ACTION_CYCLE, ACTION_PLAN
+from saanphaen.workflows.organization.geography import clusters, provinces
+from saanphaen.workflows.plans.queries.cycle import cycles
+from saanphaen.workflows.plans.states import CycleKind
+from saanphaen.workflows.simulation.test_runs.runner import MoveRefused, RefusalReason, Trial
+from saanphaen.workflows.simulation.test_runs.scenarios import MAX_NAME_LENGTH
+from saanphaen.workflows.simulation.test_runs.script import Script, TaskAnswer
+from saanphaen.workflows.simulation.test_runs.start_data import planning_data
 
 FormInputs = Mapping[str, Sequence[str]]
 _MAX_EXAMPLE_ROUNDS: Final = 4

@@ -15,34 +15,39 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-import engine
-from engine import AdHocChoice, Awaited, Draft, Instance, Task
-from web.core.composition import Reading, directory
-from web.core.display.diagrams import InstancePosition, Step, find_instance_position, steps_of
-from web.core.display.due_date_explanations import due_rule_context
-from web.core.display.instance_labels import INCIDENT_MESSAGES, describe_incident, element_names, stuck_elements
-from web.core.text import labels
-from web.core.text.escalation import describe_audience, describe_timing, role_display_name
-from web.core.text.formatting import weekday_date
-from web.core.text.labels import PROCESS_MESSAGES, label
-from web.processes.tasks.assignees import describe_task_holders
-from web.processes.test_runs.coverage import UnreachedSteps, tested_bundle, unreached_steps
-from web.processes.test_runs.forms import (
+from saanphaen import engine
+from saanphaen.engine import AdHocChoice, Awaited, Draft, Instance, Task
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.display.diagrams import InstancePosition, Step, find_instance_position, steps_of
+from saanphaen.web.core.display.due_date_explanations import due_rule_context
+from saanphaen.web.core.display.instance_labels import (
+    INCIDENT_MESSAGES,
+    describe_incident,
+    element_names,
+    stuck_elements,
+)
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.escalation import describe_audience, describe_timing, role_display_name
+from saanphaen.web.core.text.formatting import weekday_date
+from saanphaen.web.core.text.labels import PROCESS_MESSAGES, label
+from saanphaen.web.processes.tasks.assignees import describe_task_holders
+from saanphaen.web.processes.test_runs.coverage import UnreachedSteps, tested_bundle, unreached_steps
+from saanphaen.web.processes.test_runs.forms import (
     AdvanceTimeForm,
     ScenarioForm,
 )
-from web.processes.text.expressions.instance_data import DescribedData, describe_instance_data
-from web.processes.text.expressions.known_values import KnownValues
-from workflows.core.calendar import day_of
-from workflows.deadlines.due_dates import explain_period_rule
-from workflows.organization.roles import split_group, unit_of
-from workflows.organization.structure.calendar_areas import areas_of
-from workflows.simulation.test_runs.coverage import unreached_elements, untaken_flows
-from workflows.simulation.test_runs.reminders import reminders
-from workflows.simulation.test_runs.runner import AppliedMove, MoveRefused, RefusalReason, Trial
-from workflows.simulation.test_runs.scenarios import outcome_of
-from workflows.simulation.test_runs.script import AdvanceToLastDay, MessageMove, OptionalStepMove, TaskAnswer
-from workflows.simulation.test_runs.storage import StoredTrialRun
+from saanphaen.web.processes.text.expressions.instance_data import DescribedData, describe_instance_data
+from saanphaen.web.processes.text.expressions.known_values import KnownValues
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.deadlines.due_dates import explain_period_rule
+from saanphaen.workflows.organization.roles import split_group, unit_of
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.simulation.test_runs.coverage import unreached_elements, untaken_flows
+from saanphaen.workflows.simulation.test_runs.reminders import reminders
+from saanphaen.workflows.simulation.test_runs.runner import AppliedMove, MoveRefused, RefusalReason, Trial
+from saanphaen.workflows.simulation.test_runs.scenarios import outcome_of
+from saanphaen.workflows.simulation.test_runs.script import AdvanceToLastDay, MessageMove, OptionalStepMove, TaskAnswer
+from saanphaen.workflows.simulation.test_runs.storage import StoredTrialRun
 
 MAX_MESSAGES_SHOWN: Final = 100
 REFUSAL_MESSAGES: Final[dict[RefusalReason, LazyString]] = {

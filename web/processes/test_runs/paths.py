@@ -4,22 +4,22 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-import engine
-from engine import DeploymentRejected, Draft, PathProblem, PathStep, Process, Severity
-from web.core.composition import Reading
-from web.core.inputs import Action, Code
-from web.processes.test_runs.coverage import tested_bundle
-from web.processes.test_runs.forms import answer_with_examples, newest_cycle
-from web.processes.text.findings import describe_problem
-from workflows.core.calendar import OFFICE_OPENS, day_of, moment_of
-from workflows.deadlines.impact.units import units_running
-from workflows.organization.geography import clusters
-from workflows.organization.structure.installation_scope import served_unit_code
-from workflows.processes.deploy_rules.playable.unset_names import NAME_NEVER_SET
-from workflows.simulation.test_runs.autoplay import script_along, with_examples
-from workflows.simulation.test_runs.environment import environment_for_draft
-from workflows.simulation.test_runs.script import Script
-from workflows.simulation.test_runs.start_data import planning_data
+from saanphaen import engine
+from saanphaen.engine import DeploymentRejected, Draft, PathProblem, PathStep, Process, Severity
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.inputs import Action, Code
+from saanphaen.web.processes.test_runs.coverage import tested_bundle
+from saanphaen.web.processes.test_runs.forms import answer_with_examples, newest_cycle
+from saanphaen.web.processes.text.findings import describe_problem
+from saanphaen.workflows.core.calendar import OFFICE_OPENS, day_of, moment_of
+from saanphaen.workflows.deadlines.impact.units import units_running
+from saanphaen.workflows.organization.geography import clusters
+from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
+from saanphaen.workflows.processes.deploy_rules.playable.unset_names import NAME_NEVER_SET
+from saanphaen.workflows.simulation.test_runs.autoplay import script_along, with_examples
+from saanphaen.workflows.simulation.test_runs.environment import environment_for_draft
+from saanphaen.workflows.simulation.test_runs.script import Script
+from saanphaen.workflows.simulation.test_runs.start_data import planning_data
 
 
 class PlayTarget(Action):

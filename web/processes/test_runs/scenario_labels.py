@@ -12,10 +12,15 @@ from typing import Final
 from flask_babel import LazyString, ngettext
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import Reading
-from web.core.text.formatting import long_date
-from workflows.simulation.test_runs.outcomes import DifferenceKind, OutcomeDifference, TrialRunOutcome
-from workflows.simulation.test_runs.scenarios import Scenario, hash_files, scenarios_changed_by_rollback, scenarios_of
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.workflows.simulation.test_runs.outcomes import DifferenceKind, OutcomeDifference, TrialRunOutcome
+from saanphaen.workflows.simulation.test_runs.scenarios import (
+    Scenario,
+    hash_files,
+    scenarios_changed_by_rollback,
+    scenarios_of,
+)
 
 _DIFFERENCE_MESSAGES: Final[dict[DifferenceKind, LazyString]] = {
     DifferenceKind.OTHER_WAY: _l("The path between the steps has changed"),

@@ -15,24 +15,24 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import DeploymentRejected, UnitOfWork
-from web.core.composition import reading, transact
-from web.core.error_pages.refused_forms import render_refusal
-from web.core.inputs import Action, Parameter
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.processes.blueprint import blueprint
-from web.processes.test_runs.forms import (
+from saanphaen.engine import DeploymentRejected, UnitOfWork
+from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.error_pages.refused_forms import render_refusal
+from saanphaen.web.core.inputs import Action, Parameter
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.test_runs.forms import (
     ScenarioForm,
 )
-from web.processes.test_runs.views import find_unchanged_trial_run
-from workflows.core.errors import DomainError
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.simulation.test_runs.draft_approval import why_not_propose
-from workflows.simulation.test_runs.environment import environment_for_draft
-from workflows.simulation.test_runs.runner import play_script
-from workflows.simulation.test_runs.scenarios import (
+from saanphaen.web.processes.test_runs.views import find_unchanged_trial_run
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.simulation.test_runs.draft_approval import why_not_propose
+from saanphaen.workflows.simulation.test_runs.environment import environment_for_draft
+from saanphaen.workflows.simulation.test_runs.runner import play_script
+from saanphaen.workflows.simulation.test_runs.scenarios import (
     accept_outcome,
     hash_files,
     outcome_of,
@@ -42,7 +42,7 @@ from workflows.simulation.test_runs.scenarios import (
     scenarios_of,
     store_outcomes,
 )
-from workflows.simulation.test_runs.storage import StoredTrialRun, begin_trial
+from saanphaen.workflows.simulation.test_runs.storage import StoredTrialRun, begin_trial
 
 
 def replay_scenarios(draft_id: int) -> DomainError | None:
@@ -143,7 +143,7 @@ def _conflict_page(draft_id: int, message: str) -> tuple[str, int]:
 
 
 def _render_refusal(stored_run: StoredTrialRun, form: ScenarioForm) -> tuple[str, int]:
-    from web.processes.test_runs.page import trial_page
+    from saanphaen.web.processes.test_runs.page import trial_page
 
     draft_id = stored_run.draft_id
     with reading() as read, play_script(environment_for_draft(read, draft_id), stored_run.script) as trial_run:

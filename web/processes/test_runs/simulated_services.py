@@ -16,22 +16,22 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import DeploymentRejected
-from web.core.composition import Reading, reading, transact
-from web.core.display.instance_labels import element_names
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.processes.blueprint import blueprint
-from web.processes.test_runs.forms import (
+from saanphaen.engine import DeploymentRejected
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.display.instance_labels import element_names
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.test_runs.forms import (
     TrialMove,
     VariablesForm,
 )
-from web.processes.test_runs.views import find_unchanged_trial_run, redirect_to_changed_trial_run
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.simulation.test_runs.environment import environment_for_draft
-from workflows.simulation.test_runs.runner import Trial, play_script
-from workflows.simulation.test_runs.storage import StoredTrialRun, change_trial, find_trial
+from saanphaen.web.processes.test_runs.views import find_unchanged_trial_run, redirect_to_changed_trial_run
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.simulation.test_runs.environment import environment_for_draft
+from saanphaen.workflows.simulation.test_runs.runner import Trial, play_script
+from saanphaen.workflows.simulation.test_runs.storage import StoredTrialRun, change_trial, find_trial
 
 _NAME: Final = re.compile(r"[^\W\d]\w*")
 

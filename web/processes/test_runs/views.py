@@ -17,18 +17,18 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import Awaited, DeploymentRejected, Draft
-from web.core.composition import Reading, reading, transact
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.core.task_forms import BoundForm
-from web.core.text.formatting import bangkok_date
-from web.processes.blueprint import blueprint
-from web.processes.tasks.assignees import describe_task_holders
-from web.processes.tasks.page_sections.panel_answers import with_own_last_answers
-from web.processes.tasks.submission import TaskSubmission
-from web.processes.test_runs.forms import (
+from saanphaen.engine import Awaited, DeploymentRejected, Draft
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.core.task_forms import BoundForm
+from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.tasks.assignees import describe_task_holders
+from saanphaen.web.processes.tasks.page_sections.panel_answers import with_own_last_answers
+from saanphaen.web.processes.tasks.submission import TaskSubmission
+from saanphaen.web.processes.test_runs.forms import (
     AdvanceTimeForm,
     TrialMove,
     TrialQuery,
@@ -40,20 +40,20 @@ from web.processes.test_runs.forms import (
     task_form,
     trial_start_form,
 )
-from web.processes.test_runs.paths import PlayTarget, script_to_target
-from workflows.core.calendar import OFFICE_OPENS, moment_of
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.simulation.test_runs.autoplay import play_to_end
-from workflows.simulation.test_runs.environment import environment_for_draft
-from workflows.simulation.test_runs.runner import MoveRefused, RefusalReason, Trial, play_script
-from workflows.simulation.test_runs.script import (
+from saanphaen.web.processes.test_runs.paths import PlayTarget, script_to_target
+from saanphaen.workflows.core.calendar import OFFICE_OPENS, moment_of
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.simulation.test_runs.autoplay import play_to_end
+from saanphaen.workflows.simulation.test_runs.environment import environment_for_draft
+from saanphaen.workflows.simulation.test_runs.runner import MoveRefused, RefusalReason, Trial, play_script
+from saanphaen.workflows.simulation.test_runs.script import (
     AdvanceClock,
     MessageMove,
     OptionalStepMove,
     Script,
 )
-from workflows.simulation.test_runs.storage import StoredTrialRun, begin_trial, change_trial, find_trial
-from workflows.simulation.test_runs.stubs import MESSAGES
+from saanphaen.workflows.simulation.test_runs.storage import StoredTrialRun, begin_trial, change_trial, find_trial
+from saanphaen.workflows.simulation.test_runs.stubs import MESSAGES
 
 ViewResponse = str | Response | tuple[str, int]
 TrialAction = Callable[[Reading, Trial, StoredTrialRun], str | None]
@@ -65,7 +65,7 @@ TrialAction = Callable[[Reading, Trial, StoredTrialRun], str | None]
 @describe_route(_l("Your test run of a draft"), expect.RECORD_ADMINS)
 def try_draft(draft_id: int) -> ViewResponse:
     """Show the state of a draft's test run, one of its tasks or messages, or the start form."""
-    from web.processes.test_runs.page import explain_refused_move, trial_page
+    from saanphaen.web.processes.test_runs.page import explain_refused_move, trial_page
 
     query = TrialQuery()
     with reading() as read:
@@ -173,7 +173,7 @@ def turn_trial_back(draft_id: int) -> ViewResponse:
 
 def _perform(action: TrialAction, read: Reading, trial_run: Trial, stored_run: StoredTrialRun) -> str | None:
     """Perform an action. If a move is rejected, show why and keep the moves made until then."""
-    from web.processes.test_runs.page import explain_refused_move
+    from saanphaen.web.processes.test_runs.page import explain_refused_move
 
     try:
         return action(read, trial_run, stored_run)
@@ -183,7 +183,7 @@ def _perform(action: TrialAction, read: Reading, trial_run: Trial, stored_run: S
 
 
 def _complete_task(read: Reading, trial_run: Trial, stored_run: StoredTrialRun) -> str | None:
-    from web.processes.test_runs.page import parse_task_url_key
+    from saanphaen.web.processes.test_runs.page import parse_task_url_key
 
     answer = parse_task_url_key(TrialTarget().task)
     task = trial_run.task(answer)
@@ -201,7 +201,7 @@ def _complete_task(read: Reading, trial_run: Trial, stored_run: StoredTrialRun) 
 
 
 def _advance_time(read: Reading, trial_run: Trial, stored_run: StoredTrialRun) -> str | None:
-    from web.processes.test_runs.page import trial_page
+    from saanphaen.web.processes.test_runs.page import trial_page
 
     if TrialMove().next:
         following = trial_run.next_clock_move
@@ -249,7 +249,7 @@ TRIAL_ACTIONS: Final[dict[str, TrialAction]] = {
 
 def _show_task(read: Reading, trial_run: Trial, stored_run: StoredTrialRun, bound: BoundForm | None = None) -> str:
     """Show a task as its assignee would see it."""
-    from web.processes.test_runs.page import parse_task_url_key, task_url_key
+    from saanphaen.web.processes.test_runs.page import parse_task_url_key, task_url_key
 
     answer = parse_task_url_key(TrialTarget().task)
     task = trial_run.task(answer)

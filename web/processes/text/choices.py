@@ -9,25 +9,25 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import Limits, ProcessDefinition, form_ids, read_decisions
-from web.core.composition import Reading
-from web.core.text.areas import area_choices
-from web.core.text.escalation import current_role_names, role_display_name
-from web.core.text.labels import PROCESS_MESSAGES, label
-from web.core.text.translated_names import translated
-from web.processes.text.diagrams import diagrams_in, step_names_by_setting
-from web.processes.text.named_offices import load_office_names
-from workflows.core.job_types import NOTIFY, PLAN_FACTS, PLAN_FACTS_PROCESSES
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES, SHIPPED
-from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
-from workflows.deadlines.due_dates.listener import BASIS
-from workflows.install import known_work
-from workflows.organization.assignees import FEATURE_PROCESSES, OFFICE_VARIABLE, PLANNING_PROCESSES
-from workflows.organization.geography import clusters, provinces, regions
-from workflows.organization.roles import IN_PROVINCES, READ_ONLY_ROLES, UnitKind, find_role, role_of
-from workflows.processes.calendar_steps import EVERY_STEP
-from workflows.processes.cycle_dates import CYCLE_DUE
-from workflows.processes.definitions import legal_bases, messages
+from saanphaen.engine import Limits, ProcessDefinition, form_ids, read_decisions
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.text.areas import area_choices
+from saanphaen.web.core.text.escalation import current_role_names, role_display_name
+from saanphaen.web.core.text.labels import PROCESS_MESSAGES, label
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.text.diagrams import diagrams_in, step_names_by_setting
+from saanphaen.web.processes.text.named_offices import load_office_names
+from saanphaen.workflows.core.job_types import NOTIFY, PLAN_FACTS, PLAN_FACTS_PROCESSES
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES, SHIPPED
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
+from saanphaen.workflows.deadlines.due_dates.listener import BASIS
+from saanphaen.workflows.install import known_work
+from saanphaen.workflows.organization.assignees import FEATURE_PROCESSES, OFFICE_VARIABLE, PLANNING_PROCESSES
+from saanphaen.workflows.organization.geography import clusters, provinces, regions
+from saanphaen.workflows.organization.roles import IN_PROVINCES, READ_ONLY_ROLES, UnitKind, find_role, role_of
+from saanphaen.workflows.processes.calendar_steps import EVERY_STEP
+from saanphaen.workflows.processes.cycle_dates import CYCLE_DUE
+from saanphaen.workflows.processes.definitions import legal_bases, messages
 
 MAX_CHOICES: Final = 500
 SERVICE_TASK_LABELS: Final[dict[str, LazyString]] = {

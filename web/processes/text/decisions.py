@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from engine import Limits, WrittenDecision, written_decisions
+from saanphaen.engine import Limits, WrittenDecision, written_decisions
 
 
 def decisions_in(files: Mapping[str, bytes]) -> list[WrittenDecision]:

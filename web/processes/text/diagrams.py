@@ -8,10 +8,10 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import DeploymentRejected, DiagramSteps, ElementKind
-from web.core.text.translated_names import translated
-from web.processes.text.step_names import step_and_path_names
-from workflows.processes.definitions import TABLES
+from saanphaen.engine import DeploymentRejected, DiagramSteps, ElementKind
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.text.step_names import step_and_path_names
+from saanphaen.workflows.processes.definitions import TABLES
 
 DIAGRAM_SUFFIXES: Final = (".bpmn", ".xml")
 

@@ -8,11 +8,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from web.core.composition import Reading
-from web.core.forms.page_forms import add_control_error, page_form
-from web.core.record_forms import Choice, Form, FormField, Group
-from web.core.task_forms import BoundForm, TaskForm
-from web.processes.text.choices import PickerOption
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.page_forms import add_control_error, page_form
+from saanphaen.web.core.record_forms import Choice, Form, FormField, Group
+from saanphaen.web.core.task_forms import BoundForm, TaskForm
+from saanphaen.web.processes.text.choices import PickerOption
 
 Fields = dict[str, FormField[Any]]
 

@@ -18,23 +18,33 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import GATE_RULES, ElementKind, PathAnswer, PathProblem, PathStep, Problem, Rule, Severity, StuckProblem
-from web.core.http.double_submit import submission_key
-from web.core.text.escalation import role_display_name
-from web.core.text.template_texts import language
-from web.core.text.translated_names import translated
-from web.processes.text.diagrams import element_names_in
-from web.processes.text.parser_reasons import translate_parser_reason
-from workflows.core.numbers import without_exponent
-from workflows.organization.translations.catalogue import has_thai
-from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS
-from workflows.processes.deploy_rules.validation import DOMAIN_RULES
+from saanphaen.engine import (
+    GATE_RULES,
+    ElementKind,
+    PathAnswer,
+    PathProblem,
+    PathStep,
+    Problem,
+    Rule,
+    Severity,
+    StuckProblem,
+)
+from saanphaen.web.core.http.double_submit import submission_key
+from saanphaen.web.core.text.escalation import role_display_name
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.text.diagrams import element_names_in
+from saanphaen.web.processes.text.parser_reasons import translate_parser_reason
+from saanphaen.workflows.core.numbers import without_exponent
+from saanphaen.workflows.organization.translations.catalogue import has_thai
+from saanphaen.workflows.processes.deploy_rules.required_steps import NEED_GROUNDS
+from saanphaen.workflows.processes.deploy_rules.validation import DOMAIN_RULES
 
 _EVENTS: Final = frozenset({ElementKind.BOUNDARY_EVENT, ElementKind.INTERMEDIATE_CATCH_EVENT})
 _WORK: Final = frozenset({ElementKind.USER_TASK, ElementKind.RECEIVE_TASK, ElementKind.CALL_ACTIVITY})
 _MAX_PATH_LINES: Final = 6
 
-log = structlog.get_logger("web.processes")
+log = structlog.get_logger(__name__)
 
 # Phrases that the validator itself uses as facts. Text quoted from a file is not translated.
 _VALIDATOR_PHRASES: Final[dict[str, LazyString]] = {

@@ -12,15 +12,15 @@ from typing import TYPE_CHECKING, Final, TypedDict
 
 from flask_babel import gettext as _
 
-from web.core.composition import Reading
-from web.core.text.template_texts import language
-from web.core.text.translated_names import translated
-from workflows.install import CONTRACTS
-from workflows.processes.contracts import Action, Contract, NotFollowedBy, Reason, Required, Requirement
-from workflows.processes.deploy_rules.required_steps import laws_by_step
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.install import CONTRACTS
+from saanphaen.workflows.processes.contracts import Action, Contract, NotFollowedBy, Reason, Required, Requirement
+from saanphaen.workflows.processes.deploy_rules.required_steps import laws_by_step
 
 if TYPE_CHECKING:
-    from engine import Process
+    from saanphaen.engine import Process
 
 _MAX_NAMES: Final = 3
 

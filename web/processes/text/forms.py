@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 
-from web.core.task_forms import Field, FieldType, FormSchemaError, parse_form
-from web.core.text.translated_names import translated
+from saanphaen.web.core.task_forms import Field, FieldType, FormSchemaError, parse_form
+from saanphaen.web.core.text.translated_names import translated
 
 _TECHNICAL_ID = re.compile(r"[\w.:-]*", re.ASCII)
 _NON_INPUT_TYPES = frozenset({FieldType.TEXT, FieldType.GROUP})

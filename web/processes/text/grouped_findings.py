@@ -12,16 +12,16 @@ from typing import TYPE_CHECKING, Final
 
 from flask_babel import gettext as _
 
-from engine import NotFound, Problem
-from web.core.composition import Reading
-from web.core.text.translated_names import translated
-from web.processes.text.diagrams import element_names_in, empty_diagrams
-from web.processes.text.findings import DescribedProblem, describe_problem
-from workflows.processes.deploy_rules.lost_results import RESULT_GONE
-from workflows.processes.deploy_rules.required_steps import REQUIRED_STEP_GONE
+from saanphaen.engine import NotFound, Problem
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.text.diagrams import element_names_in, empty_diagrams
+from saanphaen.web.processes.text.findings import DescribedProblem, describe_problem
+from saanphaen.workflows.processes.deploy_rules.lost_results import RESULT_GONE
+from saanphaen.workflows.processes.deploy_rules.required_steps import REQUIRED_STEP_GONE
 
 if TYPE_CHECKING:
-    from engine import ProblemGroup
+    from saanphaen.engine import ProblemGroup
 
 _NOT_DRAWN_YET: Final = frozenset({"event_without_outgoing", "no_end"})
 
@@ -31,7 +31,7 @@ def grouped_findings(read: Reading, problems: Sequence[Problem], files: Mapping[
 
     A diagram without steps gets a hint on how to begin in place of the problems that only say that it is empty.
     """
-    from engine import group_by_cause
+    from saanphaen.engine import group_by_cause
 
     def in_force(process_id: str) -> bytes | None:
         with suppress(NotFound):

@@ -6,9 +6,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from engine import Instance
-from web.core.composition import Reading, composition
-from web.core.task_panels.registry import TaskSubject
+from saanphaen.engine import Instance
+from saanphaen.web.core.composition import Reading, composition
+from saanphaen.web.core.task_panels.registry import TaskSubject
 
 INSTANCES_PER_PAGE: Final = 25
 

@@ -8,14 +8,14 @@ from typing import TypedDict
 
 from flask_babel import gettext as _
 
-from engine import Element, Process, Step
-from web.core.text.escalation import current_role_names, lane_display_name, role_display_name
-from web.core.text.translated_names import translated
-from web.processes.blueprint import blueprint
-from web.processes.text.choices import Choices, PickerOption
-from web.processes.text.expressions.diagram_values import default_unit_of_role, read_assignee, write_assignee
-from workflows.organization.positions.lane_roles import role_named
-from workflows.organization.roles import find_role
+from saanphaen.engine import Element, Process, Step
+from saanphaen.web.core.text.escalation import current_role_names, lane_display_name, role_display_name
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.text.choices import Choices, PickerOption
+from saanphaen.web.processes.text.expressions.diagram_values import default_unit_of_role, read_assignee, write_assignee
+from saanphaen.workflows.organization.positions.lane_roles import role_named
+from saanphaen.workflows.organization.roles import find_role
 
 blueprint.add_app_template_global(lane_display_name)
 

@@ -8,9 +8,9 @@ from typing import Final
 
 from flask import g, has_app_context
 
-from web.core.composition import Reading
-from web.core.text.areas import area_name
-from workflows.organization.units import unit_names
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.workflows.organization.units import unit_names
 
 _OFFICE: Final = re.compile(rb"@(TH-\d+-[A-Za-z0-9_-]+)")
 

@@ -14,14 +14,14 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import Obstacle, ObstacleCode, RepairAct, RepairPlan
-from web.core.error_pages.user_messages import user_message
-from web.core.text.areas import area_name
-from web.core.text.formatting import short_date
-from web.core.text.labels import label
-from web.core.text.translated_names import translated
-from workflows.organization.geography import clusters, provinces, regions
-from workflows.participation.opinions.errors import EffectsMissing, OpinionsUnanswered, WindowOpen
+from saanphaen.engine import Obstacle, ObstacleCode, RepairAct, RepairPlan
+from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.formatting import short_date
+from saanphaen.web.core.text.labels import label
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.organization.geography import clusters, provinces, regions
+from saanphaen.workflows.participation.opinions.errors import EffectsMissing, OpinionsUnanswered, WindowOpen
 
 REPAIR_ACTION_LABELS: Final[Mapping[RepairAct, tuple[LazyString, LazyString]]] = {
     RepairAct.REPEAT: (_l("Repeat a step"), _l("The case goes back to a step where it has been before.")),

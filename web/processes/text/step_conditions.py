@@ -6,17 +6,17 @@ from collections.abc import Mapping, Sequence
 
 from flask_babel import gettext as _
 
-from engine import Bundle
-from web.core.composition import Reading
-from web.core.display.whole_process import ProcessMap
-from workflows.processes.conditional_steps import guards_of
-from workflows.processes.step_conditions import read_conditions
+from saanphaen.engine import Bundle
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.display.whole_process import ProcessMap
+from saanphaen.workflows.processes.conditional_steps import guards_of
+from saanphaen.workflows.processes.step_conditions import read_conditions
 
 
 def describe_guards(bundle: Bundle) -> dict[str, str]:
     """Return the condition of each step that the dialog has made conditional, by the ID of the step."""
-    from web.processes.text.expressions.condition_form import describe_condition, describe_step_conditions
-    from web.processes.text.expressions.known_values import KnownValues
+    from saanphaen.web.processes.text.expressions.condition_form import describe_condition, describe_step_conditions
+    from saanphaen.web.processes.text.expressions.known_values import KnownValues
 
     files = {name: file.content for name, file in bundle.files.items()}
     known_values = KnownValues([bundle.process], files, include_all_fields=True)

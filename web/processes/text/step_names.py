@@ -11,10 +11,10 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import ElementKind, EventKind, Step
-from web.core.text.step_names import DiagramStep, step_display_names
-from web.core.text.translated_names import translated
-from web.processes.text.editor_labels import TEXTS
+from saanphaen.engine import ElementKind, EventKind, Step
+from saanphaen.web.core.text.step_names import DiagramStep, step_display_names
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.text.editor_labels import TEXTS
 
 _EVENTS: Final = {
     ElementKind.START_EVENT: "start event",

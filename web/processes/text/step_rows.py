@@ -12,14 +12,14 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from engine import ElementKind, Step, Way
-from web.processes.text.choices import Choices, PickerOption
-from web.processes.text.expressions.condition_form import describe_condition
-from web.processes.text.expressions.known_values import KnownValues
-from web.processes.text.expressions.result_roles import read_by_result
-from web.processes.text.findings import DescribedProblem
-from web.processes.text.step_names import KINDS, step_kind_label, step_name_or_kind
-from web.processes.text.versions import (
+from saanphaen.engine import ElementKind, Step, Way
+from saanphaen.web.processes.text.choices import Choices, PickerOption
+from saanphaen.web.processes.text.expressions.condition_form import describe_condition
+from saanphaen.web.processes.text.expressions.known_values import KnownValues
+from saanphaen.web.processes.text.expressions.result_roles import read_by_result
+from saanphaen.web.processes.text.findings import DescribedProblem
+from saanphaen.web.processes.text.step_names import KINDS, step_kind_label, step_name_or_kind
+from saanphaen.web.processes.text.versions import (
     describe_assignment_by_result,
     describe_dialog_setting,
     describe_everyone,

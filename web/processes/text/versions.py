@@ -14,38 +14,50 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import Bundle, Change, ChangeKind, Element, form_ids, walk_from
-from web.core.composition import Reading
-from web.core.text.areas import area_name
-from web.core.text.escalation import role_display_name
-from web.core.text.labels import PROCESS_MESSAGES, describe_cycle_date
-from web.core.text.translated_names import translated
-from web.processes.text.choices import CORRELATION_KEY_LABELS, POSITION_LABELS, SERVICE_TASK_LABELS
-from web.processes.text.decisions import decisions_in
-from web.processes.text.diagrams import element_names_in
-from web.processes.text.expressions.condition_form import describe_condition, quoted_expression
-from web.processes.text.expressions.conditions import read_condition
-from web.processes.text.expressions.diagram_values import CYCLE, OTHER, Due, read_assignee, read_due, read_wait
-from web.processes.text.expressions.known_values import KnownValue, KnownValues, KnownValuesByName
-from web.processes.text.expressions.result_roles import AssignmentByResult, answer_labels_of, read_by_result
-from web.processes.text.forms import field_labels_by_key, form_title
-from web.processes.text.named_offices import load_office_names, office_or_area_name
-from web.processes.text.step_names import element_kind_label
-from web.processes.text.step_order import steps_before
-from web.processes.text.word_lists import all_of, any_of, every_role
-from workflows.core.job_types import NOTIFY
-from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
-from workflows.install import CONTRACTS
-from workflows.organization.assignees import OFFICE_VARIABLE, candidate_groups_of, has_task_per_role, role_at_level
-from workflows.organization.roles import UnitKind, find_role
-from workflows.organization.safeguards.excluded_people import NOT_BY
-from workflows.processes.calendar_steps import CALENDAR_NAMES
-from workflows.processes.conditional_steps import Guard, guards_of
-from workflows.processes.contracts import ACTION
-from workflows.processes.cycle_dates import CYCLE_DUE, read_cycle_date
+from saanphaen.engine import Bundle, Change, ChangeKind, Element, form_ids, walk_from
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.escalation import role_display_name
+from saanphaen.web.core.text.labels import PROCESS_MESSAGES, describe_cycle_date
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.text.choices import CORRELATION_KEY_LABELS, POSITION_LABELS, SERVICE_TASK_LABELS
+from saanphaen.web.processes.text.decisions import decisions_in
+from saanphaen.web.processes.text.diagrams import element_names_in
+from saanphaen.web.processes.text.expressions.condition_form import describe_condition, quoted_expression
+from saanphaen.web.processes.text.expressions.conditions import read_condition
+from saanphaen.web.processes.text.expressions.diagram_values import (
+    CYCLE,
+    OTHER,
+    Due,
+    read_assignee,
+    read_due,
+    read_wait,
+)
+from saanphaen.web.processes.text.expressions.known_values import KnownValue, KnownValues, KnownValuesByName
+from saanphaen.web.processes.text.expressions.result_roles import AssignmentByResult, answer_labels_of, read_by_result
+from saanphaen.web.processes.text.forms import field_labels_by_key, form_title
+from saanphaen.web.processes.text.named_offices import load_office_names, office_or_area_name
+from saanphaen.web.processes.text.step_names import element_kind_label
+from saanphaen.web.processes.text.step_order import steps_before
+from saanphaen.web.processes.text.word_lists import all_of, any_of, every_role
+from saanphaen.workflows.core.job_types import NOTIFY
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
+from saanphaen.workflows.install import CONTRACTS
+from saanphaen.workflows.organization.assignees import (
+    OFFICE_VARIABLE,
+    candidate_groups_of,
+    has_task_per_role,
+    role_at_level,
+)
+from saanphaen.workflows.organization.roles import UnitKind, find_role
+from saanphaen.workflows.organization.safeguards.excluded_people import NOT_BY
+from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES
+from saanphaen.workflows.processes.conditional_steps import Guard, guards_of
+from saanphaen.workflows.processes.contracts import ACTION
+from saanphaen.workflows.processes.cycle_dates import CYCLE_DUE, read_cycle_date
 
 if TYPE_CHECKING:
-    from workflows.processes import step_edits
+    from saanphaen.workflows.processes import step_edits
 
 _SETTING_LABELS: Final[tuple[tuple[str, LazyString], ...]] = (
     (r"name", _l("the name")),
@@ -305,7 +317,7 @@ def describe_setting_value(text: str) -> str:
 
 def describe_dialog_setting(text: str) -> str:
     """Describe a list of roles or due dates by unit, which only the step dialog edits. Other texts give ""."""
-    from workflows.processes import step_edits
+    from saanphaen.workflows.processes import step_edits
 
     if roles := listed_roles(text):
         return any_of(roles)

@@ -6,15 +6,15 @@ import datetime as dt
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from engine import Incident, WaitingInstance
-from web.core.composition import Reading, directory
-from web.core.display.instance_labels import describe_incident
-from web.core.text.translated_names import translated
-from web.processes.tasks.assignees import describe_task_holders
-from web.processes.text.instance_rows import InstanceRow, build_instance_rows
-from workflows.core.calendar import late_from
-from workflows.deadlines.due_dates.queries import task_arrival_times
-from workflows.organization.roles import unit_of
+from saanphaen.engine import Incident, WaitingInstance
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.display.instance_labels import describe_incident
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.tasks.assignees import describe_task_holders
+from saanphaen.web.processes.text.instance_rows import InstanceRow, build_instance_rows
+from saanphaen.workflows.core.calendar import late_from
+from saanphaen.workflows.deadlines.due_dates.queries import task_arrival_times
+from saanphaen.workflows.organization.roles import unit_of
 
 
 @dataclass(frozen=True, slots=True)

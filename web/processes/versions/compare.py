@@ -7,14 +7,14 @@ from typing import Final
 from flask import abort, render_template
 from flask_babel import lazy_gettext as _l
 
-from engine import ProcessDefinition
-from web.core.composition import Reading, reading
-from web.core.inputs import Parameter, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_admin_or_auditor
-from web.processes.blueprint import blueprint
-from web.processes.changes.versions import changed_ids_by_kind, changes_between
+from saanphaen.engine import ProcessDefinition
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.inputs import Parameter, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_admin_or_auditor
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.changes.versions import changed_ids_by_kind, changes_between
 
 VERSIONS_TO_CHOOSE: Final = 100
 

@@ -10,27 +10,27 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import DeploymentRejected, Draft, ProcessDefinition, Severity, UnitOfWork
-from web.core.composition import Reading, composition, directory, reading
-from web.core.http.double_submit import submission_key
-from web.core.http.request_limits import takes_files
-from web.core.inputs import Action, Flag, Parameter
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.core.text.translated_names import translated
-from web.processes.blueprint import blueprint
-from web.processes.drafts.approvers import find_draft_approvers
-from web.processes.drafts.forms import (
+from saanphaen.engine import DeploymentRejected, Draft, ProcessDefinition, Severity, UnitOfWork
+from saanphaen.web.core.composition import Reading, composition, directory, reading
+from saanphaen.web.core.http.double_submit import submission_key
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.inputs import Action, Flag, Parameter
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.drafts.approvers import find_draft_approvers
+from saanphaen.web.processes.drafts.forms import (
     ProposalForm,
 )
-from web.processes.drafts.uploads import VersionUpload, read_upload
-from web.processes.drafts.whole_versions import submit_version
-from web.processes.text.findings import DescribedProblem, describe_problems
-from web.processes.versions.page import author_of
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS
-from workflows.simulation.test_runs.scenarios import inherit_scenarios
+from saanphaen.web.processes.drafts.uploads import VersionUpload, read_upload
+from saanphaen.web.processes.drafts.whole_versions import submit_version
+from saanphaen.web.processes.text.findings import DescribedProblem, describe_problems
+from saanphaen.web.processes.versions.page import author_of
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.processes.deploy_rules.required_steps import NEED_GROUNDS
+from saanphaen.workflows.simulation.test_runs.scenarios import inherit_scenarios
 
 _MAX_CONCURRENT_VERSIONS = 20
 

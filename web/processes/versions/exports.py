@@ -5,14 +5,14 @@ from __future__ import annotations
 from flask import Response
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import reading
-from web.core.http.downloads import download
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_admin_or_auditor
-from web.core.text.escalation import diagram_for_reader
-from web.processes.blueprint import blueprint
-from web.processes.drafts.archives import pack_archive
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.http.downloads import download
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_admin_or_auditor
+from saanphaen.web.core.text.escalation import diagram_for_reader
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.drafts.archives import pack_archive
 
 
 @blueprint.get("/processes/<int:definition_id>/diagram.bpmn")

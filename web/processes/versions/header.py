@@ -6,9 +6,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from engine import InstanceState, ProcessDefinition
-from web.core.composition import Reading
-from web.processes.start import find_startable_process
+from saanphaen.engine import InstanceState, ProcessDefinition
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.processes.start import find_startable_process
 
 _VERSIONS_IN_MENU: Final = 20
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from flask import abort, render_template
 from flask_babel import gettext as _
 
-from engine import (
+from saanphaen.engine import (
     SYSTEM,
     Approval,
     Draft,
@@ -18,16 +18,16 @@ from engine import (
     ProcessDefinition,
     WrittenDecision,
 )
-from web.core.composition import Reading, directory
-from web.core.pagination import CursorPage, cursor_page, int_cursor
-from web.core.text.translated_names import translated
-from web.processes.drafts.approvers import find_draft_approvers
-from web.processes.text.findings import DescribedProblem, describe_problems
-from web.processes.text.forms import form_fields
-from web.processes.text.instance_rows import INSTANCES_PER_PAGE, InstanceRow, build_instance_rows
-from web.processes.versions.forms import RestoreForm, VersionHistoryQuery
-from web.processes.versions.header import read_header
-from workflows.simulation.test_runs.scenarios import scenarios_of
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.pagination import CursorPage, cursor_page, int_cursor
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.drafts.approvers import find_draft_approvers
+from saanphaen.web.processes.text.findings import DescribedProblem, describe_problems
+from saanphaen.web.processes.text.forms import form_fields
+from saanphaen.web.processes.text.instance_rows import INSTANCES_PER_PAGE, InstanceRow, build_instance_rows
+from saanphaen.web.processes.versions.forms import RestoreForm, VersionHistoryQuery
+from saanphaen.web.processes.versions.header import read_header
+from saanphaen.workflows.simulation.test_runs.scenarios import scenarios_of
 
 VERSIONS_PER_PAGE = 20
 UPCOMING_STATES = (DraftState.PROPOSED, DraftState.APPROVED)
@@ -156,7 +156,7 @@ def _version_page(
     instances_after: str | None,
     versions_after: int | None,
 ) -> VersionPage:
-    from web.processes.text.tables.decision_tables import describe_decisions
+    from saanphaen.web.processes.text.tables.decision_tables import describe_decisions
 
     newest = read.deployments.latest(definition.key)
     bundle = read.deployments.bundle(definition.id)

@@ -11,22 +11,22 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import DeploymentRejected, Draft, StateConflict, UnitOfWork
-from web.core.composition import reading
-from web.core.http.double_submit import submission_key
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.processes.blueprint import blueprint
-from web.processes.changes.versions import changes_between
-from web.processes.drafts.approvers import find_draft_approvers
-from web.processes.drafts.whole_versions import submit_version
-from web.processes.test_runs.scenario_labels import scenarios_undone_by_rollback
-from web.processes.text.findings import describe_problems
-from web.processes.versions.forms import RestoreForm
-from web.processes.versions.page import show_history
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.simulation.test_runs.scenarios import inherit_scenarios
+from saanphaen.engine import DeploymentRejected, Draft, StateConflict, UnitOfWork
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.http.double_submit import submission_key
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.changes.versions import changes_between
+from saanphaen.web.processes.drafts.approvers import find_draft_approvers
+from saanphaen.web.processes.drafts.whole_versions import submit_version
+from saanphaen.web.processes.test_runs.scenario_labels import scenarios_undone_by_rollback
+from saanphaen.web.processes.text.findings import describe_problems
+from saanphaen.web.processes.versions.forms import RestoreForm
+from saanphaen.web.processes.versions.page import show_history
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.simulation.test_runs.scenarios import inherit_scenarios
 
 
 @blueprint.get("/processes/<int:definition_id>/put-back")
@@ -34,7 +34,7 @@ from workflows.simulation.test_runs.scenarios import inherit_scenarios
 @describe_route(_l("What going back to an earlier version changes"), expect.RECORD_ADMINS)
 def undone(definition_id: int) -> str:
     """Preview what restoring a version would undo, including the scenarios that would no longer apply."""
-    from web.processes.deadline_impact.page import impact_view
+    from saanphaen.web.processes.deadline_impact.page import impact_view
 
     with reading() as read:
         definition = read.deployments.get(definition_id)

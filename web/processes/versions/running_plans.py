@@ -6,15 +6,15 @@ from flask import make_response, render_template
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import reading
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import background, requires_admin_or_auditor
-from web.processes.blueprint import blueprint
-from web.processes.versions.forms import StageQuery
-from web.processes.versions.header import read_header
-from web.processes.versions.stage_page import StagePage
-from web.processes.versions.whole_page import WholePage, opens_whole
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import background, requires_admin_or_auditor
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.versions.forms import StageQuery
+from saanphaen.web.processes.versions.header import read_header
+from saanphaen.web.processes.versions.stage_page import StagePage
+from saanphaen.web.processes.versions.whole_page import WholePage, opens_whole
 
 
 @blueprint.get("/processes/<int:definition_id>")

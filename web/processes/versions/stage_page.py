@@ -13,17 +13,17 @@ from typing import Any, Final
 from flask import abort, url_for
 from flask_babel import ngettext
 
-from engine import ElementKind, ProcessDefinition, StepCount
-from web.core.composition import Reading
-from web.core.display.instance_labels import element_names
-from web.core.display.stages import LabelledStage, labelled_stages
-from web.core.display.whole_process import describe_step_condition
-from web.core.pagination import offset_page
-from web.processes.text.instance_rows import INSTANCES_PER_PAGE
-from web.processes.text.step_conditions import describe_guards
-from web.processes.versions.forms import StageQuery
-from workflows.processes.conditional_steps import guards_of
-from workflows.processes.stages.calls import called_processes, sole_call_activity
+from saanphaen.engine import ElementKind, ProcessDefinition, StepCount
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.display.instance_labels import element_names
+from saanphaen.web.core.display.stages import LabelledStage, labelled_stages
+from saanphaen.web.core.display.whole_process import describe_step_condition
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.processes.text.instance_rows import INSTANCES_PER_PAGE
+from saanphaen.web.processes.text.step_conditions import describe_guards
+from saanphaen.web.processes.versions.forms import StageQuery
+from saanphaen.workflows.processes.conditional_steps import guards_of
+from saanphaen.workflows.processes.stages.calls import called_processes, sole_call_activity
 
 FILTERS: Final = ("", "late", "stuck")
 _NO_CASES: Final = StepCount(0, 0, 0)
@@ -121,7 +121,7 @@ class StagePage:
 
     def _list_cases(self, read: Reading) -> None:
         """Set `rows` to one page of the selected cases, and `listed` to the counts of the whole selection."""
-        from web.processes.versions.case_rows import case_rows
+        from saanphaen.web.processes.versions.case_rows import case_rows
 
         elements: Collection[str] | None = None
         self.listed = self.total

@@ -14,17 +14,17 @@ from flask import render_template
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from engine import InstanceState, ProcessDefinition
-from web.core.composition import Reading, reading
-from web.core.pagination import CursorPage, cursor_page, int_cursor
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.approvals import waiting_proposals
-from web.core.permissions.route_guards import requires_admin_or_auditor
-from web.core.text.translated_names import translated
-from web.processes.blueprint import blueprint
-from web.processes.versions.page import VersionRow, build_version_rows, show_history
-from workflows.core.process_ids import PROCESSES_BY_AREA, SHIPPED, ProcessArea
+from saanphaen.engine import InstanceState, ProcessDefinition
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.pagination import CursorPage, cursor_page, int_cursor
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.approvals import waiting_proposals
+from saanphaen.web.core.permissions.route_guards import requires_admin_or_auditor
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.versions.page import VersionRow, build_version_rows, show_history
+from saanphaen.workflows.core.process_ids import PROCESSES_BY_AREA, SHIPPED, ProcessArea
 
 CUSTOM_PROCESSES_PER_PAGE: Final = 50
 _TITLES: Final[Mapping[ProcessArea, LazyString]] = {

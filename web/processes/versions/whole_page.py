@@ -8,13 +8,13 @@ from functools import partial
 from flask import url_for
 from flask_babel import ngettext
 
-from engine import Process, ProcessDefinition, StepCount
-from web.core.composition import Reading
-from web.core.display.whole_process import Note, process_map
-from web.processes.text.step_conditions import name_conditions
-from web.processes.versions.forms import StageQuery
-from workflows.processes.stages import divide_into_stages
-from workflows.processes.stages.marks import declares_stages
+from saanphaen.engine import Process, ProcessDefinition, StepCount
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.display.whole_process import Note, process_map
+from saanphaen.web.processes.text.step_conditions import name_conditions
+from saanphaen.web.processes.versions.forms import StageQuery
+from saanphaen.workflows.processes.stages import divide_into_stages
+from saanphaen.workflows.processes.stages.marks import declares_stages
 
 
 def opens_whole(process: Process, query: StageQuery) -> bool:

@@ -2,4 +2,4 @@
 
 from __future__ import annotations
 
-from web.public.data import dcat, files, views  # noqa: F401 (they add their routes)
+from saanphaen.web.public.data import dcat, files, views  # noqa: F401 (they add their routes)

@@ -14,18 +14,18 @@ from flask import Response, render_template
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
-from web.core.composition import reading
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import public
-from web.public.blueprint import blueprint, cacheable_response
-from web.public.data.views import requested_unit
-from workflows.core.files.xml_characters import INVALID_IN_XML
-from workflows.data.releases.queries import count_releases, list_releases
-from workflows.organization.geography import NATION
-from workflows.organization.models import Unit
-from workflows.organization.structure.installation_scope import served_unit_code
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.public.blueprint import blueprint, cacheable_response
+from saanphaen.web.public.data.views import requested_unit
+from saanphaen.workflows.core.files.xml_characters import INVALID_IN_XML
+from saanphaen.workflows.data.releases.queries import count_releases, list_releases
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
 
 PAGE_SIZE: Final = 100
 _CKAN_TAG: Final = re.compile(r"[\w .-]{2,100}")

@@ -21,19 +21,19 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 from werkzeug.http import is_resource_modified
 
-from web.core.composition import reading
-from web.core.http.downloads import download
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import public
-from web.public.blueprint import CACHE_SECONDS, blueprint
-from web.public.output_masking import masked, public_on_purpose
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.spreadsheets import Value, csv_lines
-from workflows.data.models import number_text
-from workflows.data.releases.description import ReleaseDescription
-from workflows.data.releases.models import Release, ReleasedSeries
-from workflows.data.releases.queries import PublicValue, dimension_names, find_release, released_values
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.http.downloads import download
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.public.blueprint import CACHE_SECONDS, blueprint
+from saanphaen.web.public.output_masking import masked, public_on_purpose
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.spreadsheets import Value, csv_lines
+from saanphaen.workflows.data.models import number_text
+from saanphaen.workflows.data.releases.description import ReleaseDescription
+from saanphaen.workflows.data.releases.models import Release, ReleasedSeries
+from saanphaen.workflows.data.releases.queries import PublicValue, dimension_names, find_release, released_values
 
 _IN_MEMORY: Final = 1_000_000  # bytes; a larger file goes to disk
 _COLUMNS: Final = ("area", "area_name", "period", "period_kind", "year_be", "value", "status", "source")

@@ -16,25 +16,25 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 
-from web.core.composition import reading
-from web.core.inputs import Code, Query, SearchText
-from web.core.pagination import int_cursor, offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import public
-from web.data.labels import kind_label, period_label
-from web.data.releases import labels
-from web.public.blueprint import blueprint, cacheable_response
-from web.public.output_masking import public_on_purpose
-from web.public.paging import MAX_ROWS
-from workflows.core.charts import Bar, BarChart, Break, Line, LineChart, Point
-from workflows.data.periods import first_day, period_containing
-from workflows.data.releases import queries
-from workflows.data.releases.models import Release, ReleasedSeries
-from workflows.data.releases.queries import PublicValue
-from workflows.data.states import Status
-from workflows.organization.models import Unit
-from workflows.participation.opinions.public_queries import public_unit
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.inputs import Code, Query, SearchText
+from saanphaen.web.core.pagination import int_cursor, offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.data.labels import kind_label, period_label
+from saanphaen.web.data.releases import labels
+from saanphaen.web.public.blueprint import blueprint, cacheable_response
+from saanphaen.web.public.output_masking import public_on_purpose
+from saanphaen.web.public.paging import MAX_ROWS
+from saanphaen.workflows.core.charts import Bar, BarChart, Break, Line, LineChart, Point
+from saanphaen.workflows.data.periods import first_day, period_containing
+from saanphaen.workflows.data.releases import queries
+from saanphaen.workflows.data.releases.models import Release, ReleasedSeries
+from saanphaen.workflows.data.releases.queries import PublicValue
+from saanphaen.workflows.data.states import Status
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.participation.opinions.public_queries import public_unit
 
 _MAX_PERIODS: Final = 120
 

@@ -2,4 +2,4 @@
 
 from __future__ import annotations
 
-from web.public.delivery import files, views  # noqa: F401 (they add their routes)
+from saanphaen.web.public.delivery import files, views  # noqa: F401 (they add their routes)

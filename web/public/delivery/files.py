@@ -14,24 +14,24 @@ import orjson
 from flask import Response
 from flask_babel import lazy_gettext as _l
 
-from web.budget.monitoring.releases.labels import district_name
-from web.core.composition import reading
-from web.core.http.downloads import download, download_sheet
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import public
-from web.public.blueprint import blueprint, cacheable_response
-from web.public.delivery.views import YEAR_PATH, requested_release
-from web.public.output_masking import masked
-from workflows.budget.ledger.breakdown import EXCESSES, MAIN_PARTS, PARTS, BudgetBreakdown
-from workflows.budget.ledger.states import ProjectState
-from workflows.budget.monitoring.releases.queries import ReleasedYear
-from workflows.budget.monitoring.releases.snapshot import OUTSIDE, ReleasedProject, holds_money
-from workflows.budget.monitoring.reports.states import Milestone
-from workflows.budget.monitoring.reports.status import COMPLETE
-from workflows.core.money import to_fixed_baht
-from workflows.core.numbers import format_plain
-from workflows.core.spreadsheets import ExportSheet, Value
+from saanphaen.web.budget.monitoring.releases.labels import district_name
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.http.downloads import download, download_sheet
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.public.blueprint import blueprint, cacheable_response
+from saanphaen.web.public.delivery.views import YEAR_PATH, requested_release
+from saanphaen.web.public.output_masking import masked
+from saanphaen.workflows.budget.ledger.breakdown import EXCESSES, MAIN_PARTS, PARTS, BudgetBreakdown
+from saanphaen.workflows.budget.ledger.states import ProjectState
+from saanphaen.workflows.budget.monitoring.releases.queries import ReleasedYear
+from saanphaen.workflows.budget.monitoring.releases.snapshot import OUTSIDE, ReleasedProject, holds_money
+from saanphaen.workflows.budget.monitoring.reports.states import Milestone
+from saanphaen.workflows.budget.monitoring.reports.status import COMPLETE
+from saanphaen.workflows.core.money import to_fixed_baht
+from saanphaen.workflows.core.numbers import format_plain
+from saanphaen.workflows.core.spreadsheets import ExportSheet, Value
 
 _PROGRESS: Final = ("percent", "late", "reported_on", "expected_end", "finished_on", "outputs", "spending_on")
 _CONTRACT: Final = ("number", "contractor", "signed_on", "ends_on", "cancelled_on")

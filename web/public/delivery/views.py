@@ -12,29 +12,29 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response as AnyResponse
 
-from web.budget.monitoring.releases.labels import district_name
-from web.core.composition import reading
-from web.core.inputs import Button, Code, Query, SearchText
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import public
-from web.plans.attachments.images import send_image
-from web.public.blueprint import CACHE_SECONDS, blueprint, cacheable_response
-from web.public.output_masking import masked
-from web.public.paging import paginate_by_length
-from web.public.support.queries import public_partner_support
-from workflows.budget.monitoring.releases.queries import (
+from saanphaen.web.budget.monitoring.releases.labels import district_name
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.inputs import Button, Code, Query, SearchText
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.plans.attachments.images import send_image
+from saanphaen.web.public.blueprint import CACHE_SECONDS, blueprint, cacheable_response
+from saanphaen.web.public.output_masking import masked
+from saanphaen.web.public.paging import paginate_by_length
+from saanphaen.web.public.support.queries import public_partner_support
+from saanphaen.workflows.budget.monitoring.releases.queries import (
     ReleasedYear,
     find_published_year,
     released_span_years,
     released_years,
 )
-from workflows.budget.monitoring.releases.snapshot import ReleasedProject
-from workflows.budget.monitoring.visits.queries import approved_photo, approved_photos
-from workflows.core.short_names import short_names
-from workflows.participation.opinions.public_queries import public_unit
-from workflows.plans.content.objects.name_matching import matching_key
+from saanphaen.workflows.budget.monitoring.releases.snapshot import ReleasedProject
+from saanphaen.workflows.budget.monitoring.visits.queries import approved_photo, approved_photos
+from saanphaen.workflows.core.short_names import short_names
+from saanphaen.workflows.participation.opinions.public_queries import public_unit
+from saanphaen.workflows.plans.content.objects.name_matching import matching_key
 
 YEAR_PATH: Final = "/<unit>/delivery/<int:fiscal_year>"
 _PHOTOS_PER_PAGE: Final = 6

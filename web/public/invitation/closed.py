@@ -6,8 +6,8 @@ from http import HTTPStatus
 
 from flask import Response, render_template
 
-from web.public.blueprint import private_response
-from web.public.forms import PublicForm
+from saanphaen.web.public.blueprint import private_response
+from saanphaen.web.public.forms import PublicForm
 
 
 def link_closed() -> Response:

@@ -9,29 +9,29 @@ from flask import redirect, render_template, url_for
 from flask_babel import lazy_gettext as _l
 from werkzeug import Response
 
-from engine import SYSTEM
-from web.core.composition import composition, reading, transact
-from web.core.display.qr_codes import qr_code_svg
-from web.core.error_pages.user_messages import user_message
-from web.core.http.extensions import csrf
-from web.core.inputs import Button, Code, Parameter, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import public
-from web.participation.invitations import labels
-from web.participation.invitations.page import personal_url
-from web.public.blueprint import blueprint, private_response
-from web.public.forms import PublicForm
-from web.public.invitation.closed import link_closed
-from workflows.participation.invitations import replies
-from workflows.participation.invitations.errors import InvalidEntry, MeetingClosed, TooManyComments
-from workflows.participation.invitations.queries import is_meeting_open
-from workflows.participation.opinions.public_queries import as_public
-from workflows.participation.opinions.rounds import round_of
-from workflows.plans.queries.letters import invitation_of
+from saanphaen.engine import SYSTEM
+from saanphaen.web.core.composition import composition, reading, transact
+from saanphaen.web.core.display.qr_codes import qr_code_svg
+from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.http.extensions import csrf
+from saanphaen.web.core.inputs import Button, Code, Parameter, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.participation.invitations import labels
+from saanphaen.web.participation.invitations.page import personal_url
+from saanphaen.web.public.blueprint import blueprint, private_response
+from saanphaen.web.public.forms import PublicForm
+from saanphaen.web.public.invitation.closed import link_closed
+from saanphaen.workflows.participation.invitations import replies
+from saanphaen.workflows.participation.invitations.errors import InvalidEntry, MeetingClosed, TooManyComments
+from saanphaen.workflows.participation.invitations.queries import is_meeting_open
+from saanphaen.workflows.participation.opinions.public_queries import as_public
+from saanphaen.workflows.participation.opinions.rounds import round_of
+from saanphaen.workflows.plans.queries.letters import invitation_of
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 class InvitationForm(PublicForm):

@@ -8,10 +8,10 @@ from typing import Final, NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from web.core.pagination import Page, offset_page
-from workflows.core.personal_data.masking import PUBLIC
-from workflows.participation.partnerships.models import Commitment, Partnership
-from workflows.participation.partnerships.queries import (
+from saanphaen.web.core.pagination import Page, offset_page
+from saanphaen.workflows.core.personal_data.masking import PUBLIC
+from saanphaen.workflows.participation.partnerships.models import Commitment, Partnership
+from saanphaen.workflows.participation.partnerships.queries import (
     CommitmentTotal,
     commitments_query,
     in_signed_agreement,

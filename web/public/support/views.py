@@ -17,32 +17,32 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 from werkzeug import Response
 
-from engine import SYSTEM, UnitOfWork
-from web.core.composition import composition, reading, transact
-from web.core.error_pages.user_messages import user_message
-from web.core.http.extensions import csrf
-from web.core.inputs import Code, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import public
-from web.core.text.value_messages import INVALID_AMOUNT
-from web.organization.accounts.credentials.lockout import network_of
-from web.public.blueprint import blueprint, cacheable_response, private_response
-from web.public.form_tokens import TicketCheck, TicketIssuer
-from web.public.forms import PublicForm
-from web.public.support.queries import public_partner_support
-from workflows.budget.monitoring.releases.queries import published_project_name
-from workflows.core.calendar import day_of
-from workflows.core.thai import tidy
-from workflows.core.typed_values.numbers import parse_baht
-from workflows.imports.readers.values.emails import find_addresses
-from workflows.organization.models import Unit
-from workflows.participation.opinions.intake.rate_limits import Doubt, SubmissionSource
-from workflows.participation.opinions.public_queries import public_unit
-from workflows.participation.partnerships.choices import approved_project
-from workflows.participation.partnerships.errors import TooManyOffers
-from workflows.participation.partnerships.models import Offer
-from workflows.participation.partnerships.offers import receive
+from saanphaen.engine import SYSTEM, UnitOfWork
+from saanphaen.web.core.composition import composition, reading, transact
+from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.http.extensions import csrf
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.core.text.value_messages import INVALID_AMOUNT
+from saanphaen.web.organization.accounts.credentials.lockout import network_of
+from saanphaen.web.public.blueprint import blueprint, cacheable_response, private_response
+from saanphaen.web.public.form_tokens import TicketCheck, TicketIssuer
+from saanphaen.web.public.forms import PublicForm
+from saanphaen.web.public.support.queries import public_partner_support
+from saanphaen.workflows.budget.monitoring.releases.queries import published_project_name
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.core.typed_values.numbers import parse_baht
+from saanphaen.workflows.imports.readers.values.emails import find_addresses
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.participation.opinions.intake.rate_limits import Doubt, SubmissionSource
+from saanphaen.workflows.participation.opinions.public_queries import public_unit
+from saanphaen.workflows.participation.partnerships.choices import approved_project
+from saanphaen.workflows.participation.partnerships.errors import TooManyOffers
+from saanphaen.workflows.participation.partnerships.models import Offer
+from saanphaen.workflows.participation.partnerships.offers import receive
 
 _OFFERS_A_DAY: Final = 5
 _MAX_LINE_LENGTH: Final = 200

@@ -2,4 +2,4 @@
 
 from __future__ import annotations
 
-from web.public.survey import views  # noqa: F401 (it adds the pages)
+from saanphaen.web.public.survey import views  # noqa: F401 (it adds the pages)

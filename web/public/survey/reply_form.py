@@ -9,15 +9,15 @@ from typing import Final
 from flask import request
 from flask_babel import gettext as _
 
-from web.core.inputs import Action, Code, Parameter
-from web.core.text.labels import SECTORS
-from web.core.text.typed_text import too_long_message
-from web.public.blueprint import blueprint
-from web.public.output_masking import masked, public_on_purpose
-from workflows.core.thai import tidy
-from workflows.participation.surveys.models import Survey
-from workflows.participation.surveys.queries import districts_of
-from workflows.participation.surveys.questions import (
+from saanphaen.web.core.inputs import Action, Code, Parameter
+from saanphaen.web.core.text.labels import SECTORS
+from saanphaen.web.core.text.typed_text import too_long_message
+from saanphaen.web.public.blueprint import blueprint
+from saanphaen.web.public.output_masking import masked, public_on_purpose
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.participation.surveys.models import Survey
+from saanphaen.workflows.participation.surveys.queries import districts_of
+from saanphaen.workflows.participation.surveys.questions import (
     MAX_ANSWER_LENGTH,
     MAX_QUESTIONS,
     OTHER,
@@ -27,7 +27,7 @@ from workflows.participation.surveys.questions import (
     SurveyQuestion,
     changed_questions,
 )
-from workflows.participation.surveys.replies import NewReply
+from saanphaen.workflows.participation.surveys.replies import NewReply
 
 _VERSION_FIELD: Final = re.compile(r"q([0-9]{1,9})-version")
 

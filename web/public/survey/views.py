@@ -18,26 +18,26 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug import Response
 
-from engine import SYSTEM, UnitOfWork
-from web.core.composition import Reading, composition, reading, transact
-from web.core.http.extensions import csrf
-from web.core.inputs import Button, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import public
-from web.public.blueprint import blueprint, private_response
-from web.public.form_tokens import TicketCheck, TicketIssuer
-from web.public.invitation.closed import link_closed
-from web.public.opinion_form import grace_period_of, submission_source
-from web.public.survey.reply_form import ReplyForm, read_reply
-from workflows.participation.opinions.intake.rate_limits import Doubt
-from workflows.participation.opinions.public_queries import public_unit
-from workflows.participation.stakeholders.queries import stakeholders_by_code
-from workflows.participation.surveys.errors import SurveyClosed
-from workflows.participation.surveys.invitees import find_invitee, send_invited_reply
-from workflows.participation.surveys.models import Survey, SurveyInvitee
-from workflows.participation.surveys.queries import districts_of, get_survey
-from workflows.participation.surveys.replies import send_reply
+from saanphaen.engine import SYSTEM, UnitOfWork
+from saanphaen.web.core.composition import Reading, composition, reading, transact
+from saanphaen.web.core.http.extensions import csrf
+from saanphaen.web.core.inputs import Button, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.public.blueprint import blueprint, private_response
+from saanphaen.web.public.form_tokens import TicketCheck, TicketIssuer
+from saanphaen.web.public.invitation.closed import link_closed
+from saanphaen.web.public.opinion_form import grace_period_of, submission_source
+from saanphaen.web.public.survey.reply_form import ReplyForm, read_reply
+from saanphaen.workflows.participation.opinions.intake.rate_limits import Doubt
+from saanphaen.workflows.participation.opinions.public_queries import public_unit
+from saanphaen.workflows.participation.stakeholders.queries import stakeholders_by_code
+from saanphaen.workflows.participation.surveys.errors import SurveyClosed
+from saanphaen.workflows.participation.surveys.invitees import find_invitee, send_invited_reply
+from saanphaen.workflows.participation.surveys.models import Survey, SurveyInvitee
+from saanphaen.workflows.participation.surveys.queries import districts_of, get_survey
+from saanphaen.workflows.participation.surveys.replies import send_reply
 
 
 class SurveyQuery(Query):

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import click
 
-from web.release.parts import ROOT
-from web.release.reference.pages import generated_blocks, stale_pages
-from workflows.install import CONTRACTS, known_work
-from workflows.processes.deploy_rules import declarations
+from saanphaen.web.release.parts import ROOT
+from saanphaen.web.release.reference.pages import generated_blocks, stale_pages
+from saanphaen.workflows.install import CONTRACTS, known_work
+from saanphaen.workflows.processes.deploy_rules import declarations
 
 if __name__ == "__main__":
     declarations.FILE.write_text(declarations.declarations_text(known_work(), CONTRACTS.values()), "utf-8")

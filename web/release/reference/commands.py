@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import click
 
-from web.cli import cli
-from web.release.reference.tables import code, table
+from saanphaen.web.cli import cli
+from saanphaen.web.release.reference.tables import code, table
 
 
 def markdown() -> str:

@@ -7,9 +7,9 @@ import re
 from collections.abc import Iterator
 from typing import Final
 
-from web.core.error_pages.user_messages import ENGINE_MESSAGES
-from web.release.reference.sources import meanings, source_texts
-from web.release.reference.tables import code, table
+from saanphaen.web.core.error_pages.user_messages import ENGINE_MESSAGES
+from saanphaen.web.release.reference.sources import meanings, source_texts
+from saanphaen.web.release.reference.tables import code, table
 
 _CLASS_CODE: Final = re.compile(r"""\n    code(?:: ClassVar\[str\])? = ["'](\w+)""")
 _API_CODE: Final = re.compile(r'ApiProblem\(\s*[\w.]+,\s*"(\w+)"')

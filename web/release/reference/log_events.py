@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from web.release.reference.sources import meanings, source_texts
-from web.release.reference.tables import code, table
+from saanphaen.web.release.reference.sources import meanings, source_texts
+from saanphaen.web.release.reference.tables import code, table
 
 _LOGGED: Final = re.compile(r'log\.(?:info|warning|error|exception)\(\s*"(\w+)"')
 _JOB_EVENT: Final = re.compile(r'(?:failure|offline)_event\b[^=\n]*= "(\w+)"')

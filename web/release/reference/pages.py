@@ -12,8 +12,8 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Final
 
-from web.cli.language import use_language
-from web.release.reference import commands, error_codes, log_events, roles, routes, settings, what_may_change
+from saanphaen.web.cli.language import use_language
+from saanphaen.web.release.reference import commands, error_codes, log_events, roles, routes, settings, what_may_change
 
 _BLOCK: Final = re.compile(
     r"^(<!-- make reference: (?P<name>.+) -->\n)(?:(?!<!--).*\n)*(?=<!-- end of generated text -->)", re.MULTILINE

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from web.release.reference.tables import code, table
-from workflows.organization.roles import IN_PROVINCES, ROLES
+from saanphaen.web.release.reference.tables import code, table
+from saanphaen.workflows.organization.roles import IN_PROVINCES, ROLES
 
 
 def markdown() -> str:

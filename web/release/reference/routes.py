@@ -8,12 +8,12 @@ from collections.abc import Iterator
 from flask import Flask
 from werkzeug.routing import Map
 
-from web import installed_areas
-from web.administration.access_table.labels import HEADINGS
-from web.core.http import preferences
-from web.core.permissions.access_expectations import described_routes
-from web.core.permissions.access_terms import ANONYMOUS, ExpectedResponse, Route
-from web.release.reference.tables import code, table
+from saanphaen.web import installed_areas
+from saanphaen.web.administration.access_table.labels import HEADINGS
+from saanphaen.web.core.http import preferences
+from saanphaen.web.core.permissions.access_expectations import described_routes
+from saanphaen.web.core.permissions.access_terms import ANONYMOUS, ExpectedResponse, Route
+from saanphaen.web.release.reference.tables import code, table
 
 
 def markdown() -> str:
@@ -37,7 +37,7 @@ def _rows(route: Route, urls: Map) -> Iterator[tuple[str, ...]]:
 
 def routing_app() -> Flask:
     """Return an application that has only the routes of all areas, and so needs no settings or database."""
-    app = Flask("web")
+    app = Flask("saanphaen.web")
     app.register_blueprint(preferences.blueprint)  # No area lists this blueprint; a set-up function adds it.
     for area in installed_areas():
         for blueprint in area.blueprints:

@@ -8,8 +8,8 @@ from dataclasses import fields
 from datetime import timedelta
 from typing import Final, cast
 
-from web.core.config.settings import PREFIX, Settings, read_setting
-from web.release.reference.tables import code, table
+from saanphaen.web.core.config.settings import PREFIX, Settings, read_setting
+from saanphaen.web.release.reference.tables import code, table
 
 _DESCRIBED: Final = re.compile(r'^    (\w+): .*\n(?:(?: {8}|    \)).*\n)*    """([\s\S]+?)"""', re.MULTILINE)
 _MEGABYTE: Final = 1024 * 1024

@@ -9,7 +9,7 @@ from functools import cache
 from pathlib import Path
 from typing import Final
 
-from web.release.parts import ROOT
+from saanphaen.web.release.parts import ROOT
 
 _MEANINGS: Final = Path(__file__).with_name("meanings.toml")
 

@@ -8,15 +8,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from web.processes.text.fixed_steps import describe_requirement
-from workflows.core.process_ids import PROCESSES_BY_AREA
-from workflows.install import CONTRACTS
-from workflows.organization.translations.catalogue import SHIPPED_CATALOGUE
-from workflows.processes.contracts import Contract, shipped_process
-from workflows.processes.definitions import legally_required_steps
+from saanphaen.web.processes.text.fixed_steps import describe_requirement
+from saanphaen.workflows.core.process_ids import PROCESSES_BY_AREA
+from saanphaen.workflows.install import CONTRACTS
+from saanphaen.workflows.organization.translations.catalogue import SHIPPED_CATALOGUE
+from saanphaen.workflows.processes.contracts import Contract, shipped_process
+from saanphaen.workflows.processes.definitions import legally_required_steps
 
 if TYPE_CHECKING:
-    from engine import Element, Process
+    from saanphaen.engine import Element, Process
 
 
 def markdown() -> str:

@@ -4,14 +4,16 @@ from __future__ import annotations
 
 from flask import Flask
 
-from web.core.composition import EXTENSION, Composition
-from web.core.demo_clock import DemoClock
+from saanphaen.web.core.composition import EXTENSION, Composition
+from saanphaen.web.core.demo_clock import DemoClock
 
 
 def register(app: Flask) -> None:
     """Register the demo tools if the engine runs on the demo clock, which only a demo database gets."""
     composition: Composition = app.extensions[EXTENSION]
     if composition.settings.demo and isinstance(composition.engine.clock, DemoClock):
-        from web.simulation.demo.views import install_demo  # a real installation does not load the invented people
+        from saanphaen.web.simulation.demo.views import (
+            install_demo,  # a real installation does not load the invented people
+        )
 
         install_demo(app)

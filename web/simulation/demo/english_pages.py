@@ -12,10 +12,10 @@ from typing import Final
 
 from flask import Response, request
 
-from web.core.http.downloads import is_download
-from web.core.text.template_texts import language
-from workflows.organization.translations.catalogue import has_thai
-from workflows.simulation.demo.english import in_english, translate_text
+from saanphaen.web.core.http.downloads import is_download
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.workflows.organization.translations.catalogue import has_thai
+from saanphaen.workflows.simulation.demo.english import in_english, translate_text
 
 _ATTRIBUTES: Final = r"""(?:[^>"']|"[^"]*"|'[^']*')*"""
 _INLINE_TAG: Final = "</?(?:whole-word|mark|wbr)>"

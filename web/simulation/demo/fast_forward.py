@@ -9,19 +9,19 @@ from typing import Final
 from flask import Flask
 from sqlalchemy import func, select
 
-from web.administration.operations.models import WorkerSign
-from web.core.composition import EXTENSION, Composition
-from web.core.demo_clock import DemoClock
-from web.notifications.delivery.transports import Mail
-from web.notifications.delivery.worker import Courier
-from web.organization.accounts.models import WebSession
-from workflows.core.calendar import day_of, read_calendar
-from workflows.deadlines.due_dates.models import HAS_NEXT_ESCALATION, TaskDeadline
-from workflows.notifications.channels import Channel
-from workflows.notifications.delivery.dispatch import next_delivery_time
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.models import Notification
-from workflows.organization.geography import NATION
+from saanphaen.web.administration.operations.models import WorkerSign
+from saanphaen.web.core.composition import EXTENSION, Composition
+from saanphaen.web.core.demo_clock import DemoClock
+from saanphaen.web.notifications.delivery.transports import Mail
+from saanphaen.web.notifications.delivery.worker import Courier
+from saanphaen.web.organization.accounts.models import WebSession
+from saanphaen.workflows.core.calendar import day_of, read_calendar
+from saanphaen.workflows.deadlines.due_dates.models import HAS_NEXT_ESCALATION, TaskDeadline
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.delivery.dispatch import next_delivery_time
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.organization.geography import NATION
 
 # Long enough for morning summaries to be sent, and for the lease on an email that the worker claimed to expire.
 _DELIVERY_TIME: Final = dt.timedelta(hours=1)

@@ -7,11 +7,11 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
-from engine import UnitOfWork
-from workflows.notifications.models import Preference
-from workflows.notifications.preference_commands import save_language
-from workflows.organization.models import Person
-from workflows.simulation.replay.people import people
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.notifications.models import Preference
+from saanphaen.workflows.notifications.preference_commands import save_language
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.simulation.replay.people import people
 
 PLANNER: Final = "demo-th52-planner"
 GOVERNOR: Final = "demo-th52-governor"

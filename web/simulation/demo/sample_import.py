@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from typing import Final
 
-from engine import ProcessEngine
-from web.plans.projects.importing.store import ListReader
-from workflows.imports.models import ImportKind
-from workflows.imports.readers.sheets import CellRange, OpenedFile, Sheet, SheetRow, Value
-from workflows.imports.reading import read_table
-from workflows.imports.store import add_import
-from workflows.plans.content.imports.lines import ListKind
-from workflows.plans.content.objects.rows import load_plan_frame
-from workflows.plans.editions.lifecycle import find_document
-from workflows.simulation.demo.build import CYCLE
-from workflows.simulation.replay.people import office_holder
+from saanphaen.engine import ProcessEngine
+from saanphaen.web.plans.projects.importing.store import ListReader
+from saanphaen.workflows.imports.models import ImportKind
+from saanphaen.workflows.imports.readers.sheets import CellRange, OpenedFile, Sheet, SheetRow, Value
+from saanphaen.workflows.imports.reading import read_table
+from saanphaen.workflows.imports.store import add_import
+from saanphaen.workflows.plans.content.imports.lines import ListKind
+from saanphaen.workflows.plans.content.objects.rows import load_plan_frame
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.simulation.demo.build import CYCLE
+from saanphaen.workflows.simulation.replay.people import office_holder
 
 _PROVINCE: Final = "TH-58"
 _ROWS: Final[list[list[Value]]] = [

@@ -5,12 +5,12 @@ from __future__ import annotations
 import json
 from typing import Final
 
-from engine import Actor, DiagramSteps, Draft, ProcessEngine, form_ids
-from web.simulation.demo.people import ADMINISTRATOR
-from workflows.deadlines.analytics import refresh
-from workflows.organization.roles import ADMIN
-from workflows.organization.translations.custom import save_translations
-from workflows.processes.step_edits import Edit, NewStep, insert_step
+from saanphaen.engine import Actor, DiagramSteps, Draft, ProcessEngine, form_ids
+from saanphaen.web.simulation.demo.people import ADMINISTRATOR
+from saanphaen.workflows.deadlines.analytics import refresh
+from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.organization.translations.custom import save_translations
+from saanphaen.workflows.processes.step_edits import Edit, NewStep, insert_step
 
 _DIAGRAM: Final = "provincial-plan.bpmn"
 _REVIEW: Final = NewStep(name="ตรวจสอบทางกฎหมาย", role="province_office_head", due="working-days:60", approval=True)

@@ -9,14 +9,21 @@ from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy import select
 
-from web.core.composition import Reading, reading
-from web.core.display.whole_process import ProcessMap, process_map
-from web.simulation.demo.people import ADMINISTRATOR, CLUSTER_PLANNER, GOVERNOR, LATE_OFFICER, MINISTRY, PLANNER
-from workflows.deadlines.conversation.models import CaseNote, NoteKind
-from workflows.plans.models import Document
-from workflows.simulation.demo import action_plan
-from workflows.simulation.demo.build import CYCLE
-from workflows.simulation.demo.data_catalogue import TOUR_INDICATOR, UNIT
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.display.whole_process import ProcessMap, process_map
+from saanphaen.web.simulation.demo.people import (
+    ADMINISTRATOR,
+    CLUSTER_PLANNER,
+    GOVERNOR,
+    LATE_OFFICER,
+    MINISTRY,
+    PLANNER,
+)
+from saanphaen.workflows.deadlines.conversation.models import CaseNote, NoteKind
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.simulation.demo import action_plan
+from saanphaen.workflows.simulation.demo.build import CYCLE
+from saanphaen.workflows.simulation.demo.data_catalogue import TOUR_INDICATOR, UNIT
 
 
 class Stop(NamedTuple):

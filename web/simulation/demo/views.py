@@ -19,27 +19,33 @@ from flask_babel import gettext as _
 from sqlalchemy import select
 from werkzeug.wrappers import Response
 
-from engine import SYSTEM
-from web.core.composition import Reading, composition, directory, reading, transact
-from web.core.http.preferences import LANGUAGES, PreferenceChoice, safe_page_url, select_locale, set_session_language
-from web.core.inputs import Action, OneOf, Query
-from web.core.outbound.smtp.demo_mailbox import DemoMailbox
-from web.core.pagination import offset_page
-from web.core.permissions.route_guards import public
-from web.core.search.results import install_search_translation
-from web.core.text.formatting import bangkok_date
-from web.core.users.current_user import Capacity
-from web.organization.accounts.authentication.sign_in import is_demo_visitor
-from web.simulation.demo.english_pages import translate_response
-from web.simulation.demo.fast_forward import FastForward
-from web.simulation.demo.people import LATE_OFFICER, TOUR_PEOPLE, set_language
-from web.simulation.demo.tour import statutory_process, tour, waiting_conversation_url
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.models import Notification
-from workflows.organization.models import Person
-from workflows.organization.roles import split_group
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.simulation.demo.english import translate_text
+from saanphaen.engine import SYSTEM
+from saanphaen.web.core.composition import Reading, composition, directory, reading, transact
+from saanphaen.web.core.http.preferences import (
+    LANGUAGES,
+    PreferenceChoice,
+    safe_page_url,
+    select_locale,
+    set_session_language,
+)
+from saanphaen.web.core.inputs import Action, OneOf, Query
+from saanphaen.web.core.outbound.smtp.demo_mailbox import DemoMailbox
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.core.search.results import install_search_translation
+from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.web.core.users.current_user import Capacity
+from saanphaen.web.organization.accounts.authentication.sign_in import is_demo_visitor
+from saanphaen.web.simulation.demo.english_pages import translate_response
+from saanphaen.web.simulation.demo.fast_forward import FastForward
+from saanphaen.web.simulation.demo.people import LATE_OFFICER, TOUR_PEOPLE, set_language
+from saanphaen.web.simulation.demo.tour import statutory_process, tour, waiting_conversation_url
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.simulation.demo.english import translate_text
 
 _ANY_LOCAL_PORT: Final = r"http://(?:127\.0\.0\.1|localhost|\[::1\]):\d+"  # the port may differ after a restart
 _NOTIFICATION: Final = re.compile(r"/notifications/(\d{1,15})\b")

@@ -15,20 +15,20 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import UnitOfWork
-from workflows.administration.exchange.queries import get_readable_measure
-from workflows.administration.exchange.submissions import InvalidSubmission, Submission
-from workflows.administration.service_accounts.authentication import Caller
-from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
-from workflows.data import recording
-from workflows.data.errors import InvalidPeriod, MeasureNotFound, PeriodMismatch
-from workflows.data.models import Measure, Series
-from workflows.data.observations import Changes, Observation, ObservationOrigin, RecordingOutcome
-from workflows.data.periods import is_fiscal, period_containing, require_period_kind
-from workflows.data.states import Channel, Status
-from workflows.data.versions import lock_catalogue, source_key
-from workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.administration.exchange.queries import get_readable_measure
+from saanphaen.workflows.administration.exchange.submissions import InvalidSubmission, Submission
+from saanphaen.workflows.administration.service_accounts.authentication import Caller
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.data import recording
+from saanphaen.workflows.data.errors import InvalidPeriod, MeasureNotFound, PeriodMismatch
+from saanphaen.workflows.data.models import Measure, Series
+from saanphaen.workflows.data.observations import Changes, Observation, ObservationOrigin, RecordingOutcome
+from saanphaen.workflows.data.periods import is_fiscal, period_containing, require_period_kind
+from saanphaen.workflows.data.states import Channel, Status
+from saanphaen.workflows.data.versions import lock_catalogue, source_key
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
 
 
 @dataclass(frozen=True, slots=True)

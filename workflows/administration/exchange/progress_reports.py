@@ -13,19 +13,19 @@ from typing import Final
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import UnitOfWork
-from workflows.administration.exchange.queries import budget_access
-from workflows.administration.exchange.submissions import InvalidSubmission, Submission
-from workflows.administration.service_accounts.authentication import Caller
-from workflows.budget.ledger.command_support import lock_year
-from workflows.budget.ledger.errors import BudgetNotFound
-from workflows.budget.ledger.follow_up import first_day
-from workflows.budget.ledger.permissions import readable_project, readable_year
-from workflows.budget.monitoring.reports.form_input import find_report_problems
-from workflows.budget.monitoring.reports.queries import all_progress
-from workflows.budget.monitoring.reports.recording import NewReport, record_reports
-from workflows.budget.monitoring.reports.states import Milestone, ReportSource
-from workflows.budget.monitoring.reports.status import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.administration.exchange.queries import budget_access
+from saanphaen.workflows.administration.exchange.submissions import InvalidSubmission, Submission
+from saanphaen.workflows.administration.service_accounts.authentication import Caller
+from saanphaen.workflows.budget.ledger.command_support import lock_year
+from saanphaen.workflows.budget.ledger.errors import BudgetNotFound
+from saanphaen.workflows.budget.ledger.follow_up import first_day
+from saanphaen.workflows.budget.ledger.permissions import readable_project, readable_year
+from saanphaen.workflows.budget.monitoring.reports.form_input import find_report_problems
+from saanphaen.workflows.budget.monitoring.reports.queries import all_progress
+from saanphaen.workflows.budget.monitoring.reports.recording import NewReport, record_reports
+from saanphaen.workflows.budget.monitoring.reports.states import Milestone, ReportSource
+from saanphaen.workflows.budget.monitoring.reports.status import (
     COMPLETE,
     FIELDS,
     HALFWAY,
@@ -33,8 +33,8 @@ from workflows.budget.monitoring.reports.status import (
     accepts_reports,
     reported_statuses,
 )
-from workflows.core.calendar import day_of
-from workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
 
 # What the sender must do about each problem code of `find_report_problems`.
 _REMEDIES: Final = {

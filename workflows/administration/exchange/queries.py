@@ -13,28 +13,28 @@ from dataclasses import replace
 from sqlalchemy import ColumnElement, Select, select, true
 from sqlalchemy.orm import Session
 
-from engine import InvalidArgument
-from workflows.administration.service_accounts.authentication import Caller
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.data.errors import MeasureNotFound
-from workflows.data.models import Measure
-from workflows.deadlines.overview.visibility import VisibleUnits, board_unit_of, find_visible_units
-from workflows.deadlines.overview.worklist import WorkItem
-from workflows.organization.geography import province_of, regions
-from workflows.organization.roles import group
-from workflows.plans.access.edition_access import (
+from saanphaen.engine import InvalidArgument
+from saanphaen.workflows.administration.service_accounts.authentication import Caller
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.data.errors import MeasureNotFound
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.deadlines.overview.visibility import VisibleUnits, board_unit_of, find_visible_units
+from saanphaen.workflows.deadlines.overview.worklist import WorkItem
+from saanphaen.workflows.organization.geography import province_of, regions
+from saanphaen.workflows.organization.roles import group
+from saanphaen.workflows.plans.access.edition_access import (
     SPEAKER_NAME_READERS,
     classify_reader,
     find_readable_editions,
     may_read_file,
 )
-from workflows.plans.access.visibility import Sight
-from workflows.plans.content.projects.project_search import SearchSource, get_search_scope
-from workflows.plans.content.storage.sealing import editions_with_content
-from workflows.plans.editions.required_files import GIVE_OPINION_STEP
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Cycle, CycleUnit, Document, Edition, PlanFile
-from workflows.plans.states import EditionState
+from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.content.projects.project_search import SearchSource, get_search_scope
+from saanphaen.workflows.plans.content.storage.sealing import editions_with_content
+from saanphaen.workflows.plans.editions.required_files import GIVE_OPINION_STEP
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import Cycle, CycleUnit, Document, Edition, PlanFile
+from saanphaen.workflows.plans.states import EditionState
 
 
 def readable_plans_query(caller: Caller) -> Select[Document]:

@@ -15,15 +15,15 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import Actor, UnitOfWork
-from workflows.administration.service_accounts.authentication import Caller, require_caller
-from workflows.core.errors import N_, DomainError
-from workflows.organization.approvals import requests
-from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command, command_of
-from workflows.organization.approvals.lifecycle import RequestNotFound
-from workflows.organization.approvals.models import ApprovalRequest, RequestState
-from workflows.organization.approvals.queries import latest_request_about
-from workflows.organization.safeguards.last_administrator import lock_administration
+from saanphaen.engine import Actor, UnitOfWork
+from saanphaen.workflows.administration.service_accounts.authentication import Caller, require_caller
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.organization.approvals import requests
+from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command, command_of
+from saanphaen.workflows.organization.approvals.lifecycle import RequestNotFound
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest, RequestState
+from saanphaen.workflows.organization.approvals.queries import latest_request_about
+from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
 
 MAX_ENTRIES: Final = 200
 MAX_WAITING: Final = 20

@@ -14,10 +14,10 @@ from typing import Any, Final
 from sqlalchemy import Row, bindparam, or_, select
 from sqlalchemy.orm import Session
 
-from engine import Actor, NotAuthorized
-from workflows.administration.service_accounts.models import ServiceAccount
-from workflows.organization.geography import NATION, clusters, province_of, provinces_overlapping
-from workflows.organization.models import Unit
+from saanphaen.engine import Actor, NotAuthorized
+from saanphaen.workflows.administration.service_accounts.models import ServiceAccount
+from saanphaen.workflows.organization.geography import NATION, clusters, province_of, provinces_overlapping
+from saanphaen.workflows.organization.models import Unit
 
 SCOPES: Final = ("read", "start", "jobs", "messages", "tasks", "operate", "deploy", "plans", "submit")
 ACTOR_PREFIX: Final = "service:"

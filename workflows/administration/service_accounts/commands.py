@@ -13,26 +13,26 @@ from typing import TYPE_CHECKING, ClassVar, Final
 
 from typing_extensions import override
 
-from engine import SYSTEM, NotAuthorized, NotFound, StateConflict
-from workflows.administration.service_accounts.authentication import SCOPES, TOKEN_PREFIX, hash_service_token
-from workflows.administration.service_accounts.models import ServiceAccount
-from workflows.administration.service_accounts.queries import (
+from saanphaen.engine import SYSTEM, NotAuthorized, NotFound, StateConflict
+from saanphaen.workflows.administration.service_accounts.authentication import SCOPES, TOKEN_PREFIX, hash_service_token
+from saanphaen.workflows.administration.service_accounts.models import ServiceAccount
+from saanphaen.workflows.administration.service_accounts.queries import (
     OPERATOR_PREFIX,
     find_active_account,
     service_account_state,
 )
-from workflows.core.calendar import day_of, moment_of
-from workflows.core.job_types import is_built_in
-from workflows.organization.approvals import changes
-from workflows.organization.approvals.commands import ChangeCommand, InvalidChange
-from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, day, text
-from workflows.organization.authority import administers
-from workflows.organization.models import Unit
-from workflows.organization.positions.capacities import Directory
-from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from saanphaen.workflows.core.calendar import day_of, moment_of
+from saanphaen.workflows.core.job_types import is_built_in
+from saanphaen.workflows.organization.approvals import changes
+from saanphaen.workflows.organization.approvals.commands import ChangeCommand, InvalidChange
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue, day, text
+from saanphaen.workflows.organization.authority import administers
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.positions.capacities import Directory
+from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 ACTION: Final = "service_account"
 DEFAULT_DAYS: Final = 365

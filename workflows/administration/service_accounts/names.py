@@ -7,8 +7,8 @@ from collections.abc import Collection
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.administration.service_accounts.authentication import account_id_of
-from workflows.administration.service_accounts.models import ServiceAccount
+from saanphaen.workflows.administration.service_accounts.authentication import account_id_of
+from saanphaen.workflows.administration.service_accounts.models import ServiceAccount
 
 
 def account_names(session: Session, actor_ids: Collection[str]) -> dict[str, str]:

@@ -16,9 +16,19 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import Actor, DecidedByOthers, EngineTables, Instance, NotAuthorized, NotFound, Process, Task, Tenancy
-from workflows.administration.service_accounts import statutory_processes
-from workflows.administration.service_accounts.authentication import (
+from saanphaen.engine import (
+    Actor,
+    DecidedByOthers,
+    EngineTables,
+    Instance,
+    NotAuthorized,
+    NotFound,
+    Process,
+    Task,
+    Tenancy,
+)
+from saanphaen.workflows.administration.service_accounts import statutory_processes
+from saanphaen.workflows.administration.service_accounts.authentication import (
     ACTOR_PREFIX,
     Caller,
     account_id_of,
@@ -27,21 +37,21 @@ from workflows.administration.service_accounts.authentication import (
     require_caller,
     units_visible_to_caller,
 )
-from workflows.administration.service_accounts.models import ServiceAccount
-from workflows.administration.service_accounts.statutory_processes import STATUTORY, is_statutory
-from workflows.organization.assignees import OFFICE_VARIABLE, UNIT_VARIABLE, first_positions
-from workflows.organization.authority import HEADS, Authority, require_not_excluded
-from workflows.organization.bodies import DecisionBody
-from workflows.organization.geography import NATION, containing_units
-from workflows.organization.models import Unit
-from workflows.organization.positions.capacities import Directory
-from workflows.organization.roles import split_group
-from workflows.organization.structure.tenants import unit_of_instance
-from workflows.plans.signing.decision_steps import ReservedDecisionSteps
-from workflows.processes.deploy_rules.required_steps import legally_protected_steps
+from saanphaen.workflows.administration.service_accounts.models import ServiceAccount
+from saanphaen.workflows.administration.service_accounts.statutory_processes import STATUTORY, is_statutory
+from saanphaen.workflows.organization.assignees import OFFICE_VARIABLE, UNIT_VARIABLE, first_positions
+from saanphaen.workflows.organization.authority import HEADS, Authority, require_not_excluded
+from saanphaen.workflows.organization.bodies import DecisionBody
+from saanphaen.workflows.organization.geography import NATION, containing_units
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.positions.capacities import Directory
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.structure.tenants import unit_of_instance
+from saanphaen.workflows.plans.signing.decision_steps import ReservedDecisionSteps
+from saanphaen.workflows.processes.deploy_rules.required_steps import legally_protected_steps
 
 if TYPE_CHECKING:
-    from engine import CommandTarget
+    from saanphaen.engine import CommandTarget
 
 __all__ = ["STATUTORY", "TENANCY", "ServiceAuthority", "is_statutory"]
 

@@ -9,8 +9,8 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.administration.service_accounts.models import ServiceAccount
-from workflows.core.calendar import day_of
+from saanphaen.workflows.administration.service_accounts.models import ServiceAccount
+from saanphaen.workflows.core.calendar import day_of
 
 # precedes the server operator's login name in `created_by` and `revoked_by`
 OPERATOR_PREFIX: Final = "operator:"

@@ -14,10 +14,10 @@ from typing import Final
 
 from lxml import etree
 
-from engine import EventKind, Expression, Process
-from workflows.core.job_types import EXTERNAL_PREFIX, NOTIFY, is_built_in, may_become_built_in
-from workflows.core.process_ids import SHIPPED
-from workflows.processes.definitions import bundle
+from saanphaen.engine import EventKind, Expression, Process
+from saanphaen.workflows.core.job_types import EXTERNAL_PREFIX, NOTIFY, is_built_in, may_become_built_in
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.processes.definitions import bundle
 
 _QUOTED: Final = re.compile(r'"([^"]+)"')
 # A string literal at the start of an expression, followed by `+` or by nothing.

@@ -7,9 +7,9 @@ from typing import NamedTuple
 from sqlalchemy import exists, select
 from sqlalchemy.orm import Session
 
-from workflows.budget.action_plans.ministries.models import AgencyPlan, MinistryAnswer
-from workflows.budget.action_plans.screening.models import ScreeningEntry
-from workflows.plans.models import Document, Edition
+from saanphaen.workflows.budget.action_plans.ministries.models import AgencyPlan, MinistryAnswer
+from saanphaen.workflows.budget.action_plans.screening.models import ScreeningEntry
+from saanphaen.workflows.plans.models import Document, Edition
 
 
 class RecordedReplies(NamedTuple):

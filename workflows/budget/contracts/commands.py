@@ -8,8 +8,8 @@ from dataclasses import replace
 
 from sqlalchemy import select
 
-from engine import NotAuthorized, UnitOfWork
-from workflows.budget.contracts.errors import (
+from saanphaen.engine import NotAuthorized, UnitOfWork
+from saanphaen.workflows.budget.contracts.errors import (
     ContractCancelled,
     DatesOutOfOrder,
     DuplicateContract,
@@ -17,22 +17,28 @@ from workflows.budget.contracts.errors import (
     ProjectNotFunded,
     SharesMismatch,
 )
-from workflows.budget.contracts.shares import ProjectContracts
-from workflows.budget.ledger import follow_up
-from workflows.budget.ledger.balances import BudgetPosition, YearPosition
-from workflows.budget.ledger.command_support import audit_columns, check_amount, checked_text, lock_year, log_year_event
-from workflows.budget.ledger.contracts.values import Contract, Terms
-from workflows.budget.ledger.errors import BudgetNotFound, InvalidEntry
-from workflows.budget.ledger.models import BudgetYear, ContractShare, ContractVersion, YearProject
-from workflows.budget.ledger.notifications import announcing_late_figures
-from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
-from workflows.budget.ledger.states import LedgerAction
-from workflows.budget.monitoring.reports.recording import ensure_may_report, schedule_task_update
-from workflows.budget.monitoring.reports.status import accepts_reports
-from workflows.core.calendar import day_of
-from workflows.core.database.entry_notes.commands import note_withdrawal
-from workflows.core.database.entry_notes.errors import NothingToWithdraw
-from workflows.core.errors import DomainError
+from saanphaen.workflows.budget.contracts.shares import ProjectContracts
+from saanphaen.workflows.budget.ledger import follow_up
+from saanphaen.workflows.budget.ledger.balances import BudgetPosition, YearPosition
+from saanphaen.workflows.budget.ledger.command_support import (
+    audit_columns,
+    check_amount,
+    checked_text,
+    lock_year,
+    log_year_event,
+)
+from saanphaen.workflows.budget.ledger.contracts.values import Contract, Terms
+from saanphaen.workflows.budget.ledger.errors import BudgetNotFound, InvalidEntry
+from saanphaen.workflows.budget.ledger.models import BudgetYear, ContractShare, ContractVersion, YearProject
+from saanphaen.workflows.budget.ledger.notifications import announcing_late_figures
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
+from saanphaen.workflows.budget.ledger.states import LedgerAction
+from saanphaen.workflows.budget.monitoring.reports.recording import ensure_may_report, schedule_task_update
+from saanphaen.workflows.budget.monitoring.reports.status import accepts_reports
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.core.database.entry_notes.errors import NothingToWithdraw
+from saanphaen.workflows.core.errors import DomainError
 
 
 def why_not_record_contract(

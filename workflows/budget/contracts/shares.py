@@ -9,13 +9,13 @@ from typing import Final, NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.contracts.errors import ContinuationUnknown
-from workflows.budget.ledger.balances import YearPosition, load_year_positions
-from workflows.budget.ledger.contracts.committed import ActivitySpending
-from workflows.budget.ledger.contracts.values import Contract, ShareKey
-from workflows.budget.ledger.errors import BudgetNotFound, InvalidEntry
-from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
-from workflows.budget.ledger.spans import load_spans
+from saanphaen.workflows.budget.contracts.errors import ContinuationUnknown
+from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_positions
+from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending
+from saanphaen.workflows.budget.ledger.contracts.values import Contract, ShareKey
+from saanphaen.workflows.budget.ledger.errors import BudgetNotFound, InvalidEntry
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
+from saanphaen.workflows.budget.ledger.spans import load_spans
 
 MAX_YEARS: Final = 5
 

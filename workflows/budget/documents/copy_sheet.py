@@ -13,18 +13,18 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import BudgetPosition, load_year_position
-from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
-from workflows.budget.ledger.projects_from_plan import load_project_brief
-from workflows.budget.ledger.states import ProjectState
-from workflows.core.money import to_fixed_baht
-from workflows.core.spreadsheets import ExportSheet, as_workbook
-from workflows.imports.readers.values.areas import thai_area_name
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.documents.rendering.fields import PROJECT, FieldSubject
-from workflows.plans.documents.rendering.style import Digits, DocumentStyle
-from workflows.plans.documents.rendering.wording import ContentFormatter
-from workflows.plans.documents.reports.layout import PROVISIONAL
+from saanphaen.workflows.budget.ledger.balances import BudgetPosition, load_year_position
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
+from saanphaen.workflows.budget.ledger.projects_from_plan import load_project_brief
+from saanphaen.workflows.budget.ledger.states import ProjectState
+from saanphaen.workflows.core.money import to_fixed_baht
+from saanphaen.workflows.core.spreadsheets import ExportSheet, as_workbook
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.documents.rendering.fields import PROJECT, FieldSubject
+from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle
+from saanphaen.workflows.plans.documents.rendering.wording import ContentFormatter
+from saanphaen.workflows.plans.documents.reports.layout import PROVISIONAL
 
 Fields = dict[str, str | int | Decimal | None]
 _NAME: Final = "ชื่อโครงการ"

@@ -9,17 +9,17 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.budget.evaluation.figures import DeliveryResult, ProjectResult
-from workflows.budget.evaluation.queries import planned_project_results
-from workflows.budget.evaluation.scopes import previous_scope
-from workflows.budget.monitoring.indicators import indicators_of_plans
-from workflows.budget.monitoring.project_status import ProjectStatus
-from workflows.core.fiscal_years import fiscal_year
-from workflows.plans.content.baselines.commands import LatestValue
-from workflows.plans.content.objects.project_names import infer_kind_of_work
-from workflows.plans.content.objects.rule_facts import Works
-from workflows.plans.content.objects.values import Baseline
-from workflows.plans.models import Cycle, Document
+from saanphaen.workflows.budget.evaluation.figures import DeliveryResult, ProjectResult
+from saanphaen.workflows.budget.evaluation.queries import planned_project_results
+from saanphaen.workflows.budget.evaluation.scopes import previous_scope
+from saanphaen.workflows.budget.monitoring.indicators import indicators_of_plans
+from saanphaen.workflows.budget.monitoring.project_status import ProjectStatus
+from saanphaen.workflows.core.fiscal_years import fiscal_year
+from saanphaen.workflows.plans.content.baselines.commands import LatestValue
+from saanphaen.workflows.plans.content.objects.project_names import infer_kind_of_work
+from saanphaen.workflows.plans.content.objects.rule_facts import Works
+from saanphaen.workflows.plans.content.objects.values import Baseline
+from saanphaen.workflows.plans.models import Cycle, Document
 
 _FINISHED: Final = (DeliveryResult.FINISHED, DeliveryResult.FINISHED_LATE)
 _ONE_OFF_WORKS: Final = (Works.CONSTRUCTION, Works.EQUIPMENT, Works.STUDY)

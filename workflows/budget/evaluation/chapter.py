@@ -12,25 +12,32 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.budget.evaluation.figures import OVERALL, DeliveryResult, IndicatorResult, IssueResult, Money, YearResult
-from workflows.budget.evaluation.models import EvaluationNote
-from workflows.budget.evaluation.next_plan import lessons_for
-from workflows.budget.evaluation.planned_results import public_values
-from workflows.budget.evaluation.queries import evaluation_figures, evaluation_notes, judgements_by_issue
-from workflows.budget.evaluation.scopes import previous_scope
-from workflows.budget.ledger.breakdown import BudgetBreakdown
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.monitoring.project_status import ProjectStatus
-from workflows.budget.monitoring.releases.preview import build_snapshot
-from workflows.budget.monitoring.releases.queries import current_release, load_release_snapshot
-from workflows.budget.monitoring.releases.snapshot import ReleaseSnapshot
-from workflows.core.fiscal_years import buddhist_year
-from workflows.core.money import format_baht
-from workflows.core.numbers import format_trimmed
-from workflows.plans.content.new_plan.previous_results import ResultParagraph
-from workflows.plans.content.objects.issue_numbers import without_number
-from workflows.plans.content.objects.values import BlockKind
-from workflows.plans.models import Document
+from saanphaen.workflows.budget.evaluation.figures import (
+    OVERALL,
+    DeliveryResult,
+    IndicatorResult,
+    IssueResult,
+    Money,
+    YearResult,
+)
+from saanphaen.workflows.budget.evaluation.models import EvaluationNote
+from saanphaen.workflows.budget.evaluation.next_plan import lessons_for
+from saanphaen.workflows.budget.evaluation.planned_results import public_values
+from saanphaen.workflows.budget.evaluation.queries import evaluation_figures, evaluation_notes, judgements_by_issue
+from saanphaen.workflows.budget.evaluation.scopes import previous_scope
+from saanphaen.workflows.budget.ledger.breakdown import BudgetBreakdown
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.monitoring.project_status import ProjectStatus
+from saanphaen.workflows.budget.monitoring.releases.preview import build_snapshot
+from saanphaen.workflows.budget.monitoring.releases.queries import current_release, load_release_snapshot
+from saanphaen.workflows.budget.monitoring.releases.snapshot import ReleaseSnapshot
+from saanphaen.workflows.core.fiscal_years import buddhist_year
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.core.numbers import format_trimmed
+from saanphaen.workflows.plans.content.new_plan.previous_results import ResultParagraph
+from saanphaen.workflows.plans.content.objects.issue_numbers import without_number
+from saanphaen.workflows.plans.content.objects.values import BlockKind
+from saanphaen.workflows.plans.models import Document
 
 # A plan is always in Thai. A test checks that these labels equal those of the web pages.
 PART_LABELS: Final = {

@@ -12,16 +12,16 @@ from typing import Final
 
 from sqlalchemy import select
 
-import engine
-from engine import UnitOfWork
-from workflows.budget.evaluation.errors import EvaluationChanged, EvaluationConcluded, InvalidText
-from workflows.budget.evaluation.figures import OVERALL
-from workflows.budget.evaluation.models import Evaluation, EvaluationNote, RevisedRow
-from workflows.budget.evaluation.queries import evaluation_figures, find_evaluation
-from workflows.budget.evaluation.scopes import EvaluationScope, budget_years_in_scope, evaluation_scopes
-from workflows.budget.ledger.command_support import MAX_TEXT
-from workflows.budget.ledger.errors import BudgetNotFound
-from workflows.budget.ledger.follow_up import (
+from saanphaen import engine
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.budget.evaluation.errors import EvaluationChanged, EvaluationConcluded, InvalidText
+from saanphaen.workflows.budget.evaluation.figures import OVERALL
+from saanphaen.workflows.budget.evaluation.models import Evaluation, EvaluationNote, RevisedRow
+from saanphaen.workflows.budget.evaluation.queries import evaluation_figures, find_evaluation
+from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope, budget_years_in_scope, evaluation_scopes
+from saanphaen.workflows.budget.ledger.command_support import MAX_TEXT
+from saanphaen.workflows.budget.ledger.errors import BudgetNotFound
+from saanphaen.workflows.budget.ledger.follow_up import (
     EVALUATE,
     EVALUATE_AGAIN,
     REENTRY,
@@ -31,15 +31,15 @@ from workflows.budget.ledger.follow_up import (
     lock_reentries,
     lock_year_process,
 )
-from workflows.budget.ledger.models import BudgetYear, ReentryRequest
-from workflows.budget.ledger.permissions import budget_access_of
-from workflows.core.calendar import day_of
-from workflows.core.database.command_context import Context
-from workflows.core.database.entry_notes.commands import note_withdrawal
-from workflows.core.database.handler_context import ActorContext
-from workflows.core.database.payloads import dump_payload
-from workflows.organization.models import Unit
-from workflows.processes.bindings.binding import ActionEffects
+from saanphaen.workflows.budget.ledger.models import BudgetYear, ReentryRequest
+from saanphaen.workflows.budget.ledger.permissions import budget_access_of
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.core.database.payloads import dump_payload
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.processes.bindings.binding import ActionEffects
 
 
 def save_judgement(uow: Context, scope: EvaluationScope, issue: str, text: str) -> None:

@@ -14,9 +14,9 @@ from decimal import Decimal
 from enum import StrEnum
 from typing import Final, NamedTuple, TypeAlias
 
-from workflows.budget.ledger.breakdown import EXCESSES, PARTS, BudgetBreakdown
-from workflows.budget.monitoring.indicators import IndicatorState
-from workflows.budget.monitoring.project_status import ProjectStatus
+from saanphaen.workflows.budget.ledger.breakdown import EXCESSES, PARTS, BudgetBreakdown
+from saanphaen.workflows.budget.monitoring.indicators import IndicatorState
+from saanphaen.workflows.budget.monitoring.project_status import ProjectStatus
 
 # The key of a note about the whole evaluation instead of one issue.
 OVERALL: Final = "overall"

@@ -8,18 +8,18 @@ from __future__ import annotations
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.evaluation.figures import (
+from saanphaen.workflows.budget.evaluation.figures import (
     RESULT_STATUSES,
     DeliveryResult,
     EvaluationFigures,
     ProjectYear,
     amounts_to_breakdown,
 )
-from workflows.budget.ledger.breakdown import BudgetBreakdown
-from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.states import ProjectState
-from workflows.budget.monitoring.project_status import ProjectStatus, decide_status
-from workflows.core.database.payloads import load_payload
+from saanphaen.workflows.budget.ledger.breakdown import BudgetBreakdown
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.ledger.states import ProjectState
+from saanphaen.workflows.budget.monitoring.project_status import ProjectStatus, decide_status
+from saanphaen.workflows.core.database.payloads import load_payload
 
 
 def load_frozen_figures(session: Session, stored: str) -> EvaluationFigures:

@@ -5,10 +5,10 @@ from __future__ import annotations
 from sqlalchemy import ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
-from engine import Base
-from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
-from workflows.organization.models import Unit
-from workflows.plans.models import Document
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import Day, Key, Moment, Ref, Txt
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.plans.models import Document
 
 
 class RevisedRow(Base):

@@ -8,15 +8,15 @@ from typing import NamedTuple
 from sqlalchemy import Select, bindparam, select
 from sqlalchemy.orm import Session, aliased, contains_eager
 
-from engine import UnitOfWork
-from workflows.budget.evaluation.commands import save_revision, validate_text
-from workflows.budget.evaluation.errors import EvaluationChanged
-from workflows.budget.evaluation.models import Evaluation, EvaluationNote, LessonAnswer
-from workflows.budget.evaluation.scopes import PLAN_YEARS
-from workflows.plans.content.storage.working_copy import get_writable_plan
-from workflows.plans.models import Cycle, Document
-from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import FINAL_STATES, DocumentState
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.budget.evaluation.commands import save_revision, validate_text
+from saanphaen.workflows.budget.evaluation.errors import EvaluationChanged
+from saanphaen.workflows.budget.evaluation.models import Evaluation, EvaluationNote, LessonAnswer
+from saanphaen.workflows.budget.evaluation.scopes import PLAN_YEARS
+from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
+from saanphaen.workflows.plans.states import FINAL_STATES, DocumentState
 
 
 class OfferedLesson(NamedTuple):

@@ -14,30 +14,36 @@ from decimal import Decimal
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.evaluation.figures import NO_ISSUE, IndicatorResult, IssueResult, ProjectResult, YearMeasurement
-from workflows.budget.evaluation.scopes import EvaluationScope
-from workflows.budget.ledger.origins import match_projects
-from workflows.budget.monitoring.indicators import (
+from saanphaen.workflows.budget.evaluation.figures import (
+    NO_ISSUE,
+    IndicatorResult,
+    IssueResult,
+    ProjectResult,
+    YearMeasurement,
+)
+from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope
+from saanphaen.workflows.budget.ledger.origins import match_projects
+from saanphaen.workflows.budget.monitoring.indicators import (
     IndicatorPoint,
     IndicatorState,
     IndicatorStatus,
     indicators_of_plans,
     plans_in_force,
 )
-from workflows.core.fiscal_years import to_buddhist_year, to_common_year
-from workflows.core.thai import canonical, comparison_key
-from workflows.plans.content.linking.issues import with_derived_issues
-from workflows.plans.content.objects.issue_numbers import item_label, without_number
-from workflows.plans.content.objects.kinds import Indicator, Issue, Project
-from workflows.plans.content.objects.name_matching import matching_key
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.projects.project_issues import issues_of
-from workflows.plans.content.storage.sealing import editions_with_content, sealed_bytes
-from workflows.plans.content.storage.working_copy import derive_uid
-from workflows.plans.models import Cycle, Document
-from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import DocumentState, EditionState
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year, to_common_year
+from saanphaen.workflows.core.thai import canonical, comparison_key
+from saanphaen.workflows.plans.content.linking.issues import with_derived_issues
+from saanphaen.workflows.plans.content.objects.issue_numbers import item_label, without_number
+from saanphaen.workflows.plans.content.objects.kinds import Indicator, Issue, Project
+from saanphaen.workflows.plans.content.objects.name_matching import matching_key
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.projects.project_issues import issues_of
+from saanphaen.workflows.plans.content.storage.sealing import editions_with_content, sealed_bytes
+from saanphaen.workflows.plans.content.storage.working_copy import derive_uid
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
+from saanphaen.workflows.plans.states import DocumentState, EditionState
 
 
 class PlanOutline:

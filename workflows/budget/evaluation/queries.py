@@ -16,7 +16,7 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session, contains_eager
 
-from workflows.budget.evaluation.figures import (
+from saanphaen.workflows.budget.evaluation.figures import (
     NO_ISSUE,
     OVERALL,
     CompletionCheckResult,
@@ -30,22 +30,27 @@ from workflows.budget.evaluation.figures import (
     breakdown_to_amounts,
     sum_money,
 )
-from workflows.budget.evaluation.frozen import load_frozen_figures
-from workflows.budget.evaluation.models import Evaluation, EvaluationNote
-from workflows.budget.evaluation.planned_results import PlanOutline, read_plans
-from workflows.budget.evaluation.scopes import EvaluationScope, budget_years_in_scope
-from workflows.budget.ledger.balances import BudgetPosition, YearPosition, load_year_positions
-from workflows.budget.ledger.breakdown import budget_breakdown
-from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.states import ProjectState
-from workflows.budget.monitoring.project_status import ProjectStatus, determine_project_status
-from workflows.budget.monitoring.reports.models import ProgressReport
-from workflows.budget.monitoring.reports.states import Milestone
-from workflows.budget.monitoring.reports.status import REPORT_ORDER, ReportedStatus, reported_statuses, reports_in_force
-from workflows.budget.monitoring.visits.checks import load_completion_checks
-from workflows.core.fiscal_years import fiscal_year, fiscal_year_end
-from workflows.plans.content.objects.issue_numbers import without_number
-from workflows.plans.content.objects.name_matching import matching_key
+from saanphaen.workflows.budget.evaluation.frozen import load_frozen_figures
+from saanphaen.workflows.budget.evaluation.models import Evaluation, EvaluationNote
+from saanphaen.workflows.budget.evaluation.planned_results import PlanOutline, read_plans
+from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope, budget_years_in_scope
+from saanphaen.workflows.budget.ledger.balances import BudgetPosition, YearPosition, load_year_positions
+from saanphaen.workflows.budget.ledger.breakdown import budget_breakdown
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.ledger.states import ProjectState
+from saanphaen.workflows.budget.monitoring.project_status import ProjectStatus, determine_project_status
+from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
+from saanphaen.workflows.budget.monitoring.reports.states import Milestone
+from saanphaen.workflows.budget.monitoring.reports.status import (
+    REPORT_ORDER,
+    ReportedStatus,
+    reported_statuses,
+    reports_in_force,
+)
+from saanphaen.workflows.budget.monitoring.visits.checks import load_completion_checks
+from saanphaen.workflows.core.fiscal_years import fiscal_year, fiscal_year_end
+from saanphaen.workflows.plans.content.objects.issue_numbers import without_number
+from saanphaen.workflows.plans.content.objects.name_matching import matching_key
 
 _RESULT_BY_STATUS: Final = {
     ProjectStatus.LATE: DeliveryResult.LATE,

@@ -8,13 +8,13 @@ from typing import Final, NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.lines import year_is_in_use
-from workflows.budget.ledger.models import BudgetYear
-from workflows.core.fiscal_years import fiscal_year
-from workflows.plans.handover.file_copies import last_announced_edition
-from workflows.plans.models import Cycle, Document
-from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import DocumentState
+from saanphaen.workflows.budget.ledger.lines import year_is_in_use
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.core.fiscal_years import fiscal_year
+from saanphaen.workflows.plans.handover.file_copies import last_announced_edition
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
+from saanphaen.workflows.plans.states import DocumentState
 
 PLAN_YEARS: Final = 5
 

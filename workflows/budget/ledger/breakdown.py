@@ -8,7 +8,7 @@ from decimal import Decimal
 from typing import TYPE_CHECKING, Any, Final
 
 if TYPE_CHECKING:
-    from workflows.budget.ledger.balances import BudgetPosition, YearPosition
+    from saanphaen.workflows.budget.ledger.balances import BudgetPosition, YearPosition
 
 MAIN_PARTS: Final = ("paid", "committed", "uncommitted")
 PARTS: Final = (*MAIN_PARTS, "returned", "lapsed", "unreported")

@@ -6,15 +6,15 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Final
 
-from workflows.budget.ledger.balances import YearPosition, load_year_position
-from workflows.budget.ledger.errors import BudgetNotFound, FundsInUse, InvalidEntry
-from workflows.budget.ledger.models import BudgetYear, CheckSchedule, YearActivity, YearEvent
-from workflows.budget.ledger.notifications import announce_statements
-from workflows.budget.ledger.permissions import budget_access_of
-from workflows.budget.ledger.states import LedgerAction
-from workflows.core.database.command_context import Context
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.core.money import MAX_SATANG
+from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position
+from saanphaen.workflows.budget.ledger.errors import BudgetNotFound, FundsInUse, InvalidEntry
+from saanphaen.workflows.budget.ledger.models import BudgetYear, CheckSchedule, YearActivity, YearEvent
+from saanphaen.workflows.budget.ledger.notifications import announce_statements
+from saanphaen.workflows.budget.ledger.permissions import budget_access_of
+from saanphaen.workflows.budget.ledger.states import LedgerAction
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.core.money import MAX_SATANG
 
 MAX_TEXT: Final = MAX_REASON_LENGTH
 

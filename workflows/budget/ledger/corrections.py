@@ -7,17 +7,17 @@ from dataclasses import asdict, dataclass, replace
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork
-from workflows.budget.ledger.command_support import checked_text, log_year_event, writable_year
-from workflows.budget.ledger.errors import InvalidEntry
-from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.permissions import budget_access_of, readable_project
-from workflows.budget.ledger.states import LedgerAction
-from workflows.core.search.indexing import queue_record
-from workflows.data.measures import possible_owners
-from workflows.imports.readers.values.areas import thai_area_name
-from workflows.organization.geography import provinces_overlapping
-from workflows.organization.structure.districts import districts_of
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.budget.ledger.command_support import checked_text, log_year_event, writable_year
+from saanphaen.workflows.budget.ledger.errors import InvalidEntry
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.ledger.permissions import budget_access_of, readable_project
+from saanphaen.workflows.budget.ledger.states import LedgerAction
+from saanphaen.workflows.core.search.indexing import queue_record
+from saanphaen.workflows.data.measures import possible_owners
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.organization.structure.districts import districts_of
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,18 +15,18 @@ from typing import Final
 
 from sqlalchemy import select
 
-from engine import JobKind, Prepared, Task, TaskFilter, TaskState, UnitOfWork
-from workflows.budget.ledger.balances import YearPosition, load_year_position
-from workflows.budget.ledger.command_support import lock_year
-from workflows.budget.ledger.lines import year_is_in_use
-from workflows.budget.ledger.models import BudgetYear, ReentryRequest
-from workflows.budget.ledger.states import StatementKind
-from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import fiscal_year_end, fiscal_year_start
-from workflows.core.jobs.scheduled import TimedDuty
-from workflows.organization.assignees import BUDGET_REENTRY, FOLLOW_UP_YEAR
-from workflows.processes.bindings.binding import Binding
-from workflows.processes.contracts import Action, Contract, FixedRole, Ground, Reason, Required
+from saanphaen.engine import JobKind, Prepared, Task, TaskFilter, TaskState, UnitOfWork
+from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position
+from saanphaen.workflows.budget.ledger.command_support import lock_year
+from saanphaen.workflows.budget.ledger.lines import year_is_in_use
+from saanphaen.workflows.budget.ledger.models import BudgetYear, ReentryRequest
+from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.fiscal_years import fiscal_year_end, fiscal_year_start
+from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.organization.assignees import BUDGET_REENTRY, FOLLOW_UP_YEAR
+from saanphaen.workflows.processes.bindings.binding import Binding
+from saanphaen.workflows.processes.contracts import Action, Contract, FixedRole, Ground, Reason, Required
 
 DOCUMENTS: Final = (StatementKind.BILL, StatementKind.ACT, StatementKind.ALLOTMENT)
 # For each kind of statement, the documents that need no reminder once it is recorded.

@@ -15,8 +15,8 @@ from typing import NamedTuple
 from sqlalchemy import func, select, update
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import TRANSFERS, YearPosition, load_year_position
-from workflows.budget.ledger.command_support import (
+from saanphaen.workflows.budget.ledger.balances import TRANSFERS, YearPosition, load_year_position
+from saanphaen.workflows.budget.ledger.command_support import (
     activity_name,
     audit_columns,
     check_amount,
@@ -24,11 +24,11 @@ from workflows.budget.ledger.command_support import (
     lock_year,
     log_year_event,
 )
-from workflows.budget.ledger.errors import BudgetNotFound, InsufficientFunds, InvalidEntry
-from workflows.budget.ledger.models import BudgetYear, CheckSchedule, Movement, Reservation, YearEnd
-from workflows.budget.ledger.states import LedgerAction, MovementKind
-from workflows.core.calendar import day_of
-from workflows.core.database.command_context import Context
+from saanphaen.workflows.budget.ledger.errors import BudgetNotFound, InsufficientFunds, InvalidEntry
+from saanphaen.workflows.budget.ledger.models import BudgetYear, CheckSchedule, Movement, Reservation, YearEnd
+from saanphaen.workflows.budget.ledger.states import LedgerAction, MovementKind
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.command_context import Context
 
 
 class Move(NamedTuple):

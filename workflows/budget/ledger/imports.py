@@ -17,28 +17,33 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import UnitOfWork
-from workflows.budget.ledger.command_support import writable_year
-from workflows.budget.ledger.funds import last_transfer_id
-from workflows.budget.ledger.lines import current_statements, load_statement_lines, statement_is_valid
-from workflows.budget.ledger.matching.pairing import assign_pairing_keys
-from workflows.budget.ledger.models import LedgerStatement
-from workflows.budget.ledger.statements import NewLine, NewStatement, find_duplicate_statement, record_statement
-from workflows.budget.ledger.states import Expense, StatementKind
-from workflows.budget.readers.budget.reader import BudgetLine, read_budget
-from workflows.core.fiscal_years import to_common_year
-from workflows.imports.codec import build, dump, parse
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.readers.budget_names import CAPITAL, CATEGORIES
-from workflows.imports.readers.cells.editing import values_at, with_values
-from workflows.imports.readers.findings import ReaderFinding
-from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.masking import mask_cells
-from workflows.imports.readers.pipeline.layouts import TableKind
-from workflows.imports.readers.sheets import OpenedFile
-from workflows.imports.readers.vocabulary.budget_headings import CODE, TABLE_KIND
-from workflows.imports.reading import TableReader
-from workflows.imports.store import ParsedFile, mark_applied, options_of, require_ready
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.budget.ledger.command_support import writable_year
+from saanphaen.workflows.budget.ledger.funds import last_transfer_id
+from saanphaen.workflows.budget.ledger.lines import current_statements, load_statement_lines, statement_is_valid
+from saanphaen.workflows.budget.ledger.matching.pairing import assign_pairing_keys
+from saanphaen.workflows.budget.ledger.models import LedgerStatement
+from saanphaen.workflows.budget.ledger.statements import (
+    NewLine,
+    NewStatement,
+    find_duplicate_statement,
+    record_statement,
+)
+from saanphaen.workflows.budget.ledger.states import Expense, StatementKind
+from saanphaen.workflows.budget.readers.budget.reader import BudgetLine, read_budget
+from saanphaen.workflows.core.fiscal_years import to_common_year
+from saanphaen.workflows.imports.codec import build, dump, parse
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.readers.budget_names import CAPITAL, CATEGORIES
+from saanphaen.workflows.imports.readers.cells.editing import values_at, with_values
+from saanphaen.workflows.imports.readers.findings import ReaderFinding
+from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+from saanphaen.workflows.imports.readers.masking import mask_cells
+from saanphaen.workflows.imports.readers.pipeline.layouts import TableKind
+from saanphaen.workflows.imports.readers.sheets import OpenedFile
+from saanphaen.workflows.imports.readers.vocabulary.budget_headings import CODE, TABLE_KIND
+from saanphaen.workflows.imports.reading import TableReader
+from saanphaen.workflows.imports.store import ParsedFile, mark_applied, options_of, require_ready
 
 STAGES: Final = (StatementKind.BILL, StatementKind.ACT, StatementKind.ALLOTMENT)
 # Matches "N items in total" in a line that bundles several works.

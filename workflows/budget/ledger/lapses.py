@@ -10,8 +10,8 @@ from collections.abc import Mapping, Sequence
 from types import MappingProxyType
 from typing import NamedTuple
 
-from workflows.budget.ledger.contracts.committed import ActivitySpending, Disagreement
-from workflows.budget.ledger.contracts.values import PlacedShare
+from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending, Disagreement
+from saanphaen.workflows.budget.ledger.contracts.values import PlacedShare
 
 
 class CarryException(NamedTuple):

@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, CompoundSelect, Executable, Integer, Select, bindparam, exists, select
 from sqlalchemy.orm import Session, aliased
 
-from workflows.budget.ledger.models import (
+from saanphaen.workflows.budget.ledger.models import (
     BudgetYear,
     LedgerStatement,
     Share,
@@ -23,8 +23,8 @@ from workflows.budget.ledger.models import (
     Withdrawal,
     YearProject,
 )
-from workflows.budget.ledger.states import ProjectState, StatementKind
-from workflows.core.fiscal_years import fiscal_year_end
+from saanphaen.workflows.budget.ledger.states import ProjectState, StatementKind
+from saanphaen.workflows.core.fiscal_years import fiscal_year_end
 
 
 class Portion(NamedTuple):

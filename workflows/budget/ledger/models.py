@@ -25,11 +25,11 @@ from sqlalchemy import (
 from sqlalchemy.ext.hybrid import hybrid_property
 from sqlalchemy.orm import Mapped, aliased, column_property, mapped_column, relationship
 
-from engine import Base
-from workflows.budget.ledger.states import ProjectState
-from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
-from workflows.organization.models import Unit
-from workflows.plans.models import Document
+from saanphaen.engine import Base
+from saanphaen.workflows.budget.ledger.states import ProjectState
+from saanphaen.workflows.core.database.columns import Day, Key, Moment, Ref, Txt
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.plans.models import Document
 
 Amount = Annotated[int, mapped_column(BigInteger())]
 

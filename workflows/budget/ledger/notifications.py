@@ -13,20 +13,20 @@ from uuid import uuid4
 
 from sqlalchemy import select
 
-from workflows.budget.ledger.balances import YearPosition, load_year_position
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.ledger.permissions import budget_access_of
-from workflows.budget.ledger.states import StatementKind
-from workflows.core.calendar import day_of
-from workflows.core.database.command_context import Context
-from workflows.core.fiscal_years import fiscal_year_end
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, create_notifications, refresh_fact
-from workflows.organization.models import Unit
-from workflows.organization.permissions import OWNER_ROLES
-from workflows.organization.positions.capacities import holders_of_any
-from workflows.organization.roles import group
-from workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.budget.ledger.permissions import budget_access_of
+from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.core.fiscal_years import fiscal_year_end
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, create_notifications, refresh_fact
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.permissions import OWNER_ROLES
+from saanphaen.workflows.organization.positions.capacities import holders_of_any
+from saanphaen.workflows.organization.roles import group
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
 
 
 class BudgetEvent(StrEnum):

@@ -15,19 +15,19 @@ from typing import NamedTuple
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.ledger.states import ProjectState
-from workflows.core.calendar import day_of
-from workflows.plans.content.models import SealedProject
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.name_matching import matching_key
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.models import Cycle, Document, Edition, PlanFile
-from workflows.plans.registration.models import Registration
-from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import VOID_STATES, DocumentState, EditionState, FileRole
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.budget.ledger.states import ProjectState
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.plans.content.models import SealedProject
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.name_matching import matching_key
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.models import Cycle, Document, Edition, PlanFile
+from saanphaen.workflows.plans.registration.models import Registration
+from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
+from saanphaen.workflows.plans.states import VOID_STATES, DocumentState, EditionState, FileRole
 
 
 @dataclass(frozen=True, slots=True)

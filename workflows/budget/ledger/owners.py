@@ -12,26 +12,26 @@ from contextlib import suppress
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session, aliased
 
-from workflows.budget.ledger.command_support import lock_year, log_year_event
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.ledger.origins import match_projects
-from workflows.budget.ledger.plan_values import fields_from_plan, set_fields_from_plan
-from workflows.budget.ledger.projects_from_plan import project_row
-from workflows.budget.ledger.states import LedgerAction, ProjectState
-from workflows.budget.ledger.years import ProjectRow
-from workflows.core.database.command_context import Context
-from workflows.core.search.indexing import queue_record
-from workflows.organization.geography import provinces_overlapping
-from workflows.organization.models import RegisterCorrection, Unit
-from workflows.organization.roles import UnitKind
-from workflows.organization.structure.office_names import read_office
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.linking.issues import find_issue
-from workflows.plans.content.linking.office_codes import find_office_changes
-from workflows.plans.content.linking.source_editions import source_for_year
-from workflows.plans.content.objects.issue_numbers import item_label
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.budget.ledger.command_support import lock_year, log_year_event
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.budget.ledger.origins import match_projects
+from saanphaen.workflows.budget.ledger.plan_values import fields_from_plan, set_fields_from_plan
+from saanphaen.workflows.budget.ledger.projects_from_plan import project_row
+from saanphaen.workflows.budget.ledger.states import LedgerAction, ProjectState
+from saanphaen.workflows.budget.ledger.years import ProjectRow
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.core.search.indexing import queue_record
+from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.organization.models import RegisterCorrection, Unit
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.office_names import read_office
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.linking.issues import find_issue
+from saanphaen.workflows.plans.content.linking.office_codes import find_office_changes
+from saanphaen.workflows.plans.content.linking.source_editions import source_for_year
+from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.tree import Content
 
 
 def is_own_office(name: str, unit: str) -> bool:

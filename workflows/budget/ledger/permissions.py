@@ -6,14 +6,14 @@ from sqlalchemy import ColumnElement, bindparam, or_, select, true
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import Actor, NotAuthorized
-from workflows.budget.ledger.errors import BudgetNotFound
-from workflows.budget.ledger.lines import year_is_in_use
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.core.database.command_context import Context
-from workflows.core.database.ids import is_valid_id
-from workflows.organization.geography import clusters, provinces
-from workflows.organization.permissions import PlanningOfficeAccess
+from saanphaen.engine import Actor, NotAuthorized
+from saanphaen.workflows.budget.ledger.errors import BudgetNotFound
+from saanphaen.workflows.budget.ledger.lines import year_is_in_use
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.core.database.ids import is_valid_id
+from saanphaen.workflows.organization.geography import clusters, provinces
+from saanphaen.workflows.organization.permissions import PlanningOfficeAccess
 
 
 class BudgetAccess(PlanningOfficeAccess):

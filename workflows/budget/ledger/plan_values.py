@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Final
 
-from workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.ledger.models import YearProject
 
 _PREFIX: Final = "from_plan:"
 

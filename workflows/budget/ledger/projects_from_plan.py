@@ -6,22 +6,22 @@ from dataclasses import replace
 
 from sqlalchemy import select
 
-from engine import SYSTEM
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.ledger.years import ActivityRow, ProjectRow, activities_of, open_year, set_screening
-from workflows.core.calendar import day_of
-from workflows.core.database.command_context import Context
-from workflows.core.database.handler_context import ActorContext
-from workflows.plans.content.annual.requests import request_of, requested_by_activity
-from workflows.plans.content.linking.offices import with_linked_offices
-from workflows.plans.content.objects.issue_numbers import item_label
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.rows import content_from_file, file_of_items, read_file
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.projects.lead_offices import office_name, project_lead_offices
-from workflows.plans.content.projects.project_issues import issues_of
-from workflows.plans.content.storage.sealing import find_content_file, read_content_bytes
-from workflows.plans.models import Cycle, Document, Edition
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow, activities_of, open_year, set_screening
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.plans.content.annual.requests import request_of, requested_by_activity
+from saanphaen.workflows.plans.content.linking.offices import with_linked_offices
+from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.rows import content_from_file, file_of_items, read_file
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.projects.lead_offices import office_name, project_lead_offices
+from saanphaen.workflows.plans.content.projects.project_issues import issues_of
+from saanphaen.workflows.plans.content.storage.sealing import find_content_file, read_content_bytes
+from saanphaen.workflows.plans.models import Cycle, Document, Edition
 
 
 def open_from_edition(uow: Context, document: Document, edition_number: int) -> BudgetYear:

@@ -12,9 +12,9 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
-from workflows.budget.ledger.lines import AssignedLine, Portion
-from workflows.budget.ledger.models import LedgerStatement, StatementLine
-from workflows.plans.content.objects.name_matching import matching_key
+from saanphaen.workflows.budget.ledger.lines import AssignedLine, Portion
+from saanphaen.workflows.budget.ledger.models import LedgerStatement, StatementLine
+from saanphaen.workflows.plans.content.objects.name_matching import matching_key
 
 
 class SpendingSheet(NamedTuple):

@@ -6,19 +6,19 @@ from collections.abc import Mapping
 
 from sqlalchemy import func, select
 
-from workflows.budget.ledger.command_support import (
+from saanphaen.workflows.budget.ledger.command_support import (
     audit_columns,
     check_amount,
     log_year_event,
     protect_funds_in_use,
     writable_year,
 )
-from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, SharesExceedLine
-from workflows.budget.ledger.lines import Portion, assigned_lines, statement_is_valid
-from workflows.budget.ledger.models import LedgerStatement, Share, StatementLine, YearActivity
-from workflows.budget.ledger.states import LedgerAction
-from workflows.core.database.command_context import Context
-from workflows.core.database.ids import is_valid_id
+from saanphaen.workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, SharesExceedLine
+from saanphaen.workflows.budget.ledger.lines import Portion, assigned_lines, statement_is_valid
+from saanphaen.workflows.budget.ledger.models import LedgerStatement, Share, StatementLine, YearActivity
+from saanphaen.workflows.budget.ledger.states import LedgerAction
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.core.database.ids import is_valid_id
 
 Shares = Mapping[int, int | Portion]
 

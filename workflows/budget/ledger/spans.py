@@ -17,9 +17,9 @@ from typing import NamedTuple
 from sqlalchemy import Executable, bindparam, case, literal, select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.models import BudgetYear, ContractVersion, YearProject, contract_end
-from workflows.budget.ledger.states import ProjectState
-from workflows.core.fiscal_years import fiscal_year
+from saanphaen.workflows.budget.ledger.models import BudgetYear, ContractVersion, YearProject, contract_end
+from saanphaen.workflows.budget.ledger.states import ProjectState
+from saanphaen.workflows.core.fiscal_years import fiscal_year
 
 
 class LinkedYear(NamedTuple):

@@ -17,11 +17,11 @@ from typing import Final, NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import NotAuthorized, UnitOfWork
-from workflows.budget.ledger import follow_up
-from workflows.budget.ledger.balances import YearPosition, load_year_position
-from workflows.budget.ledger.balances.loading import load_budgets
-from workflows.budget.ledger.command_support import (
+from saanphaen.engine import NotAuthorized, UnitOfWork
+from saanphaen.workflows.budget.ledger import follow_up
+from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position
+from saanphaen.workflows.budget.ledger.balances.loading import load_budgets
+from saanphaen.workflows.budget.ledger.command_support import (
     audit_columns,
     check_amount,
     checked_text,
@@ -31,16 +31,16 @@ from workflows.budget.ledger.command_support import (
     reschedule_checks,
     writable_year,
 )
-from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry, TotalMismatch
-from workflows.budget.ledger.lines import statement_is_valid
-from workflows.budget.ledger.models import BudgetYear, LedgerStatement, StatementLine, Withdrawal
-from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
-from workflows.budget.ledger.shares import Shares, append_shares
-from workflows.budget.ledger.states import Expense, LedgerAction, StatementKind
-from workflows.core.database.entry_notes.commands import note_withdrawal
-from workflows.core.database.entry_notes.errors import NothingToWithdraw
-from workflows.core.database.ids import is_valid_id
-from workflows.core.errors import DomainError
+from saanphaen.workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry, TotalMismatch
+from saanphaen.workflows.budget.ledger.lines import statement_is_valid
+from saanphaen.workflows.budget.ledger.models import BudgetYear, LedgerStatement, StatementLine, Withdrawal
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
+from saanphaen.workflows.budget.ledger.shares import Shares, append_shares
+from saanphaen.workflows.budget.ledger.states import Expense, LedgerAction, StatementKind
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.core.database.entry_notes.errors import NothingToWithdraw
+from saanphaen.workflows.core.database.ids import is_valid_id
+from saanphaen.workflows.core.errors import DomainError
 
 MAX_LINES: Final = 10_000
 

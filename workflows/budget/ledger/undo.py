@@ -15,19 +15,19 @@ from typing import TYPE_CHECKING, ClassVar
 from sqlalchemy import select
 from typing_extensions import override
 
-from workflows.budget.ledger.command_support import audit_columns, protect_funds_in_use, writable_year
-from workflows.budget.ledger.follow_up import lock_year_process
-from workflows.budget.ledger.imports import StatementRecord
-from workflows.budget.ledger.lines import statement_is_valid
-from workflows.budget.ledger.models import LedgerStatement, Withdrawal
-from workflows.budget.ledger.statements import withdraw_statement
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
-from workflows.organization.approvals.differences import dry_run
-from workflows.organization.approvals.undo import UndoByWithdrawal, load_undo_record
+from saanphaen.workflows.budget.ledger.command_support import audit_columns, protect_funds_in_use, writable_year
+from saanphaen.workflows.budget.ledger.follow_up import lock_year_process
+from saanphaen.workflows.budget.ledger.imports import StatementRecord
+from saanphaen.workflows.budget.ledger.lines import statement_is_valid
+from saanphaen.workflows.budget.ledger.models import LedgerStatement, Withdrawal
+from saanphaen.workflows.budget.ledger.statements import withdraw_statement
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
+from saanphaen.workflows.organization.approvals.differences import dry_run
+from saanphaen.workflows.organization.approvals.undo import UndoByWithdrawal, load_undo_record
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,17 +10,17 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session, undefer
 
-from engine import UnitOfWork
-from workflows.budget.ledger import follow_up
-from workflows.budget.ledger.command_support import check_amount, lock_year, log_year_event
-from workflows.budget.ledger.errors import InvalidEntry
-from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
-from workflows.budget.ledger.permissions import budget_access_of
-from workflows.budget.ledger.plan_values import fields_from_plan, set_fields_from_plan
-from workflows.budget.ledger.states import LedgerAction, ProjectState, ScreeningOutcome
-from workflows.core.database.command_context import Context
-from workflows.organization.geography import clusters, provinces
-from workflows.organization.models import Unit
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.budget.ledger import follow_up
+from saanphaen.workflows.budget.ledger.command_support import check_amount, lock_year, log_year_event
+from saanphaen.workflows.budget.ledger.errors import InvalidEntry
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
+from saanphaen.workflows.budget.ledger.permissions import budget_access_of
+from saanphaen.workflows.budget.ledger.plan_values import fields_from_plan, set_fields_from_plan
+from saanphaen.workflows.budget.ledger.states import LedgerAction, ProjectState, ScreeningOutcome
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.organization.geography import clusters, provinces
+from saanphaen.workflows.organization.models import Unit
 
 # The accepted years, in the Buddhist era.
 FISCAL_YEARS: Final = range(2540, 2700)

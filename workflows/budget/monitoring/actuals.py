@@ -7,28 +7,28 @@ from typing import NamedTuple
 
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.command_support import checked_text
-from workflows.budget.ledger.errors import BudgetNotFound, InvalidEntry
-from workflows.budget.ledger.permissions import budget_access_of
-from workflows.budget.monitoring.indicators import (
+from saanphaen.workflows.budget.ledger.command_support import checked_text
+from saanphaen.workflows.budget.ledger.errors import BudgetNotFound, InvalidEntry
+from saanphaen.workflows.budget.ledger.permissions import budget_access_of
+from saanphaen.workflows.budget.monitoring.indicators import (
     IndicatorPoint,
     IndicatorStatus,
     catalogue_area,
     catalogue_name,
     indicators_for,
 )
-from workflows.core.calendar import day_of
-from workflows.core.database.command_context import Context
-from workflows.core.fiscal_years import common_fiscal_year
-from workflows.data.calculations.aggregation import aggregation_of
-from workflows.data.calculations.arithmetic import calculate
-from workflows.data.calculations.formulas import Formula
-from workflows.data.calculations.queries import load_inputs
-from workflows.data.models import Measure
-from workflows.data.observations import Observation, ObservationOrigin
-from workflows.data.periods import PeriodKind
-from workflows.data.recording import record
-from workflows.data.states import Aggregation, Channel, Status
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.core.fiscal_years import common_fiscal_year
+from saanphaen.workflows.data.calculations.aggregation import aggregation_of
+from saanphaen.workflows.data.calculations.arithmetic import calculate
+from saanphaen.workflows.data.calculations.formulas import Formula
+from saanphaen.workflows.data.calculations.queries import load_inputs
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.data.observations import Observation, ObservationOrigin
+from saanphaen.workflows.data.periods import PeriodKind
+from saanphaen.workflows.data.recording import record
+from saanphaen.workflows.data.states import Aggregation, Channel, Status
 
 
 class YearSummary(NamedTuple):

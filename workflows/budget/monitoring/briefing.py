@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from workflows.plans.documents.rendering.pdf import render_builtin_template
+from saanphaen.workflows.plans.documents.rendering.pdf import render_builtin_template
 
 
 @dataclass(frozen=True, slots=True)

@@ -21,28 +21,28 @@ from typing import Final, NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Cache
-from workflows.core.fiscal_years import to_common_year
-from workflows.data.calculations.formulas import Formula
-from workflows.data.calculations.queries import calculate_figures
-from workflows.data.measures import name_key
-from workflows.data.models import Batch, Measure, MeasureName, Series, SeriesValue, is_current
-from workflows.data.periods import YEARLY
-from workflows.data.releases.models import ReleasedValue
-from workflows.data.releases.queries import find_release
-from workflows.data.series_breaks import load_breaks, spans_break
-from workflows.data.states import Status
-from workflows.plans.content.baselines.catalogue import catalogues_for, formula_of
-from workflows.plans.content.linking.issues import placed_under_issue
-from workflows.plans.content.objects.issue_numbers import item_label
-from workflows.plans.content.objects.kinds import Indicator
-from workflows.plans.content.objects.rows import item_from_entry, split_entries
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.storage.sealing import sealed_bytes
-from workflows.plans.models import Cycle, Document, Edition, PlanFile
-from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import DocumentState, EditionState, FileRole
+from saanphaen.engine import Cache
+from saanphaen.workflows.core.fiscal_years import to_common_year
+from saanphaen.workflows.data.calculations.formulas import Formula
+from saanphaen.workflows.data.calculations.queries import calculate_figures
+from saanphaen.workflows.data.measures import name_key
+from saanphaen.workflows.data.models import Batch, Measure, MeasureName, Series, SeriesValue, is_current
+from saanphaen.workflows.data.periods import YEARLY
+from saanphaen.workflows.data.releases.models import ReleasedValue
+from saanphaen.workflows.data.releases.queries import find_release
+from saanphaen.workflows.data.series_breaks import load_breaks, spans_break
+from saanphaen.workflows.data.states import Status
+from saanphaen.workflows.plans.content.baselines.catalogue import catalogues_for, formula_of
+from saanphaen.workflows.plans.content.linking.issues import placed_under_issue
+from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
+from saanphaen.workflows.plans.content.objects.kinds import Indicator
+from saanphaen.workflows.plans.content.objects.rows import item_from_entry, split_entries
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
+from saanphaen.workflows.plans.models import Cycle, Document, Edition, PlanFile
+from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
+from saanphaen.workflows.plans.states import DocumentState, EditionState, FileRole
 
 _MAX_AGE_YEARS: Final = 2  # Provincial statistics are often published this late.
 _SIGNS: Final = {"up": 1, "down": -1}

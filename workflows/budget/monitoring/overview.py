@@ -15,21 +15,21 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import YearPosition, load_year_positions
-from workflows.budget.ledger.breakdown import BudgetBreakdown, budget_breakdown
-from workflows.budget.ledger.errors import BudgetNotFound
-from workflows.budget.ledger.follow_up import last_day
-from workflows.budget.ledger.lines import year_is_in_use
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.monitoring.indicators import IndicatorState, PlanIndicators, indicators_for
-from workflows.budget.monitoring.national.figures import NationalReport, compare_with_control, latest_reports
-from workflows.budget.monitoring.national.models import SpendingReport
-from workflows.budget.monitoring.project_rows import ProjectSummary
-from workflows.budget.monitoring.project_status import ProjectStatus
-from workflows.budget.monitoring.reports.status import ReportedStatus, reported_statuses
-from workflows.organization.geography import NATION, clusters, containing_units, provinces
-from workflows.organization.structure.installation_scope import served_unit_code
+from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_positions
+from saanphaen.workflows.budget.ledger.breakdown import BudgetBreakdown, budget_breakdown
+from saanphaen.workflows.budget.ledger.errors import BudgetNotFound
+from saanphaen.workflows.budget.ledger.follow_up import last_day
+from saanphaen.workflows.budget.ledger.lines import year_is_in_use
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.budget.monitoring.indicators import IndicatorState, PlanIndicators, indicators_for
+from saanphaen.workflows.budget.monitoring.national.figures import NationalReport, compare_with_control, latest_reports
+from saanphaen.workflows.budget.monitoring.national.models import SpendingReport
+from saanphaen.workflows.budget.monitoring.project_rows import ProjectSummary
+from saanphaen.workflows.budget.monitoring.project_status import ProjectStatus
+from saanphaen.workflows.budget.monitoring.reports.status import ReportedStatus, reported_statuses
+from saanphaen.workflows.organization.geography import NATION, clusters, containing_units, provinces
+from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
 
 _COMPARABLE_PERIOD: Final = dt.timedelta(days=45)
 

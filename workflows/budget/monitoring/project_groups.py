@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
-from workflows.budget.monitoring.project_rows import ProjectSummary
-from workflows.budget.monitoring.project_status import ProjectStatus
-from workflows.budget.monitoring.signals.models import Signal
+from saanphaen.workflows.budget.monitoring.project_rows import ProjectSummary
+from saanphaen.workflows.budget.monitoring.project_status import ProjectStatus
+from saanphaen.workflows.budget.monitoring.signals.models import Signal
 
 
 class ProjectGroup(StrEnum):

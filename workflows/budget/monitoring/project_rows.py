@@ -10,14 +10,14 @@ from typing import Final, Self
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import BudgetPosition, YearPosition
-from workflows.budget.ledger.breakdown import BudgetBreakdown, project_breakdown
-from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.states import ProjectState
-from workflows.budget.monitoring.project_status import ProjectStatus, determine_project_status
-from workflows.budget.monitoring.reports.status import COMPLETE, ReportedStatus
-from workflows.core.thai import canonical
-from workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.budget.ledger.balances import BudgetPosition, YearPosition
+from saanphaen.workflows.budget.ledger.breakdown import BudgetBreakdown, project_breakdown
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.ledger.states import ProjectState
+from saanphaen.workflows.budget.monitoring.project_status import ProjectStatus, determine_project_status
+from saanphaen.workflows.budget.monitoring.reports.status import COMPLETE, ReportedStatus
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 
 _URGENCY: Final = {status: index for index, status in enumerate(ProjectStatus)}
 

@@ -9,14 +9,14 @@ from __future__ import annotations
 from enum import StrEnum
 from typing import TYPE_CHECKING, Protocol
 
-from workflows.budget.ledger.breakdown import BudgetBreakdown, project_breakdown
-from workflows.budget.ledger.states import ProjectState
-from workflows.budget.monitoring.reports.states import BEFORE_CONTRACT, Milestone
+from saanphaen.workflows.budget.ledger.breakdown import BudgetBreakdown, project_breakdown
+from saanphaen.workflows.budget.ledger.states import ProjectState
+from saanphaen.workflows.budget.monitoring.reports.states import BEFORE_CONTRACT, Milestone
 
 if TYPE_CHECKING:
-    from workflows.budget.ledger.balances import YearPosition
-    from workflows.budget.ledger.models import YearProject
-    from workflows.budget.monitoring.reports.status import ReportedStatus
+    from saanphaen.workflows.budget.ledger.balances import YearPosition
+    from saanphaen.workflows.budget.ledger.models import YearProject
+    from saanphaen.workflows.budget.monitoring.reports.status import ReportedStatus
 
 
 class ProjectStatus(StrEnum):

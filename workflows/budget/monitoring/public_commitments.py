@@ -11,11 +11,11 @@ from dataclasses import dataclass
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
-from workflows.core.fiscal_years import to_common_year
-from workflows.plans.consultation.consultations import NEEDS_EFFECT
-from workflows.plans.models import Consultation, Cycle, Document, Effect, OpinionGroup
-from workflows.plans.states import EffectKind
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
+from saanphaen.workflows.core.fiscal_years import to_common_year
+from saanphaen.workflows.plans.consultation.consultations import NEEDS_EFFECT
+from saanphaen.workflows.plans.models import Consultation, Cycle, Document, Effect, OpinionGroup
+from saanphaen.workflows.plans.states import EffectKind
 
 
 @dataclass(frozen=True, slots=True)

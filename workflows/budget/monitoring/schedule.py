@@ -8,17 +8,22 @@ from typing import Final
 
 from sqlalchemy import select
 
-from engine import UnitOfWork
-from workflows.budget.ledger.command_support import checked_text, log_year_event, reschedule_checks, writable_year
-from workflows.budget.ledger.errors import BudgetNotFound, InvalidEntry
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.ledger.permissions import budget_access_of, readable_project
-from workflows.budget.ledger.spans import LinkedYear, Spans, load_spans
-from workflows.budget.ledger.states import LedgerAction
-from workflows.core.errors import N_, DomainError
-from workflows.core.fiscal_years import buddhist_year, fiscal_year
-from workflows.core.letter_numbers import is_blank_letter_number
-from workflows.plans.content.objects.name_matching import matching_key
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.budget.ledger.command_support import (
+    checked_text,
+    log_year_event,
+    reschedule_checks,
+    writable_year,
+)
+from saanphaen.workflows.budget.ledger.errors import BudgetNotFound, InvalidEntry
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.budget.ledger.permissions import budget_access_of, readable_project
+from saanphaen.workflows.budget.ledger.spans import LinkedYear, Spans, load_spans
+from saanphaen.workflows.budget.ledger.states import LedgerAction
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.fiscal_years import buddhist_year, fiscal_year
+from saanphaen.workflows.core.letter_numbers import is_blank_letter_number
+from saanphaen.workflows.plans.content.objects.name_matching import matching_key
 
 _MAX_YEARS: Final = 10
 

@@ -11,11 +11,11 @@ from typing import NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import YearPosition
-from workflows.budget.ledger.contracts.committed import ActivitySpending
-from workflows.budget.ledger.lines import AssignedLine, assigned_lines, statement_is_valid
-from workflows.budget.ledger.models import LedgerStatement, YearProject
-from workflows.budget.ledger.reconciliation import (
+from saanphaen.workflows.budget.ledger.balances import YearPosition
+from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending
+from saanphaen.workflows.budget.ledger.lines import AssignedLine, assigned_lines, statement_is_valid
+from saanphaen.workflows.budget.ledger.models import LedgerStatement, YearProject
+from saanphaen.workflows.budget.ledger.reconciliation import (
     SpendingFigure,
     SpendingSheet,
     imported_figures,

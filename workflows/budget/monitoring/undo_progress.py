@@ -13,26 +13,31 @@ from typing import TYPE_CHECKING, ClassVar
 from sqlalchemy import select
 from typing_extensions import override
 
-from workflows.budget.ledger.command_support import audit_columns, protect_funds_in_use
-from workflows.budget.ledger.follow_up import stop_if_unused
-from workflows.budget.ledger.lines import assigned_lines, statement_is_valid, statements_in_force, year_is_in_use
-from workflows.budget.ledger.models import BudgetYear, LedgerStatement, Withdrawal, YearProject
-from workflows.budget.ledger.statements import withdraw_statement
-from workflows.budget.ledger.years import load_project_row, open_year
-from workflows.budget.monitoring.progress_sheet.imports import SheetRecord, lock_scope, split_scope
-from workflows.budget.monitoring.progress_sheet.matching import RowTargets
-from workflows.budget.monitoring.releases.commands import unpublish_year_progress
-from workflows.budget.monitoring.releases.notifications import notify_of_outdated_release
-from workflows.budget.monitoring.reports.models import ProgressReport
-from workflows.budget.monitoring.reports.recording import withdraw_reports
-from workflows.budget.monitoring.reports.status import reports_in_force
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
-from workflows.organization.approvals.differences import dry_run
-from workflows.organization.approvals.undo import UndoByWithdrawal, load_undo_record
+from saanphaen.workflows.budget.ledger.command_support import audit_columns, protect_funds_in_use
+from saanphaen.workflows.budget.ledger.follow_up import stop_if_unused
+from saanphaen.workflows.budget.ledger.lines import (
+    assigned_lines,
+    statement_is_valid,
+    statements_in_force,
+    year_is_in_use,
+)
+from saanphaen.workflows.budget.ledger.models import BudgetYear, LedgerStatement, Withdrawal, YearProject
+from saanphaen.workflows.budget.ledger.statements import withdraw_statement
+from saanphaen.workflows.budget.ledger.years import load_project_row, open_year
+from saanphaen.workflows.budget.monitoring.progress_sheet.imports import SheetRecord, lock_scope, split_scope
+from saanphaen.workflows.budget.monitoring.progress_sheet.matching import RowTargets
+from saanphaen.workflows.budget.monitoring.releases.commands import unpublish_year_progress
+from saanphaen.workflows.budget.monitoring.releases.notifications import notify_of_outdated_release
+from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
+from saanphaen.workflows.budget.monitoring.reports.recording import withdraw_reports
+from saanphaen.workflows.budget.monitoring.reports.status import reports_in_force
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
+from saanphaen.workflows.organization.approvals.differences import dry_run
+from saanphaen.workflows.organization.approvals.undo import UndoByWithdrawal, load_undo_record
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,15 +8,15 @@ from typing import TYPE_CHECKING, ClassVar
 
 from typing_extensions import override
 
-from workflows.budget.monitoring.national.commands import lock_scope
-from workflows.budget.monitoring.national.imports import ReportRecord
-from workflows.budget.monitoring.national.models import SpendingReport
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.undo import Dependency, NothingToUndo
-from workflows.organization.approvals.undo import UndoByWithdrawal, load_undo_record
+from saanphaen.workflows.budget.monitoring.national.commands import lock_scope
+from saanphaen.workflows.budget.monitoring.national.imports import ReportRecord
+from saanphaen.workflows.budget.monitoring.national.models import SpendingReport
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.undo import Dependency, NothingToUndo
+from saanphaen.workflows.organization.approvals.undo import UndoByWithdrawal, load_undo_record
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,21 +11,25 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.states import ScreeningOutcome
-from workflows.budget.project_changes.errors import NoAuthorityRule
-from workflows.budget.project_changes.projects import unit_level
-from workflows.budget.project_changes.values import (
+from saanphaen.workflows.budget.ledger.states import ScreeningOutcome
+from saanphaen.workflows.budget.project_changes.errors import NoAuthorityRule
+from saanphaen.workflows.budget.project_changes.projects import unit_level
+from saanphaen.workflows.budget.project_changes.values import (
     BODIES,
     Case,
     ProjectChangeProposal,
     ProjectChangeStep,
     ProjectDifference,
 )
-from workflows.organization.assignees import PROJECT_CHANGE
-from workflows.organization.roles import position_for_unit
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.processes.decision_tables.evaluation import compile_decision_table, latest_version, load_decision_table
-from workflows.processes.definitions import bundle
+from saanphaen.workflows.organization.assignees import PROJECT_CHANGE
+from saanphaen.workflows.organization.roles import position_for_unit
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.processes.decision_tables.evaluation import (
+    compile_decision_table,
+    latest_version,
+    load_decision_table,
+)
+from saanphaen.workflows.processes.definitions import bundle
 
 _TABLE: Final = "saanphaen-change-authority"
 # The number of bodies on the route, by the table's name for the highest one.

@@ -10,26 +10,34 @@ from collections.abc import Callable
 
 from sqlalchemy import func, select
 
-from engine import NotAuthorized, UnitOfWork
-from workflows.budget.ledger.command_support import checked_text, lock_year
-from workflows.budget.ledger.errors import BudgetNotFound
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
-from workflows.budget.project_changes import funding
-from workflows.budget.project_changes.approval_routes import highest_authority, position_for_change_step, table_inputs
-from workflows.budget.project_changes.decisions import CHANGE
-from workflows.budget.project_changes.errors import ChangeClosed, FormOutdated
-from workflows.budget.project_changes.models import ChangedProject, ProjectChange
-from workflows.budget.project_changes.notifications import change_title
-from workflows.budget.project_changes.proposals import ChangeRequest, build_change_proposal, requesting_position
-from workflows.budget.project_changes.queries import readable_change
-from workflows.budget.project_changes.values import BODIES, ChangeState, digest
-from workflows.core.database.entry_notes.commands import note_withdrawal
-from workflows.core.database.payloads import dump_payload
-from workflows.core.errors import DomainError
-from workflows.organization.positions.capacities import filter_filled_positions
-from workflows.organization.roles import split_group
-from workflows.organization.structure.installation_scope import is_external, planner_of
+from saanphaen.engine import NotAuthorized, UnitOfWork
+from saanphaen.workflows.budget.ledger.command_support import checked_text, lock_year
+from saanphaen.workflows.budget.ledger.errors import BudgetNotFound
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
+from saanphaen.workflows.budget.project_changes import funding
+from saanphaen.workflows.budget.project_changes.approval_routes import (
+    highest_authority,
+    position_for_change_step,
+    table_inputs,
+)
+from saanphaen.workflows.budget.project_changes.decisions import CHANGE
+from saanphaen.workflows.budget.project_changes.errors import ChangeClosed, FormOutdated
+from saanphaen.workflows.budget.project_changes.models import ChangedProject, ProjectChange
+from saanphaen.workflows.budget.project_changes.notifications import change_title
+from saanphaen.workflows.budget.project_changes.proposals import (
+    ChangeRequest,
+    build_change_proposal,
+    requesting_position,
+)
+from saanphaen.workflows.budget.project_changes.queries import readable_change
+from saanphaen.workflows.budget.project_changes.values import BODIES, ChangeState, digest
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.core.database.payloads import dump_payload
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.positions.capacities import filter_filled_positions
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.structure.installation_scope import is_external, planner_of
 
 
 def why_not_withdraw_change(

@@ -12,14 +12,14 @@ from typing import NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import load_year_positions
-from workflows.budget.ledger.models import BudgetYear, Movement, YearActivity, YearEnd, YearProject
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.ledger.states import MovementKind
-from workflows.budget.project_changes.errors import NotCompensable
-from workflows.budget.project_changes.models import ProjectChange
-from workflows.budget.project_changes.values import ChangeState, Compensation
-from workflows.core import fiscal_years
+from saanphaen.workflows.budget.ledger.balances import load_year_positions
+from saanphaen.workflows.budget.ledger.models import BudgetYear, Movement, YearActivity, YearEnd, YearProject
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.budget.ledger.states import MovementKind
+from saanphaen.workflows.budget.project_changes.errors import NotCompensable
+from saanphaen.workflows.budget.project_changes.models import ProjectChange
+from saanphaen.workflows.budget.project_changes.values import ChangeState, Compensation
+from saanphaen.workflows.core import fiscal_years
 
 
 class LapsedContract(NamedTuple):

@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from typing import Final
 
-from workflows.budget.project_changes.values import ProjectChangeStep
-from workflows.organization.assignees import PROJECT_CHANGE
-from workflows.plans.paper_records.recording import LETTER_DATE_FIELD, LETTER_NUMBER_FIELD
-from workflows.processes.contracts import Action, Contract, FixedRole, Ground, NotFollowedBy, Reason, Required
+from saanphaen.workflows.budget.project_changes.values import ProjectChangeStep
+from saanphaen.workflows.organization.assignees import PROJECT_CHANGE
+from saanphaen.workflows.plans.paper_records.recording import LETTER_DATE_FIELD, LETTER_NUMBER_FIELD
+from saanphaen.workflows.processes.contracts import Action, Contract, FixedRole, Ground, NotFollowedBy, Reason, Required
 
 _DECISION_FIELDS: Final = ("outcome", LETTER_NUMBER_FIELD, LETTER_DATE_FIELD, "comment")
 AUTHORITY: Final = Action("change.find_authority", "find_authority")

@@ -14,30 +14,34 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-import engine
-from engine import Task, UnitOfWork
-from workflows.budget.ledger.command_support import lock_year
-from workflows.budget.ledger.errors import InvalidEntry
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.project_changes import funding
-from workflows.budget.project_changes.approval_routes import position_for_change_step
-from workflows.budget.project_changes.contract import ACTIONS_BY_STEP, CONTRACT, REVISE
-from workflows.budget.project_changes.errors import ChangeClosed, DecisionMissing
-from workflows.budget.project_changes.models import ChangeDecision, ProjectChange
-from workflows.budget.project_changes.proposals import ensure_not_pending
-from workflows.budget.project_changes.queries import change_decisions_by_step, is_paper_decision
-from workflows.budget.project_changes.values import BODIES, ChangeState, ProjectChangeStep
-from workflows.core.calendar import day_of
-from workflows.core.database.command_context import Context
-from workflows.core.database.handler_context import ActorContext
-from workflows.core.form_values import day, text
-from workflows.organization.approvals.requests import expire
-from workflows.organization.positions.capacities import Directory
-from workflows.plans.errors import LetterRequired
-from workflows.plans.paper_records.errors import DateInFuture, DateOutOfOrder, PaperIncomplete
-from workflows.plans.paper_records.recording import LETTER_DATE_FIELD, LETTER_NUMBER_FIELD, task_request_subject
-from workflows.processes.bindings.binding import ActionEffects, Binding
-from workflows.processes.contracts import APPROVE, Action
+from saanphaen import engine
+from saanphaen.engine import Task, UnitOfWork
+from saanphaen.workflows.budget.ledger.command_support import lock_year
+from saanphaen.workflows.budget.ledger.errors import InvalidEntry
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.project_changes import funding
+from saanphaen.workflows.budget.project_changes.approval_routes import position_for_change_step
+from saanphaen.workflows.budget.project_changes.contract import ACTIONS_BY_STEP, CONTRACT, REVISE
+from saanphaen.workflows.budget.project_changes.errors import ChangeClosed, DecisionMissing
+from saanphaen.workflows.budget.project_changes.models import ChangeDecision, ProjectChange
+from saanphaen.workflows.budget.project_changes.proposals import ensure_not_pending
+from saanphaen.workflows.budget.project_changes.queries import change_decisions_by_step, is_paper_decision
+from saanphaen.workflows.budget.project_changes.values import BODIES, ChangeState, ProjectChangeStep
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.core.form_values import day, text
+from saanphaen.workflows.organization.approvals.requests import expire
+from saanphaen.workflows.organization.positions.capacities import Directory
+from saanphaen.workflows.plans.errors import LetterRequired
+from saanphaen.workflows.plans.paper_records.errors import DateInFuture, DateOutOfOrder, PaperIncomplete
+from saanphaen.workflows.plans.paper_records.recording import (
+    LETTER_DATE_FIELD,
+    LETTER_NUMBER_FIELD,
+    task_request_subject,
+)
+from saanphaen.workflows.processes.bindings.binding import ActionEffects, Binding
+from saanphaen.workflows.processes.contracts import APPROVE, Action
 
 _REFUSALS: Final = {"return": ChangeState.RETURNED, "reject": ChangeState.REJECTED}
 _NOTHING_TO_DECIDE: Final = "คำขอนี้มีผลการพิจารณาแล้ว"

@@ -8,11 +8,11 @@ from collections.abc import Collection
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import TRANSFERS
-from workflows.budget.ledger.models import BudgetYear, Movement, YearActivity, YearProject
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.project_changes.models import ProjectChange
-from workflows.budget.project_changes.values import ChangeState, FundSource, ProjectChangeProposal
+from saanphaen.workflows.budget.ledger.balances import TRANSFERS
+from saanphaen.workflows.budget.ledger.models import BudgetYear, Movement, YearActivity, YearProject
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.budget.project_changes.models import ProjectChange
+from saanphaen.workflows.budget.project_changes.values import ChangeState, FundSource, ProjectChangeProposal
 
 
 def trace_sources(session: Session, year_id: int, amount: int, preferred: Collection[str]) -> tuple[FundSource, ...]:

@@ -9,25 +9,25 @@ import hashlib
 from collections import Counter
 from collections.abc import Iterator, Mapping
 
-from workflows.budget.ledger import funds
-from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.command_support import lock_year
-from workflows.budget.ledger.models import BudgetYear, ContractShare
-from workflows.budget.ledger.years import activities_of
-from workflows.budget.project_changes.compensation import checked_compensation
-from workflows.budget.project_changes.errors import ChangeOutdated
-from workflows.budget.project_changes.models import ChangeDecision, ProjectChange
-from workflows.budget.project_changes.notifications import notify_requester
-from workflows.budget.project_changes.projects import find_project, store_difference, take_project_snapshot
-from workflows.budget.project_changes.values import (
+from saanphaen.workflows.budget.ledger import funds
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.command_support import lock_year
+from saanphaen.workflows.budget.ledger.models import BudgetYear, ContractShare
+from saanphaen.workflows.budget.ledger.years import activities_of
+from saanphaen.workflows.budget.project_changes.compensation import checked_compensation
+from saanphaen.workflows.budget.project_changes.errors import ChangeOutdated
+from saanphaen.workflows.budget.project_changes.models import ChangeDecision, ProjectChange
+from saanphaen.workflows.budget.project_changes.notifications import notify_requester
+from saanphaen.workflows.budget.project_changes.projects import find_project, store_difference, take_project_snapshot
+from saanphaen.workflows.budget.project_changes.values import (
     ChangeState,
     Compensation,
     ProjectChangeProposal,
     ProjectDifference,
     ProjectSnapshot,
 )
-from workflows.core.database.command_context import Context
-from workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.plans.content.errors import SealBroken
 
 
 def lock_compensated_contract(uow: Context, year: BudgetYear, proposal: ProjectChangeProposal) -> None:

@@ -7,13 +7,13 @@ from functools import cached_property
 from sqlalchemy import ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.project_changes.values import ProjectChangeProposal
-from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
-from workflows.core.database.payloads import load_payload
-from workflows.organization.approvals.models import ApprovalRequest
-from workflows.plans.rules.correction_notes import OriginalKind
+from saanphaen.engine import Base
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.project_changes.values import ProjectChangeProposal
+from saanphaen.workflows.core.database.columns import Day, Key, Moment, Ref, Txt
+from saanphaen.workflows.core.database.payloads import load_payload
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.plans.rules.correction_notes import OriginalKind
 
 
 class ProjectChange(Base):

@@ -6,15 +6,15 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.project_changes.models import ProjectChange
-from workflows.budget.project_changes.values import ChangeState
-from workflows.core.database.command_context import Context
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.organization.custom_cases import case_business_key
-from workflows.organization.models import Person
-from workflows.organization.units import get_unit
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.project_changes.models import ProjectChange
+from saanphaen.workflows.budget.project_changes.values import ChangeState
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.organization.custom_cases import case_business_key
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.organization.units import get_unit
 
 # "Project change request no."
 SUBJECT: Final = "คำขอเปลี่ยนแปลงโครงการที่"

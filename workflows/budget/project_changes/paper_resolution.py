@@ -6,19 +6,19 @@ from dataclasses import dataclass
 
 from typing_extensions import override
 
-from engine import Task, TaskNotActive, UnitOfWork
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.project_changes.approval_routes import position_for_change_step
-from workflows.budget.project_changes.decisions import CHANGE, change_step_of_task, record_decision
-from workflows.budget.project_changes.errors import ChangeClosed
-from workflows.budget.project_changes.models import ProjectChange
-from workflows.budget.project_changes.values import BODIES, ProjectChangeStep
-from workflows.core.form_values import text
-from workflows.organization.approvals.commands import ApprovalTarget
-from workflows.organization.approvals.models import ApprovalRequest
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.plans.paper_records import recording
-from workflows.plans.paper_records.task_letters import TaskLetter
+from saanphaen.engine import Task, TaskNotActive, UnitOfWork
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.project_changes.approval_routes import position_for_change_step
+from saanphaen.workflows.budget.project_changes.decisions import CHANGE, change_step_of_task, record_decision
+from saanphaen.workflows.budget.project_changes.errors import ChangeClosed
+from saanphaen.workflows.budget.project_changes.models import ProjectChange
+from saanphaen.workflows.budget.project_changes.values import BODIES, ProjectChangeStep
+from saanphaen.workflows.core.form_values import text
+from saanphaen.workflows.organization.approvals.commands import ApprovalTarget
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.plans.paper_records import recording
+from saanphaen.workflows.plans.paper_records.task_letters import TaskLetter
 
 
 @dataclass(frozen=True)

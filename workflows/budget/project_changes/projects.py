@@ -12,20 +12,20 @@ from typing import Any, Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import YearPosition
-from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
-from workflows.budget.ledger.projects_from_plan import load_project_brief
-from workflows.budget.ledger.states import ProjectState
-from workflows.budget.ledger.years import ActivityRow, ProjectRow, amend_project, load_project_row
-from workflows.budget.project_changes.values import ActivityState, Brief, ProjectDifference, ProjectSnapshot
-from workflows.core.database.command_context import Context
-from workflows.core.fiscal_years import to_common_year
-from workflows.imports.readers.values.areas import thai_area_name
-from workflows.organization.geography import clusters
-from workflows.plans.content.objects.kinds import Activity, Body, Project
-from workflows.plans.content.objects.rows import file_of_items
-from workflows.plans.content.objects.tree import Content, Item, PlanFrame
-from workflows.plans.content.objects.values import Money, Part, Party, Place
+from saanphaen.workflows.budget.ledger.balances import YearPosition
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
+from saanphaen.workflows.budget.ledger.projects_from_plan import load_project_brief
+from saanphaen.workflows.budget.ledger.states import ProjectState
+from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow, amend_project, load_project_row
+from saanphaen.workflows.budget.project_changes.values import ActivityState, Brief, ProjectDifference, ProjectSnapshot
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.core.fiscal_years import to_common_year
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.organization.geography import clusters
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
+from saanphaen.workflows.plans.content.objects.rows import file_of_items
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
+from saanphaen.workflows.plans.content.objects.values import Money, Part, Party, Place
 
 BRIEF_TEXT_FIELDS: Final = ("reason", "objectives", "output", "outcome", "target_group")
 _COLUMNS: Final = ("name", "district", "owner", "owner_name")

@@ -13,20 +13,20 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from engine import NotAuthorized
-from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.command_support import check_amount, checked_text
-from workflows.budget.ledger.errors import BudgetNotFound, InsufficientFunds, InvalidEntry
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.permissions import BudgetAccess, readable_year
-from workflows.budget.ledger.years import activities_of
-from workflows.budget.project_changes.approval_routes import approval_route_for, classify_change
-from workflows.budget.project_changes.compensation import LapsedContract, checked_compensation
-from workflows.budget.project_changes.errors import FormOutdated, NothingChanged, SkipUnexplained
-from workflows.budget.project_changes.fund_sources import trace_sources
-from workflows.budget.project_changes.projects import find_project, take_project_snapshot
-from workflows.budget.project_changes.queries import pending_changes, standby_projects, why_not_change_project
-from workflows.budget.project_changes.values import (
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.command_support import check_amount, checked_text
+from saanphaen.workflows.budget.ledger.errors import BudgetNotFound, InsufficientFunds, InvalidEntry
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, readable_year
+from saanphaen.workflows.budget.ledger.years import activities_of
+from saanphaen.workflows.budget.project_changes.approval_routes import approval_route_for, classify_change
+from saanphaen.workflows.budget.project_changes.compensation import LapsedContract, checked_compensation
+from saanphaen.workflows.budget.project_changes.errors import FormOutdated, NothingChanged, SkipUnexplained
+from saanphaen.workflows.budget.project_changes.fund_sources import trace_sources
+from saanphaen.workflows.budget.project_changes.projects import find_project, take_project_snapshot
+from saanphaen.workflows.budget.project_changes.queries import pending_changes, standby_projects, why_not_change_project
+from saanphaen.workflows.budget.project_changes.values import (
     ActivityState,
     Brief,
     Case,
@@ -35,13 +35,13 @@ from workflows.budget.project_changes.values import (
     ProjectSnapshot,
     digest,
 )
-from workflows.core.errors import DomainError
-from workflows.organization.geography import provinces_overlapping
-from workflows.organization.roles import split_group
-from workflows.organization.structure.districts import districts_of
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.organization.units import units_below
-from workflows.plans.content.objects.codec import clean_content_text
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.structure.districts import districts_of
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.organization.units import units_below
+from saanphaen.workflows.plans.content.objects.codec import clean_content_text
 
 MAX_BRIEF_TEXT: Final = 20_000
 

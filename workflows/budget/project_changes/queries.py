@@ -12,16 +12,16 @@ from dataclasses import dataclass
 from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import YearPosition, load_year_position
-from workflows.budget.ledger.errors import BudgetNotFound
-from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.ledger.states import ProjectState, ScreeningOutcome
-from workflows.budget.ledger.years import activities_of
-from workflows.budget.project_changes.errors import ChangePending
-from workflows.budget.project_changes.models import ChangeDecision, ChangedProject, ProjectChange
-from workflows.budget.project_changes.values import ChangeState, ProjectDifference
-from workflows.core.database.ids import is_valid_id
+from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position
+from saanphaen.workflows.budget.ledger.errors import BudgetNotFound
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.budget.ledger.states import ProjectState, ScreeningOutcome
+from saanphaen.workflows.budget.ledger.years import activities_of
+from saanphaen.workflows.budget.project_changes.errors import ChangePending
+from saanphaen.workflows.budget.project_changes.models import ChangeDecision, ChangedProject, ProjectChange
+from saanphaen.workflows.budget.project_changes.values import ChangeState, ProjectDifference
+from saanphaen.workflows.core.database.ids import is_valid_id
 
 
 @dataclass(frozen=True, slots=True)

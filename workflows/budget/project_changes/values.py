@@ -10,7 +10,7 @@ from dataclasses import dataclass, fields
 from enum import IntEnum, StrEnum
 from typing import Final
 
-from workflows.core.database.payloads import dump_payload
+from saanphaen.workflows.core.database.payloads import dump_payload
 
 
 class Case(IntEnum):

@@ -6,9 +6,9 @@ import re
 from collections.abc import Mapping
 from typing import Final
 
-from workflows.budget.readers.spending.layout import gfmis_codes
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef
-from workflows.plans.content.project_reader.suggested_choices import TableGuesses
+from saanphaen.workflows.budget.readers.spending.layout import gfmis_codes
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from saanphaen.workflows.plans.content.project_reader.suggested_choices import TableGuesses
 
 _BUDGET_CODE: Final = re.compile(r"(\d{5})(?:[0-9A-Z]{5}|[0-9A-Z]{11}|[0-9A-Z]{15})")
 """A budget code of GFMIS, the government's accounting system, begins with the code of its budget unit."""

@@ -2,24 +2,30 @@
 
 from __future__ import annotations
 
-from workflows.core.calendar.area_calendar import AwaitedDay, Calendar
-from workflows.core.calendar.commands import (
+from saanphaen.workflows.core.calendar.area_calendar import AwaitedDay, Calendar
+from saanphaen.workflows.core.calendar.commands import (
     CalendarChange,
     add_holidays,
     change_calendar,
     seed_holidays,
     withdraw_holiday,
 )
-from workflows.core.calendar.counting import Count, Unit, count, end_of_period
-from workflows.core.calendar.due_dates import AreasOf, DueDates, UnitCalendar, WorkingDaysBetween, period_due_moment
-from workflows.core.calendar.lateness import (
+from saanphaen.workflows.core.calendar.counting import Count, Unit, count, end_of_period
+from saanphaen.workflows.core.calendar.due_dates import (
+    AreasOf,
+    DueDates,
+    UnitCalendar,
+    WorkingDaysBetween,
+    period_due_moment,
+)
+from saanphaen.workflows.core.calendar.lateness import (
     is_late,
     is_late_in_sql,
     late_from,
     urgency_sort_key,
     was_overdue_on_arrival,
 )
-from workflows.core.calendar.local_time import (
+from saanphaen.workflows.core.calendar.local_time import (
     BANGKOK,
     OFFICE_OPENS,
     day_of,
@@ -29,12 +35,12 @@ from workflows.core.calendar.local_time import (
     moment_of,
     year_date_range,
 )
-from workflows.core.calendar.period_changes import days_left, extend, resume_period
-from workflows.core.calendar.periods import SAME_DAY, CalendarPeriod, CountedDate, read_period
-from workflows.core.calendar.reader import areas_with_own_hours, read_calendar, shipped_calendar
-from workflows.core.calendar.shipped_holidays import HolidayKind, SeedHoliday
-from workflows.core.calendar.working_days import DaysOff, NonWorkingDay
-from workflows.core.calendar.working_hours import DEFAULT_HOURS, Hours
+from saanphaen.workflows.core.calendar.period_changes import days_left, extend, resume_period
+from saanphaen.workflows.core.calendar.periods import SAME_DAY, CalendarPeriod, CountedDate, read_period
+from saanphaen.workflows.core.calendar.reader import areas_with_own_hours, read_calendar, shipped_calendar
+from saanphaen.workflows.core.calendar.shipped_holidays import HolidayKind, SeedHoliday
+from saanphaen.workflows.core.calendar.working_days import DaysOff, NonWorkingDay
+from saanphaen.workflows.core.calendar.working_hours import DEFAULT_HOURS, Hours
 
 __all__ = [
     "BANGKOK",

@@ -10,9 +10,9 @@ import datetime as dt
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
-from workflows.core.calendar.local_time import moment_of
-from workflows.core.calendar.working_days import DaysOff, NonWorkingDay
-from workflows.core.calendar.working_hours import Hours, hours_on
+from saanphaen.workflows.core.calendar.local_time import moment_of
+from saanphaen.workflows.core.calendar.working_days import DaysOff, NonWorkingDay
+from saanphaen.workflows.core.calendar.working_hours import Hours, hours_on
 
 
 @dataclass(frozen=True, slots=True)

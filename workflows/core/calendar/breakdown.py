@@ -6,7 +6,7 @@ import datetime as dt
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from workflows.core.calendar.working_days import NonWorkingDay
+from saanphaen.workflows.core.calendar.working_days import NonWorkingDay
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,18 +15,18 @@ from typing import TYPE_CHECKING, Final, cast
 from sqlalchemy import func, insert, select, text, update
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar.errors import HolidayNotFound, HolidayRefused
-from workflows.core.calendar.models import CalendarRevision, Holiday, WorkingHours
-from workflows.core.calendar.reader import clear_cached_revision
-from workflows.core.calendar.shipped_holidays import (
+from saanphaen.workflows.core.calendar.errors import HolidayNotFound, HolidayRefused
+from saanphaen.workflows.core.calendar.models import CalendarRevision, Holiday, WorkingHours
+from saanphaen.workflows.core.calendar.reader import clear_cached_revision
+from saanphaen.workflows.core.calendar.shipped_holidays import (
     ANNOUNCED_UNTIL,
     HolidayKind,
     SeedHoliday,
     shipped_awaited,
     shipped_holidays,
 )
-from workflows.core.calendar.working_hours import Hours
-from workflows.core.hooks import Hook
+from saanphaen.workflows.core.calendar.working_hours import Hours
+from saanphaen.workflows.core.hooks import Hook
 
 if TYPE_CHECKING:
     from sqlalchemy import CursorResult

@@ -15,8 +15,8 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
-from workflows.core.calendar.errors import PeriodTooLong
-from workflows.core.calendar.working_days import DaysOff, NonWorkingDay
+from saanphaen.workflows.core.calendar.errors import PeriodTooLong
+from saanphaen.workflows.core.calendar.working_days import DaysOff, NonWorkingDay
 
 MAX_PERIOD_DAYS: Final = 36_525
 """The number of days in the longest supported period, which is a hundred years."""

@@ -7,12 +7,12 @@ from collections.abc import Sequence
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar.area_calendar import AwaitedDay, Calendar, build_calendar
-from workflows.core.calendar.commands import CalendarChange, announced_until_now
-from workflows.core.calendar.models import Holiday, WorkingHours
-from workflows.core.calendar.shipped_holidays import SeedHoliday
-from workflows.core.calendar.working_days import NonWorkingDay
-from workflows.core.calendar.working_hours import Hours
+from saanphaen.workflows.core.calendar.area_calendar import AwaitedDay, Calendar, build_calendar
+from saanphaen.workflows.core.calendar.commands import CalendarChange, announced_until_now
+from saanphaen.workflows.core.calendar.models import Holiday, WorkingHours
+from saanphaen.workflows.core.calendar.shipped_holidays import SeedHoliday
+from saanphaen.workflows.core.calendar.working_days import NonWorkingDay
+from saanphaen.workflows.core.calendar.working_hours import Hours
 
 
 class CalendarPreview:

@@ -14,16 +14,16 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar.area_calendar import Calendar
-from workflows.core.calendar.counting import count
-from workflows.core.calendar.errors import PeriodTooLong
-from workflows.core.calendar.local_time import BANGKOK, day_of
-from workflows.core.calendar.periods import CalendarPeriod, read_period
-from workflows.core.calendar.reader import read_calendar, shipped_calendar
-from workflows.core.calendar.working_days import DaysOff
+from saanphaen.workflows.core.calendar.area_calendar import Calendar
+from saanphaen.workflows.core.calendar.counting import count
+from saanphaen.workflows.core.calendar.errors import PeriodTooLong
+from saanphaen.workflows.core.calendar.local_time import BANGKOK, day_of
+from saanphaen.workflows.core.calendar.periods import CalendarPeriod, read_period
+from saanphaen.workflows.core.calendar.reader import read_calendar, shipped_calendar
+from saanphaen.workflows.core.calendar.working_days import DaysOff
 
 if TYPE_CHECKING:
-    from engine import Variables
+    from saanphaen.engine import Variables
 
 AreasOf = Callable[[Session, str], Sequence[str]]
 """Returns the areas that contain a unit (`TH-52` → `TH`, `NORTH`, `TH-52`), or the nation for an unknown unit."""
@@ -39,7 +39,7 @@ class DueDates:
     """
 
     def __init__(self, areas_of: AreasOf) -> None:
-        from engine import IsoCalendar  # This loads the interpreter, which counting alone does not need.
+        from saanphaen.engine import IsoCalendar  # This loads the interpreter, which counting alone does not need.
 
         self._areas_of = areas_of
         self._iso = IsoCalendar(BANGKOK)

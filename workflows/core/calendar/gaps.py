@@ -12,9 +12,9 @@ from collections.abc import Sequence
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar.commands import announced_until_now, supplies_date_of
-from workflows.core.calendar.models import Holiday
-from workflows.core.calendar.shipped_holidays import NATION, SeedHoliday, shipped_holidays
+from saanphaen.workflows.core.calendar.commands import announced_until_now, supplies_date_of
+from saanphaen.workflows.core.calendar.models import Holiday
+from saanphaen.workflows.core.calendar.shipped_holidays import NATION, SeedHoliday, shipped_holidays
 
 
 def new_shipped_holidays(session: Session, areas: Sequence[str] = ()) -> list[SeedHoliday]:

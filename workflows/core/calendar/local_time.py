@@ -6,8 +6,8 @@ import datetime as dt
 from typing import Final
 from zoneinfo import ZoneInfo
 
-from workflows.core.calendar.errors import YearUnknown
-from workflows.core.fiscal_years import fiscal_year_end, fiscal_year_start, to_common_year
+from saanphaen.workflows.core.calendar.errors import YearUnknown
+from saanphaen.workflows.core.fiscal_years import fiscal_year_end, fiscal_year_start, to_common_year
 
 BANGKOK: Final = ZoneInfo("Asia/Bangkok")
 END_OF_DAY: Final = dt.time(23, 59, 59)

@@ -5,9 +5,9 @@ from __future__ import annotations
 from sqlalchemy import ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base
-from workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Time, Txt
-from workflows.core.database.running_command import FromRequest
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Time, Txt
+from saanphaen.workflows.core.database.running_command import FromRequest
 
 # This is literal SQL, because a partial index is used only by queries that have exactly the same condition.
 IN_FORCE = text("withdrawn_in IS NULL")

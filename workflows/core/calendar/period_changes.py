@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import datetime as dt
 
-from workflows.core.calendar.counting import Count, Unit, count
-from workflows.core.calendar.working_days import DaysOff
+from saanphaen.workflows.core.calendar.counting import Count, Unit, count
+from saanphaen.workflows.core.calendar.working_days import DaysOff
 
 
 def days_left(

@@ -12,7 +12,7 @@ from typing import Any, Final, Self
 
 from typing_extensions import override
 
-from workflows.core.calendar.counting import Unit
+from saanphaen.workflows.core.calendar.counting import Unit
 
 PERIOD_PREFIXES: Final = {
     Unit.WORKING: "working-days",

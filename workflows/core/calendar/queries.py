@@ -10,9 +10,9 @@ from typing import Any, Final
 from sqlalchemy import Row, func, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar.errors import HolidayNotFound
-from workflows.core.calendar.models import CalendarRevision, Holiday, WorkingHours
-from workflows.core.calendar.shipped_holidays import UNCONFIRMED, HolidayKind
+from saanphaen.workflows.core.calendar.errors import HolidayNotFound
+from saanphaen.workflows.core.calendar.models import CalendarRevision, Holiday, WorkingHours
+from saanphaen.workflows.core.calendar.shipped_holidays import UNCONFIRMED, HolidayKind
 
 MAX_ROWS: Final = 10_000
 

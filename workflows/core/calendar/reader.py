@@ -11,14 +11,14 @@ from typing import Any, Final
 from sqlalchemy import ColumnElement, RootTransaction, Row, or_, select
 from sqlalchemy.orm import Session
 
-from engine import Cache, Prepared
-from workflows.core.calendar.area_calendar import AwaitedDay, Calendar, build_calendar
-from workflows.core.calendar.models import CalendarRevision, Holiday, WorkingHours
-from workflows.core.calendar.shipped_holidays import ANNOUNCED_UNTIL, shipped_awaited, shipped_holidays
-from workflows.core.calendar.working_days import DaysOff, NonWorkingDay
-from workflows.core.calendar.working_hours import Hours
+from saanphaen.engine import Cache, Prepared
+from saanphaen.workflows.core.calendar.area_calendar import AwaitedDay, Calendar, build_calendar
+from saanphaen.workflows.core.calendar.models import CalendarRevision, Holiday, WorkingHours
+from saanphaen.workflows.core.calendar.shipped_holidays import ANNOUNCED_UNTIL, shipped_awaited, shipped_holidays
+from saanphaen.workflows.core.calendar.working_days import DaysOff, NonWorkingDay
+from saanphaen.workflows.core.calendar.working_hours import Hours
 
-_SESSION_CACHE_KEY: Final = "workflows.core.calendar"
+_SESSION_CACHE_KEY: Final = "saanphaen.workflows.core.calendar"
 _NEWEST: Final = Prepared(
     select(CalendarRevision.id, CalendarRevision.stamp, CalendarRevision.announced_until)
     .order_by(CalendarRevision.id.desc())

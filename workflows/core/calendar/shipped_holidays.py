@@ -22,7 +22,7 @@ from functools import cache
 from pathlib import Path
 from typing import Final
 
-from workflows.core.calendar.working_days import NonWorkingDay
+from saanphaen.workflows.core.calendar.working_days import NonWorkingDay
 
 NATION: Final = "TH"
 FIRST_YEAR: Final = 2017

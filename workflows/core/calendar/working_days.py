@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.core.calendar.local_time import NIGHT_BEGINS, OFFICE_OPENS, day_of, moment_of
+from saanphaen.workflows.core.calendar.local_time import NIGHT_BEGINS, OFFICE_OPENS, day_of, moment_of
 
 _ONE_DAY: Final = dt.timedelta(days=1)
 _WEEK: Final = 7

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.core.calendar.local_time import END_OF_DAY, OFFICE_CLOSES, OFFICE_OPENS
+from saanphaen.workflows.core.calendar.local_time import END_OF_DAY, OFFICE_CLOSES, OFFICE_OPENS
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

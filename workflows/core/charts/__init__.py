@@ -8,11 +8,11 @@ An SVG image cannot continue on the next page of a PDF, so split a long bar char
 tests/support/core/charts.py.
 """
 
-from workflows.core.charts.bars import bar_svg
-from workflows.core.charts.figure import Figure
-from workflows.core.charts.geometry import has_outline
-from workflows.core.charts.rendering import render, standalone_svg
-from workflows.core.charts.specs import (
+from saanphaen.workflows.core.charts.bars import bar_svg
+from saanphaen.workflows.core.charts.figure import Figure
+from saanphaen.workflows.core.charts.geometry import has_outline
+from saanphaen.workflows.core.charts.rendering import render, standalone_svg
+from saanphaen.workflows.core.charts.specs import (
     Area,
     AreaMap,
     Bar,

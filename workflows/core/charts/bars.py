@@ -10,12 +10,21 @@ from collections.abc import Iterable
 from decimal import Decimal
 from typing import Final
 
-from workflows.core.charts.figure import WIDE, Drawing, Figure, FigureTableCell, Row, safe_url, value_cell, with_unit
-from workflows.core.charts.labels import LINE_HEIGHT, text_width, wrap_text
-from workflows.core.charts.numbers import label_text
-from workflows.core.charts.specs import BarChart, Progress
-from workflows.core.charts.svg import Colour, canvas, element, swatch, text, theme_colour
-from workflows.core.charts.texts import ChartTexts
+from saanphaen.workflows.core.charts.figure import (
+    WIDE,
+    Drawing,
+    Figure,
+    FigureTableCell,
+    Row,
+    safe_url,
+    value_cell,
+    with_unit,
+)
+from saanphaen.workflows.core.charts.labels import LINE_HEIGHT, text_width, wrap_text
+from saanphaen.workflows.core.charts.numbers import label_text
+from saanphaen.workflows.core.charts.specs import BarChart, Progress
+from saanphaen.workflows.core.charts.svg import Colour, canvas, element, swatch, text, theme_colour
+from saanphaen.workflows.core.charts.texts import ChartTexts
 
 _MIN_BAR_WIDTH: Final = 0.4
 """The least width of a bar in per cent, so that a small value does not look like zero."""

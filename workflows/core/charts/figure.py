@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from decimal import Decimal
 from typing import Final
 
-from workflows.core.charts.texts import ChartTexts
-from workflows.core.numbers import format_trimmed
+from saanphaen.workflows.core.charts.texts import ChartTexts
+from saanphaen.workflows.core.numbers import format_trimmed
 
 # The widths of a drawing in SVG units, for an ordinary column and for a narrow one.
 WIDE: Final = 640

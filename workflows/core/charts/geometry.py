@@ -111,4 +111,4 @@ def _mercator(latitude: float) -> float:
 
 
 def _read_csv(name: str) -> Iterable[dict[str, str]]:
-    return csv.DictReader(files("workflows.core.charts").joinpath(name).read_text("utf-8").splitlines())
+    return csv.DictReader(files("saanphaen.workflows.core.charts").joinpath(name).read_text("utf-8").splitlines())

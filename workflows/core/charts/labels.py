@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from itertools import accumulate
 from typing import Final
 
-from workflows.core.charts.svg import FONT_SIZE, element, text, theme_colour
+from saanphaen.workflows.core.charts.svg import FONT_SIZE, element, text, theme_colour
 
 Box = tuple[float, float, float, float]
 """Left, top, right and bottom."""

@@ -14,13 +14,22 @@ from itertools import pairwise
 from statistics import median_low
 from typing import Final
 
-from workflows.core.charts.figure import NARROW, WIDE, Drawing, Figure, FigureTableCell, Row, value_cell, with_unit
-from workflows.core.charts.labels import Labels, clip_text, label_layer, text_width
-from workflows.core.charts.numbers import axis_ticks, label_text, tick_texts
-from workflows.core.charts.specs import Break, Line, LineChart, Point, Sparkline
-from workflows.core.charts.svg import Colour, canvas, element, swatch, text, theme_colour, tooltip
-from workflows.core.charts.texts import ChartTexts
-from workflows.core.numbers import format_trimmed
+from saanphaen.workflows.core.charts.figure import (
+    NARROW,
+    WIDE,
+    Drawing,
+    Figure,
+    FigureTableCell,
+    Row,
+    value_cell,
+    with_unit,
+)
+from saanphaen.workflows.core.charts.labels import Labels, clip_text, label_layer, text_width
+from saanphaen.workflows.core.charts.numbers import axis_ticks, label_text, tick_texts
+from saanphaen.workflows.core.charts.specs import Break, Line, LineChart, Point, Sparkline
+from saanphaen.workflows.core.charts.svg import Colour, canvas, element, swatch, text, theme_colour, tooltip
+from saanphaen.workflows.core.charts.texts import ChartTexts
+from saanphaen.workflows.core.numbers import format_trimmed
 
 # The drawing's height, then the y coordinates of the highest tick, the lowest tick and the time axis.
 _HEIGHT = 270

@@ -12,19 +12,19 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Final, NamedTuple
 
-from workflows.core.charts.figure import Drawing, Figure, FigureTableCell, Row, safe_url, value_cell
-from workflows.core.charts.geometry import (
+from saanphaen.workflows.core.charts.figure import Drawing, Figure, FigureTableCell, Row, safe_url, value_cell
+from saanphaen.workflows.core.charts.geometry import (
     coarse_outline,
     district_seats,
     province_outlines,
     province_polygons,
     separate_circles,
 )
-from workflows.core.charts.labels import Labels, label_layer, text_width
-from workflows.core.charts.numbers import MAX_MAP_CLASSES, class_ranges, label_text
-from workflows.core.charts.specs import Area, AreaMap, Category
-from workflows.core.charts.svg import canvas, element, swatch, text, theme_colour, tooltip
-from workflows.core.charts.texts import ChartTexts
+from saanphaen.workflows.core.charts.labels import Labels, label_layer, text_width
+from saanphaen.workflows.core.charts.numbers import MAX_MAP_CLASSES, class_ranges, label_text
+from saanphaen.workflows.core.charts.specs import Area, AreaMap, Category
+from saanphaen.workflows.core.charts.svg import canvas, element, swatch, text, theme_colour, tooltip
+from saanphaen.workflows.core.charts.texts import ChartTexts
 
 _WIDTH = 360
 _COUNTRY_HEIGHT = 652

@@ -11,8 +11,8 @@ from collections.abc import Collection, Sequence
 from decimal import Decimal
 from typing import Final
 
-from workflows.core.charts.texts import ChartTexts
-from workflows.core.numbers import format_trimmed
+from saanphaen.workflows.core.charts.texts import ChartTexts
+from saanphaen.workflows.core.numbers import format_trimmed
 
 MAX_MAP_CLASSES: Final = 5
 _TARGET_TICK_INTERVALS: Final = 5

@@ -5,14 +5,14 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
-from workflows.core.charts.bars import bar_drawing, bar_figure, progress_figure
-from workflows.core.charts.figure import WIDE, Drawing, Figure
-from workflows.core.charts.labels import LINE_HEIGHT, text_width, wrap_text
-from workflows.core.charts.lines import line_figure, sparkline_figure
-from workflows.core.charts.maps import map_figure
-from workflows.core.charts.specs import AreaMap, BarChart, Chart, LineChart, Progress, Sparkline
-from workflows.core.charts.svg import canvas, element, text, tooltip, with_print_colours
-from workflows.core.charts.texts import ENGLISH, THAI
+from saanphaen.workflows.core.charts.bars import bar_drawing, bar_figure, progress_figure
+from saanphaen.workflows.core.charts.figure import WIDE, Drawing, Figure
+from saanphaen.workflows.core.charts.labels import LINE_HEIGHT, text_width, wrap_text
+from saanphaen.workflows.core.charts.lines import line_figure, sparkline_figure
+from saanphaen.workflows.core.charts.maps import map_figure
+from saanphaen.workflows.core.charts.specs import AreaMap, BarChart, Chart, LineChart, Progress, Sparkline
+from saanphaen.workflows.core.charts.svg import canvas, element, text, tooltip, with_print_colours
+from saanphaen.workflows.core.charts.texts import ENGLISH, THAI
 
 
 def render(chart: Chart, language: str = "th") -> Figure:

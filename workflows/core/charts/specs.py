@@ -10,7 +10,7 @@ from decimal import Decimal
 from functools import cache
 from typing import TYPE_CHECKING, Final
 
-from workflows.core.charts.svg import Colour
+from saanphaen.workflows.core.charts.svg import Colour
 
 if TYPE_CHECKING:
     from cattrs import Converter

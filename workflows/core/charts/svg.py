@@ -8,7 +8,7 @@ from functools import lru_cache
 from html import escape
 from typing import Final, Literal
 
-from workflows.core.files.xml_characters import INVALID_IN_XML
+from saanphaen.workflows.core.files.xml_characters import INVALID_IN_XML
 
 # The names of the theme's CSS colours: background, text, secondary text, rules, borders, accent, and five statuses.
 Colour = Literal["surface", "ink", "muted", "line", "edge", "brand", "due", "late", "done", "partly", "declined"]

@@ -9,7 +9,7 @@ from sqlalchemy import BigInteger, Date, Integer, Text
 from sqlalchemy import Time as TimeOfDay
 from sqlalchemy.orm import mapped_column
 
-from engine import UtcDateTime
+from saanphaen.engine import UtcDateTime
 
 # SQLite generates primary keys only for a column whose type is exactly INTEGER.
 BIG = BigInteger().with_variant(Integer(), "sqlite")

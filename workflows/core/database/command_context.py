@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TypeAlias
 
-from engine import UnitOfWork
-from workflows.core.database.handler_context import ActorContext
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.core.database.handler_context import ActorContext
 
 Context: TypeAlias = UnitOfWork | ActorContext

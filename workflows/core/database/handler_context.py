@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from sqlalchemy.orm import Session
 
-from engine import Actor
+from saanphaen.engine import Actor
 
 
 class ActorContext(NamedTuple):

@@ -7,7 +7,7 @@ from decimal import Decimal
 from functools import cache
 from typing import TYPE_CHECKING, TypeVar, get_type_hints
 
-from engine import read_variables, write_variables
+from saanphaen.engine import read_variables, write_variables
 
 if TYPE_CHECKING:
     from cattrs import Converter

@@ -9,8 +9,8 @@ from typing import Any, Generic, TypeVar
 from sqlalchemy import Select, SQLColumnExpression, bindparam
 from sqlalchemy.orm import Session
 
-from engine import Prepared
-from workflows.core.database.read_cache import is_reading, once_per_key
+from saanphaen.engine import Prepared
+from saanphaen.workflows.core.database.read_cache import is_reading, once_per_key
 
 Key = TypeVar("Key")
 Row = TypeVar("Row")

@@ -13,7 +13,7 @@ from typing import Final
 
 from sqlalchemy.orm import Mapped, mapped_column
 
-from workflows.core.database.columns import BIG
+from saanphaen.workflows.core.database.columns import BIG
 
 _RUNNING: Final[ContextVar[tuple[frozenset[str], int | None]]] = ContextVar("command", default=(frozenset(), None))
 

@@ -12,11 +12,11 @@ from functools import partial
 from typing import Final, Protocol
 from xml.parsers import expat
 
-from workflows.core.files.archives import ZIP_SIGNATURE, broken_file_error
-from workflows.core.files.errors import FileRefused
-from workflows.core.files.external_content import ExternalReferences, is_chart
-from workflows.core.files.image_size import check_pixels
-from workflows.core.files.limits import Limits, oversized_file_error
+from saanphaen.workflows.core.files.archives import ZIP_SIGNATURE, broken_file_error
+from saanphaen.workflows.core.files.errors import FileRefused
+from saanphaen.workflows.core.files.external_content import ExternalReferences, is_chart
+from saanphaen.workflows.core.files.image_size import check_pixels
+from saanphaen.workflows.core.files.limits import Limits, oversized_file_error
 
 _MAX_XML_TOKEN_BYTES: Final = 8 * 1024 * 1024
 _OLE_SIGNATURE: Final = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"

@@ -11,8 +11,8 @@ from typing import IO, Final
 
 from typing_extensions import Buffer
 
-from workflows.core.files.errors import FileRefused
-from workflows.core.files.limits import CHUNK, UnpackBudget, oversized_file_error
+from saanphaen.workflows.core.files.errors import FileRefused
+from saanphaen.workflows.core.files.limits import CHUNK, UnpackBudget, oversized_file_error
 
 ZIP_SIGNATURE: Final = b"PK\x03\x04"
 _END_RECORD_SIGNATURE: Final = b"PK\x05\x06"

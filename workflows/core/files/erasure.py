@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
-from workflows.core.files.models import UnusedFile
+from saanphaen.workflows.core.files.models import UnusedFile
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def erase_files(uow: UnitOfWork, hashes: Iterable[str]) -> None:

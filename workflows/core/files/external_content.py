@@ -12,8 +12,8 @@ from enum import StrEnum
 from typing import Final
 from urllib.parse import unquote, urlsplit
 
-from workflows.core.files.errors import FileRefused
-from workflows.core.files.limits import oversized_file_error
+from saanphaen.workflows.core.files.errors import FileRefused
+from saanphaen.workflows.core.files.limits import oversized_file_error
 
 _FETCHED_ON_CLICK: Final = frozenset({"hyperlink", "externalLinkPath", "externalLinkLong", "xlPathMissing"})
 """External relationships that are not followed automatically: links, and formulas that use another workbook."""

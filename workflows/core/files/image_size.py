@@ -5,7 +5,7 @@ from __future__ import annotations
 import io
 from typing import Final
 
-from workflows.core.files.limits import Limits, oversized_file_error
+from saanphaen.workflows.core.files.limits import Limits, oversized_file_error
 
 PNG_START: Final = b"\x89PNG\r\n\x1a\n"
 JPEG_START: Final = b"\xff\xd8\xff"

@@ -9,8 +9,8 @@ from enum import StrEnum
 from functools import lru_cache
 from typing import Final, cast
 
-from workflows.core.files.errors import FileGone
-from workflows.core.files.store import FileStore
+from saanphaen.workflows.core.files.errors import FileGone
+from saanphaen.workflows.core.files.store import FileStore
 
 _CACHE_SIZE: Final = 1_024
 _READ_BYTES: Final = 1024 * 1024

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.core.files.errors import FileRefused
+from saanphaen.workflows.core.files.errors import FileRefused
 
 MEGABYTE: Final = 1024 * 1024
 CHUNK: Final = 64 * 1024

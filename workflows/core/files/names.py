@@ -5,7 +5,7 @@ from __future__ import annotations
 import unicodedata
 from typing import Final
 
-from workflows.core.files.kinds import FileKind
+from saanphaen.workflows.core.files.kinds import FileKind
 
 MAX_NAME_LENGTH: Final = 200
 _FORBIDDEN_CHARACTERS: Final = frozenset('<>:"|?*')

@@ -6,9 +6,9 @@ import re
 import zlib
 from typing import IO, Final
 
-from workflows.core.files.archives import ends_as_archive, mixed_file_error
-from workflows.core.files.errors import FileRefused
-from workflows.core.files.limits import CHUNK, MEGABYTE, Limits, oversized_file_error
+from saanphaen.workflows.core.files.archives import ends_as_archive, mixed_file_error
+from saanphaen.workflows.core.files.errors import FileRefused
+from saanphaen.workflows.core.files.limits import CHUNK, MEGABYTE, Limits, oversized_file_error
 
 PDF_SIGNATURE: Final = b"%PDF-"
 _READ_BYTES: Final = MEGABYTE

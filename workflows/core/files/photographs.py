@@ -11,10 +11,10 @@ import re
 from contextlib import suppress
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from workflows.core.files.errors import ImageRefused
-from workflows.core.files.image_size import JPEG_START
-from workflows.core.files.kinds import JPEG
-from workflows.core.files.reencoding import (
+from saanphaen.workflows.core.files.errors import ImageRefused
+from saanphaen.workflows.core.files.image_size import JPEG_START
+from saanphaen.workflows.core.files.kinds import JPEG
+from saanphaen.workflows.core.files.reencoding import (
     DECODING_ERRORS,
     FORMATS,
     MAX_PHOTOGRAPH_PIXELS,
@@ -23,7 +23,7 @@ from workflows.core.files.reencoding import (
     refusing_bad_images,
     to_srgb,
 )
-from workflows.core.fiscal_years import to_common_year
+from saanphaen.workflows.core.fiscal_years import to_common_year
 
 if TYPE_CHECKING:
     from PIL.Image import Exif, Image

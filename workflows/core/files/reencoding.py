@@ -12,10 +12,10 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from workflows.core.files.errors import ImageRefused
-from workflows.core.files.image_size import JPEG_START, PNG_START
-from workflows.core.files.kinds import JPEG, PNG
-from workflows.core.files.limits import MEGABYTE
+from saanphaen.workflows.core.files.errors import ImageRefused
+from saanphaen.workflows.core.files.image_size import JPEG_START, PNG_START
+from saanphaen.workflows.core.files.kinds import JPEG, PNG
+from saanphaen.workflows.core.files.limits import MEGABYTE
 
 if TYPE_CHECKING:
     from PIL.Image import Image

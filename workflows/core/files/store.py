@@ -17,11 +17,11 @@ from typing import IO, BinaryIO, Final, Protocol
 
 from typing_extensions import override
 
-from workflows.core.files.errors import FileGone, FileRefused, StoreFull
-from workflows.core.files.kinds import DEFAULT_KINDS, FileKind, chosen_kinds
-from workflows.core.files.limits import CHUNK, Limits
-from workflows.core.files.type_detection import recognise_file_kind
-from workflows.core.files.virus_scan import NoScanner, Scanner
+from saanphaen.workflows.core.files.errors import FileGone, FileRefused, StoreFull
+from saanphaen.workflows.core.files.kinds import DEFAULT_KINDS, FileKind, chosen_kinds
+from saanphaen.workflows.core.files.limits import CHUNK, Limits
+from saanphaen.workflows.core.files.type_detection import recognise_file_kind
+from saanphaen.workflows.core.files.virus_scan import NoScanner, Scanner
 
 OPAQUE: Final = "application/octet-stream"
 _INCOMING: Final = "incoming-"

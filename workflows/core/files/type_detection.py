@@ -12,16 +12,28 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import IO, Final
 
-from workflows.core.files.active_content import choose_scanner
-from workflows.core.files.archives import ZIP_SIGNATURE as ARCHIVE_START
-from workflows.core.files.archives import Archive, broken_file_error
-from workflows.core.files.errors import FileRefused
-from workflows.core.files.external_content import ExternalReferences
-from workflows.core.files.image_size import JPEG_START, PNG_START, check_pixels
-from workflows.core.files.kinds import DOCX, JPEG, KIND_OF_TYPE, ODS, ODT, PDF, PNG, PPTX, SEALED_PDF, XLSX, FileKind
-from workflows.core.files.limits import CHUNK, Limits, UnpackBudget, oversized_file_error
-from workflows.core.files.pdf import PDF_SIGNATURE as PDF_START
-from workflows.core.files.pdf import check_pdf
+from saanphaen.workflows.core.files.active_content import choose_scanner
+from saanphaen.workflows.core.files.archives import ZIP_SIGNATURE as ARCHIVE_START
+from saanphaen.workflows.core.files.archives import Archive, broken_file_error
+from saanphaen.workflows.core.files.errors import FileRefused
+from saanphaen.workflows.core.files.external_content import ExternalReferences
+from saanphaen.workflows.core.files.image_size import JPEG_START, PNG_START, check_pixels
+from saanphaen.workflows.core.files.kinds import (
+    DOCX,
+    JPEG,
+    KIND_OF_TYPE,
+    ODS,
+    ODT,
+    PDF,
+    PNG,
+    PPTX,
+    SEALED_PDF,
+    XLSX,
+    FileKind,
+)
+from saanphaen.workflows.core.files.limits import CHUNK, Limits, UnpackBudget, oversized_file_error
+from saanphaen.workflows.core.files.pdf import PDF_SIGNATURE as PDF_START
+from saanphaen.workflows.core.files.pdf import check_pdf
 
 _CONTENT_TYPES: Final = "[Content_Types].xml"
 _MAIN_PARTS: Final = {"word/document": DOCX, "xl/workbook": XLSX, "ppt/presentation": PPTX}

@@ -8,8 +8,8 @@ import struct
 from pathlib import Path
 from typing import Final, Protocol
 
-from workflows.core.files.errors import FileRefused, ScannerUnavailable
-from workflows.core.files.limits import CHUNK
+from saanphaen.workflows.core.files.errors import FileRefused, ScannerUnavailable
+from saanphaen.workflows.core.files.limits import CHUNK
 
 _MAX_REPLY_BYTES: Final = 4_096
 _ADDRESS: Final = re.compile(r"tcp://(?P<host>\[[0-9a-fA-F:.]+\]|[^:/\[\]]+):(?P<port>[0-9]{1,5})")

@@ -13,9 +13,9 @@ from enum import StrEnum
 from pathlib import Path
 from typing import IO, Final
 
-from workflows.core.files.errors import FileRefused
-from workflows.core.files.limits import CHUNK
-from workflows.core.files.virus_scan import Scanner
+from saanphaen.workflows.core.files.errors import FileRefused
+from saanphaen.workflows.core.files.limits import CHUNK
+from saanphaen.workflows.core.files.virus_scan import Scanner
 
 _EICAR_SIGNATURE: Final = "*H+H$!ELIF-TSET-SURIVITNA-DRADNATS-RACIE$}7)CC7)^P(45XZP\\4[PA@%P!O5X"[::-1].encode()
 """The signature is written backwards, so that scanners do not flag this source file."""

@@ -12,10 +12,10 @@ from typing import Any, ClassVar, Final, TypeAlias
 from sqlalchemy import ColumnElement, select, true, update
 from typing_extensions import override
 
-from engine import DatabaseUnavailable, ProcessEngine, UnitOfWork
-from workflows.core.jobs.backoff import DEFAULT_BACKOFF
-from workflows.core.jobs.models import LeasedRow
-from workflows.core.jobs.runner import Runner
+from saanphaen.engine import DatabaseUnavailable, ProcessEngine, UnitOfWork
+from saanphaen.workflows.core.jobs.backoff import DEFAULT_BACKOFF
+from saanphaen.workflows.core.jobs.models import LeasedRow
+from saanphaen.workflows.core.jobs.runner import Runner
 
 LEASE: Final = dt.timedelta(minutes=5)
 MAX_ATTEMPTS: Final = 3

@@ -8,8 +8,8 @@ from sqlalchemy import ColumnElement, Index, Select, or_, select
 from sqlalchemy.orm import Mapped, mapped_column
 from typing_extensions import override
 
-from engine import Base
-from workflows.core.database.columns import BIG, Key, Moment, Txt
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import BIG, Key, Moment, Txt
 
 
 class LeasedRow(Base):

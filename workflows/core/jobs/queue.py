@@ -16,10 +16,10 @@ from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import EngineError, UnitOfWork
-from workflows.core.database.payloads import dump_payload, load_payload
-from workflows.core.jobs.leases import Lease, LeasedRunner, Save
-from workflows.core.jobs.models import QueuedJob
+from saanphaen.engine import EngineError, UnitOfWork
+from saanphaen.workflows.core.database.payloads import dump_payload, load_payload
+from saanphaen.workflows.core.jobs.leases import Lease, LeasedRunner, Save
+from saanphaen.workflows.core.jobs.models import QueuedJob
 
 Payload = TypeVar("Payload")
 HEARTBEAT_SECONDS: Final = 1.0  # seconds

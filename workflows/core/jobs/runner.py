@@ -11,10 +11,10 @@ from collections.abc import Callable, Hashable, Iterable, Iterator
 from contextlib import contextmanager
 from typing import Any, ClassVar
 
-from engine import DatabaseUnavailable, ProcessEngine
-from workflows.core.jobs.backoff import DEFAULT_BACKOFF
+from saanphaen.engine import DatabaseUnavailable, ProcessEngine
+from saanphaen.workflows.core.jobs.backoff import DEFAULT_BACKOFF
 
-log = logging.getLogger("workflows.jobs.runner")
+log = logging.getLogger(__name__)
 
 
 def poll_each(components: Iterable[Callable[[dt.datetime], object]], now: dt.datetime) -> None:

@@ -7,7 +7,7 @@ from typing import ClassVar
 
 from sqlalchemy.orm import Session
 
-from engine import Prepared
+from saanphaen.engine import Prepared
 
 
 class TimedDuty:

@@ -12,7 +12,7 @@ from typing import Final
 from sqlalchemy import delete, select, update
 from sqlalchemy.orm import Session
 
-from workflows.core.jobs.models import QueuedJob
+from saanphaen.workflows.core.jobs.models import QueuedJob
 
 _KIND: Final = "uncertain_email"
 _MAX_AGE: Final = dt.timedelta(days=30)  # for the count of an email that was withdrawn

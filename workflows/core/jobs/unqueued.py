@@ -7,8 +7,8 @@ from typing import Final
 from sqlalchemy import delete, exists, select
 from sqlalchemy.orm import Session
 
-from engine import ProcessEngine
-from workflows.core.jobs.models import QueuedJob
+from saanphaen.engine import ProcessEngine
+from saanphaen.workflows.core.jobs.models import QueuedJob
 
 _KIND: Final = "unqueued_job"
 

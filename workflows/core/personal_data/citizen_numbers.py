@@ -11,8 +11,8 @@ from collections.abc import Iterator, Sequence
 from itertools import accumulate
 from typing import Final
 
-from engine import mended
-from workflows.core.personal_data.numbers import has_check_digit, has_code_label, to_keyboard_characters
+from saanphaen.engine import mended
+from saanphaen.workflows.core.personal_data.numbers import has_check_digit, has_code_label, to_keyboard_characters
 
 _LENGTH: Final = 13
 _CARD_BREAKS: Final = frozenset({1, 5, 10, 12})  # 1-2345-67890-12-1

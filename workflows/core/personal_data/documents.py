@@ -10,12 +10,12 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import IO, Final, NamedTuple
 
-from workflows.core.files.kinds import DOCX, ODT, PDF, PPTX
-from workflows.core.files.limited_process import LimitedScript
-from workflows.core.personal_data.citizen_numbers import find_citizen_numbers
-from workflows.core.personal_data.masking import DOCUMENT
-from workflows.core.personal_data.numbers import PersonalNumberKind
-from workflows.core.personal_data.text_process import Part
+from saanphaen.workflows.core.files.kinds import DOCX, ODT, PDF, PPTX
+from saanphaen.workflows.core.files.limited_process import LimitedScript
+from saanphaen.workflows.core.personal_data.citizen_numbers import find_citizen_numbers
+from saanphaen.workflows.core.personal_data.masking import DOCUMENT
+from saanphaen.workflows.core.personal_data.numbers import PersonalNumberKind
+from saanphaen.workflows.core.personal_data.text_process import Part
 
 _TYPES_WITH_TEXT: Final = frozenset({PDF, DOCX, ODT, PPTX})
 _CPU_SECONDS: Final = 180

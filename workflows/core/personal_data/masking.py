@@ -7,9 +7,9 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from typing import Any, Final
 
-from engine import mended
-from workflows.core.personal_data.numbers import PersonalNumberKind, find_numbers, to_keyboard_characters
-from workflows.core.personal_data.patterns import NAME, THREAT, compiled_patterns
+from saanphaen.engine import mended
+from saanphaen.workflows.core.personal_data.numbers import PersonalNumberKind, find_numbers, to_keyboard_characters
+from saanphaen.workflows.core.personal_data.patterns import NAME, THREAT, compiled_patterns
 
 # Each Thai placeholder means "… not shown", such as "[name not shown]".
 NAME_PLACEHOLDER: Final = "[ไม่แสดงชื่อ]"

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from functools import cache
 from typing import Final
 
-from workflows.core.personal_data.numbers import NO_AMOUNT
+from saanphaen.workflows.core.personal_data.numbers import NO_AMOUNT
 
 THREAT: Final = "threat"
 NAME: Final = "name"

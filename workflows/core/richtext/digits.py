@@ -8,8 +8,8 @@ from dataclasses import replace
 from itertools import islice
 from typing import Final
 
-from workflows.core.richtext.blocks import Block, BlockKind, NumberFormat, Run
-from workflows.core.richtext.walk import map_blocks
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind, NumberFormat, Run
+from saanphaen.workflows.core.richtext.walk import map_blocks
 
 _ARABIC: Final = "0123456789"
 _THAI: Final = "๐๑๒๓๔๕๖๗๘๙"

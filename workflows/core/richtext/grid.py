@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from workflows.core.richtext.blocks import Block, Cell, Column, Row, Run, Table
+from saanphaen.workflows.core.richtext.blocks import Block, Cell, Column, Row, Run, Table
 
 
 class PlacedCell(NamedTuple):

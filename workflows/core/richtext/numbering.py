@@ -12,8 +12,8 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Final, Literal, NamedTuple
 
-from workflows.core.richtext.blocks import LIST_KINDS, Block, BlockKind, NumberFormat
-from workflows.core.richtext.walk import all_blocks, has_content
+from saanphaen.workflows.core.richtext.blocks import LIST_KINDS, Block, BlockKind, NumberFormat
+from saanphaen.workflows.core.richtext.walk import all_blocks, has_content
 
 CAPTION_LABELS: Final = {"table": "ตารางที่", "figure": "ภาพที่"}
 BULLETS: Final = "•–"

@@ -13,9 +13,9 @@ from dataclasses import replace
 from difflib import SequenceMatcher
 from typing import Any, Final
 
-from workflows.core.richtext.blocks import TEXT_KINDS, Block, BlockKind, Row, Run
-from workflows.core.richtext.ordering import merged_order
-from workflows.core.richtext.walk import once_per_row
+from saanphaen.workflows.core.richtext.blocks import TEXT_KINDS, Block, BlockKind, Row, Run
+from saanphaen.workflows.core.richtext.ordering import merged_order
+from saanphaen.workflows.core.richtext.walk import once_per_row
 
 _PREFIX_CHARACTERS: Final = {BlockKind.HEADING: "#", BlockKind.BULLET: "-", BlockKind.NUMBERED: "+"}
 _KINDS: Final = {character: kind for kind, character in _PREFIX_CHARACTERS.items()}

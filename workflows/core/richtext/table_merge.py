@@ -12,10 +12,10 @@ from dataclasses import replace
 from itertools import product
 from typing import TypeVar
 
-from workflows.core.richtext.blocks import Block, Cell, Column, Row, Table
-from workflows.core.richtext.grid import fit_table, iter_placed_cells
-from workflows.core.richtext.ordering import merged_order
-from workflows.core.richtext.walk import once_per_row
+from saanphaen.workflows.core.richtext.blocks import Block, Cell, Column, Row, Table
+from saanphaen.workflows.core.richtext.grid import fit_table, iter_placed_cells
+from saanphaen.workflows.core.richtext.ordering import merged_order
+from saanphaen.workflows.core.richtext.walk import once_per_row
 
 T = TypeVar("T")
 Position = tuple[str, str]  # row id, column id

@@ -9,7 +9,7 @@ import re
 from collections.abc import Sequence
 from typing import Final
 
-from workflows.core.richtext.blocks import (
+from saanphaen.workflows.core.richtext.blocks import (
     CELL_KINDS,
     MAX_CELLS,
     MAX_COLUMNS,
@@ -20,7 +20,7 @@ from workflows.core.richtext.blocks import (
     Row,
     Table,
 )
-from workflows.core.richtext.walk import once_per_row
+from saanphaen.workflows.core.richtext.walk import once_per_row
 
 MAX_CHAPTER_CELLS: Final = 50_000
 MAX_LINK_LENGTH: Final = 4_000

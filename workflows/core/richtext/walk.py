@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from typing import Literal, NamedTuple, TypeVar, cast
 
-from workflows.core.richtext.blocks import Block, Cell, Image, Row, Table
+from saanphaen.workflows.core.richtext.blocks import Block, Cell, Image, Row, Table
 
 T = TypeVar("T")
 

@@ -9,9 +9,9 @@ from typing import Final
 from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
-from workflows.core.jobs.backoff import DEFAULT_BACKOFF
-from workflows.core.jobs.models import QueuedJob
-from workflows.core.search.models import SearchChange
+from saanphaen.workflows.core.jobs.backoff import DEFAULT_BACKOFF
+from saanphaen.workflows.core.jobs.models import QueuedJob
+from saanphaen.workflows.core.search.models import SearchChange
 
 KIND: Final = "search_record"
 _MAX_RETRIES_AT_ONCE: Final = 100

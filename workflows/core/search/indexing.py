@@ -16,15 +16,15 @@ from sqlalchemy import ColumnElement, Row, delete, func, insert, select, true, t
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import DatabaseUnavailable, fold
-from workflows.core.jobs.runner import Runner
-from workflows.core.search.failures import KIND, due_retries, forget_failures, queue_retries, record_failure
-from workflows.core.search.models import SearchChange, SearchEntry
-from workflows.core.search.sources import Changes, IndexableEntry, IndexSource
-from workflows.core.search.terms import Translate, correct_typing, normalised
+from saanphaen.engine import DatabaseUnavailable, fold
+from saanphaen.workflows.core.jobs.runner import Runner
+from saanphaen.workflows.core.search.failures import KIND, due_retries, forget_failures, queue_retries, record_failure
+from saanphaen.workflows.core.search.models import SearchChange, SearchEntry
+from saanphaen.workflows.core.search.sources import Changes, IndexableEntry, IndexSource
+from saanphaen.workflows.core.search.terms import Translate, correct_typing, normalised
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 _LOCK: Final = 0x5EA2C4  # the key of the PostgreSQL advisory lock that lets one worker write at a time
 _MAX_CHANGES: Final = 1_000

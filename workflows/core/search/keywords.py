@@ -6,8 +6,8 @@ import datetime as dt
 import re
 from typing import Final
 
-from workflows.core.fiscal_years import to_buddhist_year, to_common_year
-from workflows.core.thai import MONTHS, SHORT_MONTHS, to_arabic_digits
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year, to_common_year
+from saanphaen.workflows.core.thai import MONTHS, SHORT_MONTHS, to_arabic_digits
 
 _COMMON_YEAR: Final = re.compile(r"(?<!\d)20\d\d(?!\d)")
 _BUDDHIST_YEAR: Final = re.compile(r"(?<!\d)2[56]\d\d(?!\d)")

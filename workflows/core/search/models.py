@@ -7,8 +7,8 @@ from typing import Final
 from sqlalchemy import Index
 from sqlalchemy.orm import Mapped
 
-from engine import Base
-from workflows.core.database.columns import Key, Ref, Txt
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import Key, Ref, Txt
 
 FTS_TABLE: Final = "search_words"
 TRIGRAM_INDEX_PREFIX: Final = "ix_search_words_"

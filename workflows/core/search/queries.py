@@ -27,11 +27,17 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import Session, defer
 
-from workflows.core.database.read_cache import once_per_key, once_per_reading
-from workflows.core.jobs.models import QueuedJob
-from workflows.core.search import failures
-from workflows.core.search.models import FTS_TABLE, INDEXED_CATEGORIES, TRIGRAM_INDEX_PREFIX, SearchChange, SearchEntry
-from workflows.core.search.statements import (
+from saanphaen.workflows.core.database.read_cache import once_per_key, once_per_reading
+from saanphaen.workflows.core.jobs.models import QueuedJob
+from saanphaen.workflows.core.search import failures
+from saanphaen.workflows.core.search.models import (
+    FTS_TABLE,
+    INDEXED_CATEGORIES,
+    TRIGRAM_INDEX_PREFIX,
+    SearchChange,
+    SearchEntry,
+)
+from saanphaen.workflows.core.search.statements import (
     MATCHING_IDS,
     Choices,
     Lookup,
@@ -45,8 +51,8 @@ from workflows.core.search.statements import (
     titles_statement,
     word_values,
 )
-from workflows.core.search.terms import TRIGRAM_LENGTH, Rank, SearchTerms
-from workflows.core.search.typing_errors import TypedWord
+from saanphaen.workflows.core.search.terms import TRIGRAM_LENGTH, Rank, SearchTerms
+from saanphaen.workflows.core.search.typing_errors import TypedWord
 
 MAX_RESULTS: Final = 200
 # The number of scopes that are scanned before the trigram index is used.

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 Changes = Mapping[int, set[str]]
 """The changed parts by the ID of their record. An empty part stands for the whole record."""

@@ -33,9 +33,9 @@ from sqlalchemy import (
 )
 from sqlalchemy.types import TypeEngine
 
-from workflows.core.search.models import FTS_TABLE, INDEXED_CATEGORIES, SearchEntry
-from workflows.core.search.terms import ACRONYMS, TRIGRAM_LENGTH, SearchTerms
-from workflows.core.search.typing_errors import TypedWord
+from saanphaen.workflows.core.search.models import FTS_TABLE, INDEXED_CATEGORIES, SearchEntry
+from saanphaen.workflows.core.search.terms import ACRONYMS, TRIGRAM_LENGTH, SearchTerms
+from saanphaen.workflows.core.search.typing_errors import TypedWord
 
 Choices = Sequence[Sequence[str]]
 """An entry must have all the words of any one choice."""

@@ -9,7 +9,7 @@ from enum import IntEnum
 from functools import cached_property, lru_cache
 from typing import Final, Self
 
-from engine import fold, mended
+from saanphaen.engine import fold, mended
 
 MAX_LENGTH: Final = 100
 MAX_WORDS: Final = 8

@@ -13,7 +13,7 @@ from typing import Final
 
 from rapidfuzz.distance import OSA
 
-from engine import mended
+from saanphaen.engine import mended
 
 _CORRECTABLE: Final = re.compile(r"(?=(?:.*?[a-zก-๎]){3})[^\s]{4,60}")
 _SPLIT_AM: Final = "\u0e4d\u0e32"  # Normalised text has the vowel ำ as these two characters.

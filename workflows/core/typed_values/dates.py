@@ -10,10 +10,10 @@ from typing import Final
 
 from typing_extensions import override
 
-from workflows.core.fiscal_years import to_common_year
-from workflows.core.thai import MONTHS, canonical
-from workflows.core.typed_values.time_zones import thai_day
-from workflows.core.typed_values.weekdays import WEEKDAY
+from saanphaen.workflows.core.fiscal_years import to_common_year
+from saanphaen.workflows.core.thai import MONTHS, canonical
+from saanphaen.workflows.core.typed_values.time_zones import thai_day
+from saanphaen.workflows.core.typed_values.weekdays import WEEKDAY
 
 _THAI_ABBREVIATIONS: Final = ("มค", "กพ", "มีค", "เมย", "พค", "มิย", "กค", "สค", "กย", "ตค", "พย", "ธค")
 _ENGLISH: Final = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")

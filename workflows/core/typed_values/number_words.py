@@ -6,7 +6,7 @@ import re
 from decimal import Decimal
 from typing import Final
 
-from workflows.core.money import to_baht
+from saanphaen.workflows.core.money import to_baht
 
 _DIGITS: Final = {
     "ศูนย์": 0,

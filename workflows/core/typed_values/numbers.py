@@ -11,10 +11,10 @@ from itertools import pairwise
 from math import prod
 from typing import Final
 
-from workflows.core.money import MAX_SATANG, to_baht, to_satang
-from workflows.core.numbers import format_trimmed
-from workflows.core.thai import canonical
-from workflows.core.typed_values.number_words import SPELLED_AMOUNT, spelled_baht
+from saanphaen.workflows.core.money import MAX_SATANG, to_baht, to_satang
+from saanphaen.workflows.core.numbers import format_trimmed
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.core.typed_values.number_words import SPELLED_AMOUNT, spelled_baht
 
 BAHT: Final = "บาท"
 PERCENT: Final = "%"

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from workflows.core.fiscal_years import from_either_era, to_common_year
-from workflows.core.thai import comparison_key
+from saanphaen.workflows.core.fiscal_years import from_either_era, to_common_year
+from saanphaen.workflows.core.thai import comparison_key
 
 _YEARS: Final = range(1900, 2200)
 _YEAR: Final = re.compile(

@@ -9,8 +9,8 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from workflows.data.models import Measure
-from workflows.data.states import Aggregation
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.data.states import Aggregation
 
 PERCENT: Final = re.compile(r"ร้อยละ|เปอร์เซ็นต์|%|per ?cent", re.IGNORECASE)
 # Rates, averages, indices and prices are averaged over the year.

@@ -13,11 +13,11 @@ from decimal import ROUND_HALF_UP, Decimal, localcontext
 from itertools import pairwise
 from typing import Final, NamedTuple
 
-from workflows.data.calculations.formulas import Formula, Result
-from workflows.data.models import Measure, Series
-from workflows.data.periods import first_day, last_day, ordinal, period_containing
-from workflows.data.series_breaks import comparable
-from workflows.data.states import Aggregation
+from saanphaen.workflows.data.calculations.formulas import Formula, Result
+from saanphaen.workflows.data.models import Measure, Series
+from saanphaen.workflows.data.periods import first_day, last_day, ordinal, period_containing
+from saanphaen.workflows.data.series_breaks import comparable
+from saanphaen.workflows.data.states import Aggregation
 
 _PRECISION: Final = 100  # Sums of stored numbers stay exact.
 

@@ -6,8 +6,8 @@ import re
 from enum import StrEnum
 from typing import Final, NamedTuple
 
-from workflows.data.errors import MeasureNotFound
-from workflows.data.states import Aggregation
+from saanphaen.workflows.data.errors import MeasureNotFound
+from saanphaen.workflows.data.states import Aggregation
 
 
 class Result(StrEnum):

@@ -14,15 +14,15 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.data.calculations.aggregation import aggregation_of
-from workflows.data.calculations.arithmetic import Input, InputSeries, YearFigure, calculate
-from workflows.data.calculations.formulas import Formula, Result
-from workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
-from workflows.data.periods import YEARLY
-from workflows.data.queries.series import count_partial_dimensions
-from workflows.data.releases.models import ReleasedValue
-from workflows.data.releases.queries import public_releases
-from workflows.data.states import Aggregation, Status
+from saanphaen.workflows.data.calculations.aggregation import aggregation_of
+from saanphaen.workflows.data.calculations.arithmetic import Input, InputSeries, YearFigure, calculate
+from saanphaen.workflows.data.calculations.formulas import Formula, Result
+from saanphaen.workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
+from saanphaen.workflows.data.periods import YEARLY
+from saanphaen.workflows.data.queries.series import count_partial_dimensions
+from saanphaen.workflows.data.releases.models import ReleasedValue
+from saanphaen.workflows.data.releases.queries import public_releases
+from saanphaen.workflows.data.states import Aggregation, Status
 
 # Matches the Thai and English names of a measure that counts the whole population.
 _POPULATION: Final = re.compile(

@@ -13,11 +13,11 @@ from itertools import product
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.data.calculations.arithmetic import Input, InputSeries, YearFigure, calculate
-from workflows.data.calculations.formulas import Formula
-from workflows.data.models import Measure, Series
-from workflows.data.releases.models import ReleasedValue
-from workflows.data.releases.queries import unwithdrawn_releases
+from saanphaen.workflows.data.calculations.arithmetic import Input, InputSeries, YearFigure, calculate
+from saanphaen.workflows.data.calculations.formulas import Formula
+from saanphaen.workflows.data.models import Measure, Series
+from saanphaen.workflows.data.releases.models import ReleasedValue
+from saanphaen.workflows.data.releases.queries import unwithdrawn_releases
 
 
 def figures_ever_released(

@@ -12,19 +12,19 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Actor, UnitOfWork
-from workflows.data import recording
-from workflows.data.imports.garbage_collection import collector_paused
-from workflows.data.imports.table import DataOptions, DataTable
-from workflows.data.observations import Changes, ObservationChange, ObservationOrigin, RecordingOutcome
-from workflows.data.permissions import DataAccess
-from workflows.data.states import Channel
-from workflows.imports.codec import dump
-from workflows.imports.errors import PreviewOutdated
-from workflows.imports.models import StoredImport
-from workflows.imports.store import mark_applied, require_ready
-from workflows.imports.undo import DataRecord
-from workflows.organization.geography import province_of
+from saanphaen.engine import SYSTEM, Actor, UnitOfWork
+from saanphaen.workflows.data import recording
+from saanphaen.workflows.data.imports.garbage_collection import collector_paused
+from saanphaen.workflows.data.imports.table import DataOptions, DataTable
+from saanphaen.workflows.data.observations import Changes, ObservationChange, ObservationOrigin, RecordingOutcome
+from saanphaen.workflows.data.permissions import DataAccess
+from saanphaen.workflows.data.states import Channel
+from saanphaen.workflows.imports.codec import dump
+from saanphaen.workflows.imports.errors import PreviewOutdated
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.imports.store import mark_applied, require_ready
+from saanphaen.workflows.imports.undo import DataRecord
+from saanphaen.workflows.organization.geography import province_of
 
 WRITTEN_OUTCOMES: Final = frozenset({RecordingOutcome.NEW, RecordingOutcome.REVISED, RecordingOutcome.DISAGREES})
 _CONFLICTING_OUTCOMES: Final = WRITTEN_OUTCOMES - {RecordingOutcome.NEW}

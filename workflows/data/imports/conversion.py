@@ -13,28 +13,28 @@ from dataclasses import replace
 from functools import lru_cache
 from typing import Final
 
-from workflows.core.province_table import NATION
-from workflows.data.areas import ESTABLISHED
-from workflows.data.errors import InvalidPeriod
-from workflows.data.imports.reader import IndicatorLine, IndicatorList
-from workflows.data.imports.reader.locations import Location, LocationLevel, members_of
-from workflows.data.imports.reader.missing_values import missing_reason
-from workflows.data.imports.reader.periods import ParsedPeriod
-from workflows.data.imports.reader.series import ValueCell
-from workflows.data.imports.sources import SourceNotes
-from workflows.data.imports.table import Cell, DataOptions, DataTable, TableSeries
-from workflows.data.periods import period_kind_of
-from workflows.data.states import Status
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.interpretation.choices import (
+from saanphaen.workflows.core.province_table import NATION
+from saanphaen.workflows.data.areas import ESTABLISHED
+from saanphaen.workflows.data.errors import InvalidPeriod
+from saanphaen.workflows.data.imports.reader import IndicatorLine, IndicatorList
+from saanphaen.workflows.data.imports.reader.locations import Location, LocationLevel, members_of
+from saanphaen.workflows.data.imports.reader.missing_values import missing_reason
+from saanphaen.workflows.data.imports.reader.periods import ParsedPeriod
+from saanphaen.workflows.data.imports.reader.series import ValueCell
+from saanphaen.workflows.data.imports.sources import SourceNotes
+from saanphaen.workflows.data.imports.table import Cell, DataOptions, DataTable, TableSeries
+from saanphaen.workflows.data.periods import period_kind_of
+from saanphaen.workflows.data.states import Status
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
     CellRef,
     ChoiceOrigin,
     Choices,
     InterpretationChoice,
 )
-from workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion
-from workflows.imports.readers.values.amounts import is_blank_cell
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 
 REPEAT_DIMENSION: Final = "แถวซ้ำ"
 """The dimension that separates rows with the same labels and different numbers."""

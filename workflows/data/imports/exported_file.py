@@ -10,22 +10,22 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Final
 
-from workflows.core.spreadsheets import unescape
-from workflows.core.typed_values.dates import read_date
-from workflows.data.errors import InvalidPeriod
-from workflows.data.imports.reader.locations import locate_code
-from workflows.data.imports.reader.missing_values import missing_reason
-from workflows.data.imports.reader.periods import split_period
-from workflows.data.imports.table import Cell, DataOptions, DataTable, TableSeries
-from workflows.data.periods import period_kind_of
-from workflows.data.states import Missing, Status
-from workflows.imports.readers.cells.preparation import prepare_cells
-from workflows.imports.readers.errors import no_table
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.hidden_data import unread_content_findings
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.sheets import OpenedFile, SheetRow, format_cell_value
-from workflows.imports.readers.values.amounts import read_number
+from saanphaen.workflows.core.spreadsheets import unescape
+from saanphaen.workflows.core.typed_values.dates import read_date
+from saanphaen.workflows.data.errors import InvalidPeriod
+from saanphaen.workflows.data.imports.reader.locations import locate_code
+from saanphaen.workflows.data.imports.reader.missing_values import missing_reason
+from saanphaen.workflows.data.imports.reader.periods import split_period
+from saanphaen.workflows.data.imports.table import Cell, DataOptions, DataTable, TableSeries
+from saanphaen.workflows.data.periods import period_kind_of
+from saanphaen.workflows.data.states import Missing, Status
+from saanphaen.workflows.imports.readers.cells.preparation import prepare_cells
+from saanphaen.workflows.imports.readers.errors import no_table
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.hidden_data import unread_content_findings
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.sheets import OpenedFile, SheetRow, format_cell_value
+from saanphaen.workflows.imports.readers.values.amounts import read_number
 
 _HEADINGS: Final = frozenset({"measure", "area", "period", "value"})
 _EXPORT_HEADINGS: Final = ("dimensions", "version", "frequency", "is_total")  # One of them identifies an export.

@@ -20,9 +20,9 @@ from typing import NamedTuple
 from sqlalchemy import ColumnElement, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.data.measures import name_key
-from workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
-from workflows.data.periods import is_fiscal
+from saanphaen.workflows.data.measures import name_key
+from saanphaen.workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
+from saanphaen.workflows.data.periods import is_fiscal
 
 
 class ExportedRow(NamedTuple):

@@ -7,16 +7,22 @@ from typing import Final
 
 from typing_extensions import override
 
-from engine import Actor, UnitOfWork
-from workflows.core.jobs.queue import Progress, QueueRunner
-from workflows.data.imports.applying import apply_import
-from workflows.data.imports.garbage_collection import collector_paused
-from workflows.data.imports.progress import shared_progress
-from workflows.data.imports.table import DataTable
-from workflows.data.versions import lock_catalogue
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.remembered_choices import remember_choices
-from workflows.imports.store import choices_of, find_import, interpretation_of, require_preview, stored_cells_of
+from saanphaen.engine import Actor, UnitOfWork
+from saanphaen.workflows.core.jobs.queue import Progress, QueueRunner
+from saanphaen.workflows.data.imports.applying import apply_import
+from saanphaen.workflows.data.imports.garbage_collection import collector_paused
+from saanphaen.workflows.data.imports.progress import shared_progress
+from saanphaen.workflows.data.imports.table import DataTable
+from saanphaen.workflows.data.versions import lock_catalogue
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.remembered_choices import remember_choices
+from saanphaen.workflows.imports.store import (
+    choices_of,
+    find_import,
+    interpretation_of,
+    require_preview,
+    stored_cells_of,
+)
 
 MAX_VALUES_IN_REQUEST: Final = 20_000
 

@@ -12,11 +12,11 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Final
 
-from workflows.core.thai import canonical, tidy
-from workflows.data.imports.reader import IndicatorLine, IndicatorList
-from workflows.data.imports.reader.headings import MEASURE
-from workflows.imports.readers.findings import Code
-from workflows.imports.readers.interpretation.choices import (
+from saanphaen.workflows.core.thai import canonical, tidy
+from saanphaen.workflows.data.imports.reader import IndicatorLine, IndicatorList
+from saanphaen.workflows.data.imports.reader.headings import MEASURE
+from saanphaen.workflows.imports.readers.findings import Code
+from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
     CellRef,
     ChoiceOrigin,
@@ -24,10 +24,10 @@ from workflows.imports.readers.interpretation.choices import (
     InterpretationChoice,
     choice_key,
 )
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.pipeline.driver import question_finding
-from workflows.imports.readers.pipeline.validation import NONE
-from workflows.imports.readers.sheets import column_to_letters
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.pipeline.driver import question_finding
+from saanphaen.workflows.imports.readers.pipeline.validation import NONE
+from saanphaen.workflows.imports.readers.sheets import column_to_letters
 
 MAX_LISTED_MEASURES: Final = 200
 """Further measures are listed only if a choice names them."""

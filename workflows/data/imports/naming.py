@@ -9,12 +9,12 @@ from __future__ import annotations
 from collections import defaultdict
 from dataclasses import replace
 
-from workflows.data.imports.reader import IndicatorLine, IndicatorList
-from workflows.data.imports.reader.headings import CATEGORY_LABEL, MEASURE
-from workflows.data.imports.reader.measures import split_unit
-from workflows.data.imports.table import DataOptions
-from workflows.imports.readers.findings import Code, ReaderFinding
-from workflows.imports.readers.interpretation.choices import (
+from saanphaen.workflows.data.imports.reader import IndicatorLine, IndicatorList
+from saanphaen.workflows.data.imports.reader.headings import CATEGORY_LABEL, MEASURE
+from saanphaen.workflows.data.imports.reader.measures import split_unit
+from saanphaen.workflows.data.imports.table import DataOptions
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
+from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
     CellRef,
     ChoiceOrigin,
@@ -22,9 +22,9 @@ from workflows.imports.readers.interpretation.choices import (
     InterpretationChoice,
     get_chosen_value,
 )
-from workflows.imports.readers.interpretation.model import InterpretationQuestion
-from workflows.imports.readers.pipeline.driver import question_finding
-from workflows.imports.readers.pipeline.validation import NONE
+from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion
+from saanphaen.workflows.imports.readers.pipeline.driver import question_finding
+from saanphaen.workflows.imports.readers.pipeline.validation import NONE
 
 
 def with_names(indicators: IndicatorList, options: DataOptions, choices: Choices) -> IndicatorList:

@@ -11,8 +11,8 @@ from pathlib import Path
 
 from sqlalchemy.orm import Session
 
-from workflows.core.jobs.models import QueuedJob
-from workflows.core.jobs.queue import Progress
+from saanphaen.workflows.core.jobs.models import QueuedJob
+from saanphaen.workflows.core.jobs.queue import Progress
 
 
 @contextmanager

@@ -13,17 +13,17 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from workflows.data.imports.garbage_collection import collector_paused
-from workflows.data.imports.table import DataOptions
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.readers.interpretation.choices import Aspect, Choices, reads_hidden
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.sheets import OpenedFile
-from workflows.imports.reading import TableReader, read_table
-from workflows.imports.store import ParsedFile
+from saanphaen.workflows.data.imports.garbage_collection import collector_paused
+from saanphaen.workflows.data.imports.table import DataOptions
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, Choices, reads_hidden
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.sheets import OpenedFile
+from saanphaen.workflows.imports.reading import TableReader, read_table
+from saanphaen.workflows.imports.store import ParsedFile
 
 if TYPE_CHECKING:
-    from workflows.data.imports.reader import IndicatorList
+    from saanphaen.workflows.data.imports.reader import IndicatorList
 
 __all__ = ["DataOptions", "DataReader", "read_file"]
 
@@ -51,11 +51,11 @@ class DataReader(TableReader):
     @override
     @collector_paused()
     def read(self, opened: OpenedFile, _kind: str, choices: Choices, /) -> ParsedFile:
-        from workflows.data.imports.conversion import convert, with_province_notice, with_repeat_question
-        from workflows.data.imports.exported_file import read_export
-        from workflows.data.imports.reader.examples import pick_table_examples
-        from workflows.data.imports.reader.locations import members_of
-        from workflows.data.imports.sources import SourceNotes
+        from saanphaen.workflows.data.imports.conversion import convert, with_province_notice, with_repeat_question
+        from saanphaen.workflows.data.imports.exported_file import read_export
+        from saanphaen.workflows.data.imports.reader.examples import pick_table_examples
+        from saanphaen.workflows.data.imports.reader.locations import members_of
+        from saanphaen.workflows.data.imports.sources import SourceNotes
 
         if table := read_export(opened, self._options):
             return ParsedFile(with_province_notice(table, self.catalogue).dump(), rows=len(table.series))
@@ -71,7 +71,7 @@ class DataReader(TableReader):
 
     def _read_and_compare(self, source: OpenedFile, choices: Choices) -> IndicatorList:
         """Read the series, and add the choices and questions that a comparison with the catalogue raises."""
-        from workflows.data.imports.stored_figures import StoredFigures
+        from saanphaen.workflows.data.imports.stored_figures import StoredFigures
 
         indicators = self._read_series(source, choices)
         if self._session is None:
@@ -95,9 +95,9 @@ class DataReader(TableReader):
     def _read_series(
         self, source: OpenedFile, choices: Choices, omitted_subject_keys: Collection[str] = ()
     ) -> IndicatorList:
-        from workflows.data.imports.naming import with_names
-        from workflows.data.imports.reader import read_indicators
-        from workflows.data.imports.reader.locations import members_of
+        from saanphaen.workflows.data.imports.naming import with_names
+        from saanphaen.workflows.data.imports.reader import read_indicators
+        from saanphaen.workflows.data.imports.reader.locations import members_of
 
         is_large = sum(len(sheet.rows) for sheet in source.sheets) > MAX_ROWS_READ_IN_FULL
         indicators = read_indicators(
@@ -111,8 +111,8 @@ class DataReader(TableReader):
         return with_names(indicators, self._options, choices)
 
     def _with_chosen_measures(self, indicators: IndicatorList, choices: Choices) -> IndicatorList:
-        from workflows.data.imports.measure_choices import with_measure_choices
-        from workflows.data.imports.unit_questions import with_unit_questions
+        from saanphaen.workflows.data.imports.measure_choices import with_measure_choices
+        from saanphaen.workflows.data.imports.unit_questions import with_unit_questions
 
         return with_unit_questions(with_measure_choices(indicators, choices), self._options)
 

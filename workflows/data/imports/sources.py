@@ -6,10 +6,10 @@ import re
 from bisect import bisect_left
 from typing import Final
 
-from workflows.core.thai import tidy
-from workflows.imports.readers.findings import RowLocation
-from workflows.imports.readers.interpretation.model import Interpretation, RowRole
-from workflows.imports.readers.sheets import OpenedFile, format_cell_value
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, RowRole
+from saanphaen.workflows.imports.readers.sheets import OpenedFile, format_cell_value
 
 _NOTE: Final = re.compile(
     r"(?:^[*( ]*|(?<= )(?=\S+ ?:))(?:(?:แหล่ง)?ที่มา(?:ของ)?(?:ข้อมูล)?|แหล่งข้อมูล|(?P<english>(?:data )?sources?))"

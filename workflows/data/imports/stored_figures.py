@@ -19,25 +19,25 @@ from typing import Final, NamedTuple
 
 from sqlalchemy.orm import Session
 
-from workflows.core.errors import DomainError
-from workflows.core.numbers import format_trimmed
-from workflows.data.comparison import is_jump
-from workflows.data.imports.reader import IndicatorLine, IndicatorList
-from workflows.data.imports.reader.examples import lines_by_table
-from workflows.data.imports.reader.series import ValueCell
-from workflows.data.matching import SeriesMatcher
-from workflows.data.measures import find_measure
-from workflows.data.observations import Observation
-from workflows.data.versions import SeriesVersionHistory, current_version
-from workflows.imports.readers.interpretation.choices import (
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.numbers import format_trimmed
+from saanphaen.workflows.data.comparison import is_jump
+from saanphaen.workflows.data.imports.reader import IndicatorLine, IndicatorList
+from saanphaen.workflows.data.imports.reader.examples import lines_by_table
+from saanphaen.workflows.data.imports.reader.series import ValueCell
+from saanphaen.workflows.data.matching import SeriesMatcher
+from saanphaen.workflows.data.measures import find_measure
+from saanphaen.workflows.data.observations import Observation
+from saanphaen.workflows.data.versions import SeriesVersionHistory, current_version
+from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
     CellRef,
     ChoiceOrigin,
     InterpretationChoice,
     split_key,
 )
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
 
 _MAX_SERIES_COMPARED: Final = 200
 _MAX_NAME_LOOKUPS: Final = 20  # per table

@@ -13,18 +13,18 @@ from typing import TYPE_CHECKING, ClassVar
 from sqlalchemy import select
 from typing_extensions import override
 
-from workflows.data import decisions
-from workflows.data.models import Measure, Series, SeriesValue
-from workflows.data.permissions import access_of
-from workflows.data.releases.queries import releases_containing_batches
-from workflows.data.versions import Version, lock_catalogue
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.undo import UNDO_REASON, DataRecord, Dependency, NothingToUndo
-from workflows.organization.approvals.differences import ApprovalDifference, CodedValue
-from workflows.organization.approvals.undo import UndoImport, load_undo_record
+from saanphaen.workflows.data import decisions
+from saanphaen.workflows.data.models import Measure, Series, SeriesValue
+from saanphaen.workflows.data.permissions import access_of
+from saanphaen.workflows.data.releases.queries import releases_containing_batches
+from saanphaen.workflows.data.versions import Version, lock_catalogue
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.undo import UNDO_REASON, DataRecord, Dependency, NothingToUndo
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue
+from saanphaen.workflows.organization.approvals.undo import UndoImport, load_undo_record
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,7 +83,7 @@ class UndoDataImport(UndoImport):
         batches = load_undo_record(stored, DataRecord).batches
         if self.withdraws_releases:
             # imported late, to keep it out of the engine's start-up
-            from workflows.data.releases.commands import withdraw
+            from saanphaen.workflows.data.releases.commands import withdraw
 
             for release in releases_containing_batches(uow.session, batches):
                 withdraw(uow, release.measure_id, UNDO_REASON)

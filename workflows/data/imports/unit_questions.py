@@ -6,11 +6,11 @@ import re
 from dataclasses import replace
 from typing import Final
 
-from workflows.data.imports.reader import IndicatorList
-from workflows.data.imports.table import DataOptions
-from workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin
-from workflows.imports.readers.interpretation.model import InterpretationQuestion
-from workflows.imports.readers.pipeline.validation import NONE
+from saanphaen.workflows.data.imports.reader import IndicatorList
+from saanphaen.workflows.data.imports.table import DataOptions
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin
+from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion
+from saanphaen.workflows.imports.readers.pipeline.validation import NONE
 
 _UNSTATED_UNIT_CHOICE: Final = re.compile(rf"(\d+/)?{NONE}")
 """Identifies the unit choice for a table's values that have no unit, after an optional table key."""

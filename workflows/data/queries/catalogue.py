@@ -11,14 +11,14 @@ from dataclasses import dataclass
 from sqlalchemy import exists, select
 from sqlalchemy.orm import Session
 
-from engine import fold
-from workflows.core.thai import canonical
-from workflows.data.models import Measure
-from workflows.data.permissions import DataAccess
-from workflows.organization.geography import clusters, provinces
-from workflows.organization.models import Unit
-from workflows.organization.name_order import name_order
-from workflows.organization.structure.installation_scope import served_unit_code, staffed_units
+from saanphaen.engine import fold
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.data.permissions import DataAccess
+from saanphaen.workflows.organization.geography import clusters, provinces
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.name_order import name_order
+from saanphaen.workflows.organization.structure.installation_scope import served_unit_code, staffed_units
 
 
 @dataclass(frozen=True, slots=True)

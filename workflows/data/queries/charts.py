@@ -10,13 +10,13 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 
-from workflows.core.charts import Area, AreaMap, Bar, BarChart, Break, Line, LineChart, Point, Sparkline
-from workflows.data.models import Measure, Series
-from workflows.data.periods import PeriodKind, first_day, period_containing
-from workflows.data.queries.comparisons import AreaFigure
-from workflows.data.queries.values import ValueVersion
-from workflows.data.series_breaks import breaks_of, comparable
-from workflows.data.states import Status
+from saanphaen.workflows.core.charts import Area, AreaMap, Bar, BarChart, Break, Line, LineChart, Point, Sparkline
+from saanphaen.workflows.data.models import Measure, Series
+from saanphaen.workflows.data.periods import PeriodKind, first_day, period_containing
+from saanphaen.workflows.data.queries.comparisons import AreaFigure
+from saanphaen.workflows.data.queries.values import ValueVersion
+from saanphaen.workflows.data.series_breaks import breaks_of, comparable
+from saanphaen.workflows.data.states import Status
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,10 +15,10 @@ from typing import Final
 from sqlalchemy import Executable, Select, bindparam, exists, func, select
 from sqlalchemy.orm import Session
 
-from workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
-from workflows.data.queries.comparisons import STATISTICAL_REGIONS, published_wider_areas
-from workflows.data.queries.series import leading_series, wider_areas
-from workflows.data.queries.values import (
+from saanphaen.workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
+from saanphaen.workflows.data.queries.comparisons import STATISTICAL_REGIONS, published_wider_areas
+from saanphaen.workflows.data.queries.series import leading_series, wider_areas
+from saanphaen.workflows.data.queries.values import (
     FIGURE_COLUMNS,
     ChangeFromPrevious,
     ValueVersion,

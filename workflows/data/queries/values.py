@@ -13,9 +13,9 @@ from typing import Final, NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.data.comparison import is_jump
-from workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
-from workflows.data.series_breaks import comparable
+from saanphaen.workflows.data.comparison import is_jump
+from saanphaen.workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
+from saanphaen.workflows.data.series_breaks import comparable
 
 MAX_PERIODS: Final = 1_000
 MAX_VERSIONS: Final = 50

@@ -9,20 +9,20 @@ from typing import Final
 
 from sqlalchemy import insert, select
 
-from engine import UnitOfWork
-from workflows.core.database.entry_notes.commands import note_withdrawal
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.data.errors import InvalidField
-from workflows.data.models import Measure
-from workflows.data.permissions import access_of, readable_measure
-from workflows.data.releases.description import ReleaseTerms
-from workflows.data.releases.errors import ReleaseOutdated
-from workflows.data.releases.listeners import notify
-from workflows.data.releases.models import Release, ReleasedValue
-from workflows.data.releases.preview import preview_release
-from workflows.data.releases.queries import find_release
-from workflows.imports.codec import dump
-from workflows.organization.positions.acting_orders import lock_rows
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.data.errors import InvalidField
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.data.permissions import access_of, readable_measure
+from saanphaen.workflows.data.releases.description import ReleaseTerms
+from saanphaen.workflows.data.releases.errors import ReleaseOutdated
+from saanphaen.workflows.data.releases.listeners import notify
+from saanphaen.workflows.data.releases.models import Release, ReleasedValue
+from saanphaen.workflows.data.releases.preview import preview_release
+from saanphaen.workflows.data.releases.queries import find_release
+from saanphaen.workflows.imports.codec import dump
+from saanphaen.workflows.organization.positions.acting_orders import lock_rows
 
 RELEASE_ENTRY: Final = "open_data"
 

@@ -8,8 +8,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final, NamedTuple
 
-from workflows.core.typed_values.email_addresses import is_email_address
-from workflows.data.errors import InvalidField
+from saanphaen.workflows.core.typed_values.email_addresses import is_email_address
+from saanphaen.workflows.data.errors import InvalidField
 
 MAX_TEXT_LENGTH: Final = 4_000
 MAX_LINE_LENGTH: Final = 300

@@ -8,7 +8,7 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.hooks import Hook
+from saanphaen.workflows.core.hooks import Hook
 
 Listener = Callable[[Session, str, dt.datetime], None]
 RELEASE_LISTENER: Final = Hook[Listener]("release listener")

@@ -11,11 +11,11 @@ from functools import cached_property
 from sqlalchemy import JSON, ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base
-from workflows.core.database.columns import Key, Moment, Ref, Txt
-from workflows.data.models import ExactDecimal, Measure
-from workflows.data.releases.description import ReleaseDescription
-from workflows.imports.codec import build, parse
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import Key, Moment, Ref, Txt
+from saanphaen.workflows.data.models import ExactDecimal, Measure
+from saanphaen.workflows.data.releases.description import ReleaseDescription
+from saanphaen.workflows.imports.codec import build, parse
 
 
 class Release(Base):

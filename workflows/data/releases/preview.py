@@ -20,16 +20,21 @@ import orjson
 from sqlalchemy import Select, select, tuple_
 from sqlalchemy.orm import Session
 
-from workflows.core.personal_data.masking import NAME_PLACEHOLDER, PUBLIC_OUTPUT, Profile
-from workflows.core.typed_values.email_addresses import is_email_address
-from workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
-from workflows.data.periods import first_day, last_day
-from workflows.data.queries.series import dimensions_label, series_order
-from workflows.data.releases.description import MAX_TEXT_LENGTH, ReleaseDescription, ReleaseSource, ReleaseTerms
-from workflows.data.releases.errors import NothingToRelease, ReleaseTooLarge, RowsAreIndividuals
-from workflows.data.releases.models import Release, ReleasedSeries
-from workflows.data.releases.queries import PublicValue, find_release, released_values
-from workflows.data.releases.suppression import (
+from saanphaen.workflows.core.personal_data.masking import NAME_PLACEHOLDER, PUBLIC_OUTPUT, Profile
+from saanphaen.workflows.core.typed_values.email_addresses import is_email_address
+from saanphaen.workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
+from saanphaen.workflows.data.periods import first_day, last_day
+from saanphaen.workflows.data.queries.series import dimensions_label, series_order
+from saanphaen.workflows.data.releases.description import (
+    MAX_TEXT_LENGTH,
+    ReleaseDescription,
+    ReleaseSource,
+    ReleaseTerms,
+)
+from saanphaen.workflows.data.releases.errors import NothingToRelease, ReleaseTooLarge, RowsAreIndividuals
+from saanphaen.workflows.data.releases.models import Release, ReleasedSeries
+from saanphaen.workflows.data.releases.queries import PublicValue, find_release, released_values
+from saanphaen.workflows.data.releases.suppression import (
     HIDDEN,
     MIN_PUBLIC_COUNT,
     SuppressionCell,
@@ -37,13 +42,13 @@ from workflows.data.releases.suppression import (
     cells_to_hide,
     revealing_rates,
 )
-from workflows.data.series_breaks import breaks_of
-from workflows.data.states import AreaLevel, Status
-from workflows.data.versions import text_key
-from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, thai_area_name
-from workflows.imports.readers.values.name_titles import split_title
-from workflows.organization.geography import CAPITAL, areas_or_nation, cluster_of, provinces
-from workflows.organization.models import Person, Unit
+from saanphaen.workflows.data.series_breaks import breaks_of
+from saanphaen.workflows.data.states import AreaLevel, Status
+from saanphaen.workflows.data.versions import text_key
+from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE, thai_area_name
+from saanphaen.workflows.imports.readers.values.name_titles import split_title
+from saanphaen.workflows.organization.geography import CAPITAL, areas_or_nation, cluster_of, provinces
+from saanphaen.workflows.organization.models import Person, Unit
 
 MAX_VALUES: Final = 200_000
 _PEOPLE_UNIT: Final = re.compile(

@@ -11,14 +11,20 @@ from typing import NamedTuple
 
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork
-from workflows.data.errors import MeasureExists
-from workflows.data.measures import description_of, edit_measure, find_measure, lock_measure, validate_description
-from workflows.data.models import Measure
-from workflows.data.releases.commands import release
-from workflows.data.releases.description import ReleaseTerms
-from workflows.data.releases.errors import ReleaseOutdated
-from workflows.data.releases.preview import ReleasePreview, counts_people, keyword_of, preview_release
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.data.errors import MeasureExists
+from saanphaen.workflows.data.measures import (
+    description_of,
+    edit_measure,
+    find_measure,
+    lock_measure,
+    validate_description,
+)
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.data.releases.commands import release
+from saanphaen.workflows.data.releases.description import ReleaseTerms
+from saanphaen.workflows.data.releases.errors import ReleaseOutdated
+from saanphaen.workflows.data.releases.preview import ReleasePreview, counts_people, keyword_of, preview_release
 
 
 class ProposedRelease(NamedTuple):

@@ -13,9 +13,9 @@ from typing import Final, NamedTuple
 from sqlalchemy import ColumnElement, Numeric, case, exists, func, select
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
-from workflows.data.models import Measure, Series, SeriesValue, is_current
-from workflows.data.releases.description import ReleaseSource
-from workflows.data.releases.models import Release, ReleasedSeries, ReleasedValue
+from saanphaen.workflows.data.models import Measure, Series, SeriesValue, is_current
+from saanphaen.workflows.data.releases.description import ReleaseSource
+from saanphaen.workflows.data.releases.models import Release, ReleasedSeries, ReleasedValue
 
 _BATCH_SIZE: Final = 1_000
 _SERIES_PER_QUERY: Final = 200

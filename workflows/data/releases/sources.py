@@ -12,8 +12,8 @@ from collections.abc import Collection
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.data.models import Batch, Series, SeriesValue, is_current
-from workflows.data.releases.queries import public_releases
+from saanphaen.workflows.data.models import Batch, Series, SeriesValue, is_current
+from saanphaen.workflows.data.releases.queries import public_releases
 
 
 def unsourced_batches(session: Session, measure_ids: Collection[int]) -> dict[int, frozenset[Batch]]:

@@ -16,10 +16,10 @@ from http import HTTPStatus
 from typing import Any, Final, TypeAlias
 from urllib.parse import urlencode, urljoin
 
-from workflows.data.subscriptions.datasets import Dataset, Resource, json_objects, json_text, read_dataset
-from workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
-from workflows.data.subscriptions.urls import encode_url
-from workflows.imports.readers.sheets import MAX_COLUMNS, MAX_FILE_BYTES, MAX_ROWS
+from saanphaen.workflows.data.subscriptions.datasets import Dataset, Resource, json_objects, json_text, read_dataset
+from saanphaen.workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
+from saanphaen.workflows.data.subscriptions.urls import encode_url
+from saanphaen.workflows.imports.readers.sheets import MAX_COLUMNS, MAX_FILE_BYTES, MAX_ROWS
 
 PAGE_ROWS: Final = 1_000
 MAX_PAGES: Final = 500

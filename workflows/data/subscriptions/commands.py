@@ -12,16 +12,16 @@ from urllib.parse import quote
 
 from sqlalchemy.dialects import postgresql, sqlite
 
-from engine import UnitOfWork
-from workflows.data.errors import InvalidField
-from workflows.data.permissions import access_of
-from workflows.data.subscriptions.datasets import json_text
-from workflows.data.subscriptions.job import SubscriptionRefresher
-from workflows.data.subscriptions.models import SubscribedTable, Subscription, TableState
-from workflows.data.subscriptions.queries import managed_subscription, possible_owners
-from workflows.data.subscriptions.results import close_preview, dismiss_notice, next_refresh, sync_decisions
-from workflows.data.subscriptions.urls import parse_address
-from workflows.imports.errors import PreviewOutdated
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.data.errors import InvalidField
+from saanphaen.workflows.data.permissions import access_of
+from saanphaen.workflows.data.subscriptions.datasets import json_text
+from saanphaen.workflows.data.subscriptions.job import SubscriptionRefresher
+from saanphaen.workflows.data.subscriptions.models import SubscribedTable, Subscription, TableState
+from saanphaen.workflows.data.subscriptions.queries import managed_subscription, possible_owners
+from saanphaen.workflows.data.subscriptions.results import close_preview, dismiss_notice, next_refresh, sync_decisions
+from saanphaen.workflows.data.subscriptions.urls import parse_address
+from saanphaen.workflows.imports.errors import PreviewOutdated
 
 INTERVALS: Final = (1, 7, 30, 0)  # days; 0 means only on request
 DEFAULT_INTERVAL: Final = 7

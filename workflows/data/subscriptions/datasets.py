@@ -9,10 +9,10 @@ from dataclasses import dataclass, replace
 from typing import Any, Final
 from urllib.parse import quote, unquote
 
-from workflows.core.calendar import BANGKOK
-from workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
-from workflows.data.subscriptions.units import FIELDS, published_unit
-from workflows.data.subscriptions.urls import MAX_URL_LENGTH
+from saanphaen.workflows.core.calendar import BANGKOK
+from saanphaen.workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
+from saanphaen.workflows.data.subscriptions.units import FIELDS, published_unit
+from saanphaen.workflows.data.subscriptions.urls import MAX_URL_LENGTH
 
 FORMATS: Final = ("csv", "xlsx", "xls", "ods", "tsv", "xlsm")
 """The file formats that are downloaded, in order of preference."""

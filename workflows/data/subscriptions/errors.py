@@ -6,7 +6,7 @@ from enum import StrEnum
 from http import HTTPStatus
 from typing import Final
 
-from workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.errors import N_, DomainError
 
 
 class SubscriptionFailureCode(StrEnum):

@@ -12,20 +12,20 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import Final
 
-from engine import ProcessEngine, UnitOfWork
-from workflows.core.jobs.queue import Progress
-from workflows.data.imports.applying import WRITTEN_OUTCOMES, compare
-from workflows.data.imports.reading import DataOptions, read_file
-from workflows.data.states import Channel
-from workflows.data.subscriptions.ckan import Ckan, Transport
-from workflows.data.subscriptions.datasets import Dataset, Resource
-from workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
-from workflows.data.subscriptions.models import Subscription, TableState
-from workflows.data.subscriptions.queries import TableStatus, table_statuses
-from workflows.data.subscriptions.saved_choices import Answers, answers_of, headings_of
-from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.pipeline.validation import InvalidChoice
-from workflows.imports.store import ParsedFile
+from saanphaen.engine import ProcessEngine, UnitOfWork
+from saanphaen.workflows.core.jobs.queue import Progress
+from saanphaen.workflows.data.imports.applying import WRITTEN_OUTCOMES, compare
+from saanphaen.workflows.data.imports.reading import DataOptions, read_file
+from saanphaen.workflows.data.states import Channel
+from saanphaen.workflows.data.subscriptions.ckan import Ckan, Transport
+from saanphaen.workflows.data.subscriptions.datasets import Dataset, Resource
+from saanphaen.workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
+from saanphaen.workflows.data.subscriptions.models import Subscription, TableState
+from saanphaen.workflows.data.subscriptions.queries import TableStatus, table_statuses
+from saanphaen.workflows.data.subscriptions.saved_choices import Answers, answers_of, headings_of
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.pipeline.validation import InvalidChoice
+from saanphaen.workflows.imports.store import ParsedFile
 
 MAX_SECONDS: Final = 300.0
 MAX_TABLES: Final = 50

@@ -14,16 +14,16 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import ProcessEngine, UnitOfWork
-from workflows.core.jobs.leases import Lease, Save
-from workflows.core.jobs.models import QueuedJob
-from workflows.core.jobs.queue import Progress, QueueRunner
-from workflows.data.subscriptions.ckan import Transport
-from workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
-from workflows.data.subscriptions.fetching import fetch_dataset
-from workflows.data.subscriptions.models import SubscribedTable, Subscription, TableState
-from workflows.data.subscriptions.results import finish_refresh, next_refresh, save_refresh, sync_decisions
-from workflows.imports.models import ImportState, StoredImport
+from saanphaen.engine import ProcessEngine, UnitOfWork
+from saanphaen.workflows.core.jobs.leases import Lease, Save
+from saanphaen.workflows.core.jobs.models import QueuedJob
+from saanphaen.workflows.core.jobs.queue import Progress, QueueRunner
+from saanphaen.workflows.data.subscriptions.ckan import Transport
+from saanphaen.workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
+from saanphaen.workflows.data.subscriptions.fetching import fetch_dataset
+from saanphaen.workflows.data.subscriptions.models import SubscribedTable, Subscription, TableState
+from saanphaen.workflows.data.subscriptions.results import finish_refresh, next_refresh, save_refresh, sync_decisions
+from saanphaen.workflows.imports.models import ImportState, StoredImport
 
 _MAX_PER_POLL: Final = 50
 _SYNC_RETRY_AFTER: Final = dt.timedelta(hours=1)

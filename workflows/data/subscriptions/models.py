@@ -7,8 +7,8 @@ from enum import StrEnum
 from sqlalchemy import ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base
-from workflows.core.database.columns import BIG, Key, Moment, Ref, Txt
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import BIG, Key, Moment, Ref, Txt
 
 
 class TableState(StrEnum):

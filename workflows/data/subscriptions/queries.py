@@ -14,13 +14,13 @@ from typing import Final, NamedTuple
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.core.database.ids import MAX_ID
-from workflows.data.permissions import DataAccess
-from workflows.data.subscriptions.errors import SubscriptionNotFound
-from workflows.data.subscriptions.models import SubscribedTable, Subscription, TableState
-from workflows.imports.models import ImportState, StoredImport
-from workflows.organization.positions.capacities import holders_of
-from workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.core.database.ids import MAX_ID
+from saanphaen.workflows.data.permissions import DataAccess
+from saanphaen.workflows.data.subscriptions.errors import SubscriptionNotFound
+from saanphaen.workflows.data.subscriptions.models import SubscribedTable, Subscription, TableState
+from saanphaen.workflows.imports.models import ImportState, StoredImport
+from saanphaen.workflows.organization.positions.capacities import holders_of
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
 
 _WITH_PREVIEW: Final = (
     select(SubscribedTable.subscription_id)

@@ -13,17 +13,17 @@ from typing import Final
 
 from sqlalchemy import delete
 
-from engine import UnitOfWork
-from workflows.data.subscriptions.datasets import Dataset
-from workflows.data.subscriptions.errors import TEMPORARY_FAILURES, CatalogueFailed
-from workflows.data.subscriptions.fetching import FetchedTable
-from workflows.data.subscriptions.models import SubscribedTable, Subscription, TableState
-from workflows.data.subscriptions.queries import possible_owners, table_statuses
-from workflows.data.subscriptions.saved_choices import answers_of
-from workflows.imports.models import ImportKind, ImportState, StoredImport
-from workflows.imports.store import add_import
-from workflows.imports.subscription_notices import SUBSCRIPTION_NOTIFIER
-from workflows.organization.structure.installation_scope import planner_of
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.data.subscriptions.datasets import Dataset
+from saanphaen.workflows.data.subscriptions.errors import TEMPORARY_FAILURES, CatalogueFailed
+from saanphaen.workflows.data.subscriptions.fetching import FetchedTable
+from saanphaen.workflows.data.subscriptions.models import SubscribedTable, Subscription, TableState
+from saanphaen.workflows.data.subscriptions.queries import possible_owners, table_statuses
+from saanphaen.workflows.data.subscriptions.saved_choices import answers_of
+from saanphaen.workflows.imports.models import ImportKind, ImportState, StoredImport
+from saanphaen.workflows.imports.store import add_import
+from saanphaen.workflows.imports.subscription_notices import SUBSCRIPTION_NOTIFIER
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
 
 RETRY_DELAYS: Final = (dt.timedelta(hours=1), dt.timedelta(hours=6))
 _MAX_RETRY_AFTER: Final = dt.timedelta(days=1)

@@ -10,13 +10,13 @@ import json
 from dataclasses import asdict, dataclass, field, replace
 from typing import Final
 
-from workflows.data.imports.reader.measures import is_only_status
-from workflows.data.subscriptions.queries import TableStatus
-from workflows.imports.layouts import header_layouts
-from workflows.imports.models import ImportState
-from workflows.imports.readers.interpretation.choices import Aspect, split_key
-from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
-from workflows.imports.store import ParsedFile, choices_of, options_of
+from saanphaen.workflows.data.imports.reader.measures import is_only_status
+from saanphaen.workflows.data.subscriptions.queries import TableStatus
+from saanphaen.workflows.imports.layouts import header_layouts
+from saanphaen.workflows.imports.models import ImportState
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, split_key
+from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX
+from saanphaen.workflows.imports.store import ParsedFile, choices_of, options_of
 
 _VERSION_SPECIFIC_CHOICES: Final = frozenset(
     {

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Final
 from urllib.parse import parse_qsl, quote, unquote, urlsplit
 
-from workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
+from saanphaen.workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
 
 MAX_URL_LENGTH: Final = 4_000  # Percent-encoding makes nine characters of each Thai letter.
 _PAGES: Final = frozenset({"dataset", "organization", "group", "api", "about"})

@@ -5,14 +5,14 @@ Call `refresh`, then query. See docs/deadlines/analytics.md.
 
 from __future__ import annotations
 
-from workflows.deadlines.analytics.cases import escalation_cases, path_cases, step_cases
-from workflows.deadlines.analytics.errors import UnknownFilter
-from workflows.deadlines.analytics.escalations import escalation_levels
-from workflows.deadlines.analytics.exports import event_log
-from workflows.deadlines.analytics.facts import ACTION_DAYS
-from workflows.deadlines.analytics.paths import common_paths
-from workflows.deadlines.analytics.refreshing import PAGE_BATCHES, Refresher, refresh
-from workflows.deadlines.analytics.results import (
+from saanphaen.workflows.deadlines.analytics.cases import escalation_cases, path_cases, step_cases
+from saanphaen.workflows.deadlines.analytics.errors import UnknownFilter
+from saanphaen.workflows.deadlines.analytics.escalations import escalation_levels
+from saanphaen.workflows.deadlines.analytics.exports import event_log
+from saanphaen.workflows.deadlines.analytics.facts import ACTION_DAYS
+from saanphaen.workflows.deadlines.analytics.paths import common_paths
+from saanphaen.workflows.deadlines.analytics.refreshing import PAGE_BATCHES, Refresher, refresh
+from saanphaen.workflows.deadlines.analytics.results import (
     CasePage,
     CaseRow,
     EscalationStats,
@@ -24,8 +24,8 @@ from workflows.deadlines.analytics.results import (
     StepStats,
     Subset,
 )
-from workflows.deadlines.analytics.selection import Selection, filter_choices, visible_processes
-from workflows.deadlines.analytics.steps import observed_durations, step_report
+from saanphaen.workflows.deadlines.analytics.selection import Selection, filter_choices, visible_processes
+from saanphaen.workflows.deadlines.analytics.steps import observed_durations, step_report
 
 __all__ = [
     "ACTION_DAYS",

@@ -10,18 +10,18 @@ from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import ColumnElement, Row, Select, func, select
 
-from engine import read_variables
-from workflows.deadlines.analytics.models import CaseFact, EscalationFact, StepFact
-from workflows.deadlines.analytics.owners import area_of, task_unit
-from workflows.deadlines.analytics.results import MEASURED_STATES, CasePage, CaseRow, StepKind, Subset
-from workflows.deadlines.analytics.selection import AnalyticsScope, Selection
-from workflows.deadlines.analytics.sources import INSTANCES, TASKS
-from workflows.deadlines.analytics.working_days import WorkingDays
-from workflows.plans.access.visibility import Sight
-from workflows.plans.models import Document
+from saanphaen.engine import read_variables
+from saanphaen.workflows.deadlines.analytics.models import CaseFact, EscalationFact, StepFact
+from saanphaen.workflows.deadlines.analytics.owners import area_of, task_unit
+from saanphaen.workflows.deadlines.analytics.results import MEASURED_STATES, CasePage, CaseRow, StepKind, Subset
+from saanphaen.workflows.deadlines.analytics.selection import AnalyticsScope, Selection
+from saanphaen.workflows.deadlines.analytics.sources import INSTANCES, TASKS
+from saanphaen.workflows.deadlines.analytics.working_days import WorkingDays
+from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.models import Document
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _MAX_PAGE_SIZE: Final = 500
 _MEASURED: Final = StepFact.state.in_(MEASURED_STATES)

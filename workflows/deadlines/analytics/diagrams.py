@@ -9,12 +9,12 @@ from typing import TYPE_CHECKING
 from lxml import etree
 from sqlalchemy import select
 
-from engine import Element, ElementKind, EventKind, Process, SequenceFlow, link_targets, walk_from
-from workflows.core.process_ids import CLOSE_INTAKE_STEP
-from workflows.deadlines.analytics.sources import DEFINITIONS
+from saanphaen.engine import Element, ElementKind, EventKind, Process, SequenceFlow, link_targets, walk_from
+from saanphaen.workflows.core.process_ids import CLOSE_INTAKE_STEP
+from saanphaen.workflows.deadlines.analytics.sources import DEFINITIONS
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 class AnalyticsDiagram:

@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy import func, select
 
-from workflows.deadlines.analytics.models import EscalationFact
-from workflows.deadlines.analytics.results import EscalationStats
-from workflows.deadlines.analytics.selection import AnalyticsScope, Selection
+from saanphaen.workflows.deadlines.analytics.models import EscalationFact
+from saanphaen.workflows.deadlines.analytics.results import EscalationStats
+from saanphaen.workflows.deadlines.analytics.selection import AnalyticsScope, Selection
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def escalation_levels(read: UnitOfWork, selection: Selection) -> list[EscalationStats]:

@@ -11,16 +11,16 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from lxml import etree
 from sqlalchemy import Row, or_, select
 
-from engine import InvalidArgument
-from workflows.core.calendar import BANGKOK
-from workflows.core.spreadsheets import csv_lines
-from workflows.deadlines.analytics.models import StepFact
-from workflows.deadlines.analytics.results import StepKind, Subset
-from workflows.deadlines.analytics.selection import AnalyticsScope, Selection
-from workflows.plans.models import Cycle
+from saanphaen.engine import InvalidArgument
+from saanphaen.workflows.core.calendar import BANGKOK
+from saanphaen.workflows.core.spreadsheets import csv_lines
+from saanphaen.workflows.deadlines.analytics.models import StepFact
+from saanphaen.workflows.deadlines.analytics.results import StepKind, Subset
+from saanphaen.workflows.deadlines.analytics.selection import AnalyticsScope, Selection
+from saanphaen.workflows.plans.models import Cycle
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _XES_HEADER: Final = """\
 <?xml version="1.0" encoding="UTF-8"?>

@@ -16,11 +16,11 @@ from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import Row, delete, insert, select
 
-from engine import Base
-from workflows.core.calendar import day_of
-from workflows.deadlines.analytics.diagrams import Diagrams
-from workflows.deadlines.analytics.models import CaseFact, EscalationFact, PathFact, StepFact
-from workflows.deadlines.analytics.owners import (
+from saanphaen.engine import Base
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.deadlines.analytics.diagrams import Diagrams
+from saanphaen.workflows.deadlines.analytics.models import CaseFact, EscalationFact, PathFact, StepFact
+from saanphaen.workflows.deadlines.analytics.owners import (
     Owner,
     Owners,
     PaperEntries,
@@ -28,13 +28,13 @@ from workflows.deadlines.analytics.owners import (
     read_paper_record_tasks,
     task_unit,
 )
-from workflows.deadlines.analytics.results import StepKind, Subset
-from workflows.deadlines.analytics.sources import InstanceRecords, read_sources
-from workflows.deadlines.analytics.trace import Execution, Trace, state_of
-from workflows.deadlines.analytics.working_days import WorkingDays
+from saanphaen.workflows.deadlines.analytics.results import StepKind, Subset
+from saanphaen.workflows.deadlines.analytics.sources import InstanceRecords, read_sources
+from saanphaen.workflows.deadlines.analytics.trace import Execution, Trace, state_of
+from saanphaen.workflows.deadlines.analytics.working_days import WorkingDays
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 ACTION_DAYS: Final = 3
 """The working days after an escalation within which an action counts as following it."""

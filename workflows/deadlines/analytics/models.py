@@ -10,8 +10,8 @@ from typing import Final
 from sqlalchemy import Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base
-from workflows.core.database.columns import BIG, Day, Moment, Ref, Txt
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import BIG, Day, Moment, Ref, Txt
 
 HISTOGRAM: Final = ("process_id", "element_id", "kind", "state", "total_days", "waiting_days", "is_return", "is_rework")
 """The columns by which steps are counted. An index holds them in this order, so counting needs no sort."""

@@ -12,13 +12,13 @@ from dataclasses import dataclass, field
 from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of
-from workflows.deadlines.analytics.models import CaseFact
-from workflows.deadlines.analytics.sources import InstanceRecords
-from workflows.deadlines.overview.visibility import board_unit_of
-from workflows.organization.assignees import UNIT_VARIABLE
-from workflows.organization.geography import NATION, areas_or_nation
-from workflows.plans.models import Cycle, CycleUnit, Document, PaperRecord, PlanStep
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.deadlines.analytics.models import CaseFact
+from saanphaen.workflows.deadlines.analytics.sources import InstanceRecords
+from saanphaen.workflows.deadlines.overview.visibility import board_unit_of
+from saanphaen.workflows.organization.assignees import UNIT_VARIABLE
+from saanphaen.workflows.organization.geography import NATION, areas_or_nation
+from saanphaen.workflows.plans.models import Cycle, CycleUnit, Document, PaperRecord, PlanStep
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy import func, select
 
-from workflows.deadlines.analytics.models import CaseFact, PathFact
-from workflows.deadlines.analytics.results import PathStats, Subset
-from workflows.deadlines.analytics.selection import AnalyticsScope, Selection
+from saanphaen.workflows.deadlines.analytics.models import CaseFact, PathFact
+from saanphaen.workflows.deadlines.analytics.results import PathStats, Subset
+from saanphaen.workflows.deadlines.analytics.selection import AnalyticsScope, Selection
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def common_paths(read: UnitOfWork, selection: Selection, limit: int = 10) -> list[PathStats]:

@@ -15,15 +15,15 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import func, or_, select, text, update
 from sqlalchemy.orm import Session
 
-from engine import DatabaseUnavailable
-from workflows.core.calendar.models import CalendarRevision, Holiday
-from workflows.deadlines.analytics.facts import derive_facts
-from workflows.deadlines.analytics.models import CaseFact, EscalationFact, StepFact
-from workflows.deadlines.analytics.sources import INSTANCES, LEVEL_FIRED
-from workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
+from saanphaen.engine import DatabaseUnavailable
+from saanphaen.workflows.core.calendar.models import CalendarRevision, Holiday
+from saanphaen.workflows.deadlines.analytics.facts import derive_facts
+from saanphaen.workflows.deadlines.analytics.models import CaseFact, EscalationFact, StepFact
+from saanphaen.workflows.deadlines.analytics.sources import INSTANCES, LEVEL_FIRED
+from saanphaen.workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 PAGE_BATCHES: Final = 10
 """How many batches a page or one round of the worker may derive."""

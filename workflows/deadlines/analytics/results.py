@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
-from workflows.deadlines.overview.duration_estimates import Durations
+from saanphaen.workflows.deadlines.overview.duration_estimates import Durations
 
 _CASES_FOR_TYPICAL = 3
 

@@ -14,20 +14,20 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy import CTE, ColumnElement, and_, false, literal, or_, select, true
 
-from engine import ProcessNotFound
-from workflows.core.process_ids import PLAN_PROCESSES
-from workflows.deadlines.analytics.diagrams import Diagrams
-from workflows.deadlines.analytics.errors import UnknownFilter
-from workflows.deadlines.analytics.models import CaseFact, EscalationFact, StepFact
-from workflows.deadlines.analytics.owners import area_of
-from workflows.deadlines.analytics.results import FilterChoices, Subset
-from workflows.deadlines.overview.visibility import find_visible_units
-from workflows.organization.geography import regions
-from workflows.plans.access.visibility import Sight
-from workflows.plans.models import Cycle, CycleUnit
+from saanphaen.engine import ProcessNotFound
+from saanphaen.workflows.core.process_ids import PLAN_PROCESSES
+from saanphaen.workflows.deadlines.analytics.diagrams import Diagrams
+from saanphaen.workflows.deadlines.analytics.errors import UnknownFilter
+from saanphaen.workflows.deadlines.analytics.models import CaseFact, EscalationFact, StepFact
+from saanphaen.workflows.deadlines.analytics.owners import area_of
+from saanphaen.workflows.deadlines.analytics.results import FilterChoices, Subset
+from saanphaen.workflows.deadlines.overview.visibility import find_visible_units
+from saanphaen.workflows.organization.geography import regions
+from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.models import Cycle, CycleUnit
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 @dataclass(frozen=True, slots=True)

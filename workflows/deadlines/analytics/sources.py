@@ -11,9 +11,9 @@ from typing import Any, Final
 from sqlalchemy import Executable, Row, case, or_, select, text
 from sqlalchemy.orm import Session
 
-from engine import EngineTables, JobKind, read_variables
-from workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
-from workflows.deadlines.due_dates.states import DeadlineEventKind
+from saanphaen.engine import EngineTables, JobKind, read_variables
+from saanphaen.workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
+from saanphaen.workflows.deadlines.due_dates.states import DeadlineEventKind
 
 INSTANCES: Final = EngineTables.instances
 DEFINITIONS: Final = EngineTables.definitions

@@ -15,15 +15,22 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy import ColumnElement, func, select
 
-from workflows.deadlines.analytics.models import HISTOGRAM, CaseFact, StepFact
-from workflows.deadlines.analytics.results import MEASURED_STATES, Spread, StepKind, StepReport, StepStats, Subset
-from workflows.deadlines.analytics.selection import AnalyticsScope, Selection, visible_cases
-from workflows.deadlines.analytics.working_days import WorkingDays
-from workflows.plans.access.visibility import Sight
-from workflows.plans.rules.steps import COLLECTION_CLOSING_STEPS
+from saanphaen.workflows.deadlines.analytics.models import HISTOGRAM, CaseFact, StepFact
+from saanphaen.workflows.deadlines.analytics.results import (
+    MEASURED_STATES,
+    Spread,
+    StepKind,
+    StepReport,
+    StepStats,
+    Subset,
+)
+from saanphaen.workflows.deadlines.analytics.selection import AnalyticsScope, Selection, visible_cases
+from saanphaen.workflows.deadlines.analytics.working_days import WorkingDays
+from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.rules.steps import COLLECTION_CLOSING_STEPS
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def step_report(read: UnitOfWork, selection: Selection) -> StepReport:

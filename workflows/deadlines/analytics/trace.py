@@ -18,12 +18,18 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
-from engine import Element, ElementKind, read_variables
-from workflows.deadlines.analytics.diagrams import Diagrams
-from workflows.deadlines.analytics.results import StepKind, Subset
-from workflows.deadlines.analytics.sources import ACTIONS, MIGRATIONS, WAIT_ENDINGS, InstanceRecords, SourceHistoryEntry
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.rules.steps import COLLECTION_CLOSING_STEPS
+from saanphaen.engine import Element, ElementKind, read_variables
+from saanphaen.workflows.deadlines.analytics.diagrams import Diagrams
+from saanphaen.workflows.deadlines.analytics.results import StepKind, Subset
+from saanphaen.workflows.deadlines.analytics.sources import (
+    ACTIONS,
+    MIGRATIONS,
+    WAIT_ENDINGS,
+    InstanceRecords,
+    SourceHistoryEntry,
+)
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.rules.steps import COLLECTION_CLOSING_STEPS
 
 _ENDED: Final = {"completed": Subset.COMPLETED, "cancelled": Subset.CANCELLED}
 _CONSEQUENCES: Final = ("element_entered", "element_cancelled", "variables_changed")

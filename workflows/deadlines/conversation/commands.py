@@ -6,11 +6,11 @@ import datetime as dt
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Final
 
-from engine import NotAuthorized, Task, TaskNotActive
-from workflows.core.database.entry_notes.commands import note_withdrawal
-from workflows.core.database.entry_notes.errors import NothingToWithdraw
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.deadlines.conversation.errors import (
+from saanphaen.engine import NotAuthorized, Task, TaskNotActive
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.core.database.entry_notes.errors import NothingToWithdraw
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.deadlines.conversation.errors import (
     ConversationClosed,
     NotAColleague,
     NoteAlreadyAnswered,
@@ -18,28 +18,33 @@ from workflows.deadlines.conversation.errors import (
     NoteRefused,
     TooManyNotes,
 )
-from workflows.deadlines.conversation.models import ENTRY_KIND, CaseFile, CaseNote, NoteKind
-from workflows.deadlines.conversation.notifications import (
+from saanphaen.workflows.deadlines.conversation.models import ENTRY_KIND, CaseFile, CaseNote, NoteKind
+from saanphaen.workflows.deadlines.conversation.notifications import (
     dismiss_note_notifications,
     notify_of_note,
     notify_of_withdrawal,
 )
-from workflows.deadlines.conversation.permissions import (
+from saanphaen.workflows.deadlines.conversation.permissions import (
     Participant,
     are_colleagues,
     may_withdraw,
     participant_in,
     responsible_for_note,
 )
-from workflows.deadlines.conversation.queries import addressable_sides, copies_of_return_request, files_of, task_notes
-from workflows.notifications.kinds import RequestChange
-from workflows.organization.approvals.commands import Attachment
-from workflows.organization.positions.capacities import Directory, capacities_of
-from workflows.processes.tasks.approvals import takes_return_path
-from workflows.processes.tasks.approvers import notify_approvers
+from saanphaen.workflows.deadlines.conversation.queries import (
+    addressable_sides,
+    copies_of_return_request,
+    files_of,
+    task_notes,
+)
+from saanphaen.workflows.notifications.kinds import RequestChange
+from saanphaen.workflows.organization.approvals.commands import Attachment
+from saanphaen.workflows.organization.positions.capacities import Directory, capacities_of
+from saanphaen.workflows.processes.tasks.approvals import takes_return_path
+from saanphaen.workflows.processes.tasks.approvers import notify_approvers
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 MAX_TEXT_LENGTH: Final = MAX_REASON_LENGTH  # A note can be the reason of a request or of its refusal.
 MAX_NOTES_BY_PERSON: Final = 100

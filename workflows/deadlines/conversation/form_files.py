@@ -11,18 +11,18 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import func, select
 
-from engine import EngineTables, Task, TaskState
-from workflows.core.files.errors import FileRefused
-from workflows.core.form_values import mapping
-from workflows.deadlines.conversation.models import CaseFile
-from workflows.deadlines.conversation.permissions import TASKS
-from workflows.organization.approvals.commands import Attachment
-from workflows.organization.custom_cases import is_custom_case
-from workflows.organization.supervision import is_outside_office
-from workflows.processes.claiming import claim_for_work
+from saanphaen.engine import EngineTables, Task, TaskState
+from saanphaen.workflows.core.files.errors import FileRefused
+from saanphaen.workflows.core.form_values import mapping
+from saanphaen.workflows.deadlines.conversation.models import CaseFile
+from saanphaen.workflows.deadlines.conversation.permissions import TASKS
+from saanphaen.workflows.organization.approvals.commands import Attachment
+from saanphaen.workflows.organization.custom_cases import is_custom_case
+from saanphaen.workflows.organization.supervision import is_outside_office
+from saanphaen.workflows.processes.claiming import claim_for_work
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 MAX_FILES_PER_TASK: Final = 100
 """The most files that one task receives, including those that were replaced."""

@@ -8,10 +8,10 @@ from functools import partial
 from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
-import engine
-from workflows.deadlines.conversation.commands import settle_note
-from workflows.deadlines.conversation.models import AWAITS_ANSWER, CaseNote, NoteKind
-from workflows.organization.supervision import responsible_positions
+from saanphaen import engine
+from saanphaen.workflows.deadlines.conversation.commands import settle_note
+from saanphaen.workflows.deadlines.conversation.models import AWAITS_ANSWER, CaseNote, NoteKind
+from saanphaen.workflows.organization.supervision import responsible_positions
 
 
 def close_unanswered_notes(session: Session, event: object, now: dt.datetime) -> None:

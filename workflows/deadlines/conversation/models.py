@@ -8,9 +8,9 @@ from typing import Final
 from sqlalchemy import ForeignKey, Index, Text, cast, exists, text
 from sqlalchemy.orm import Mapped, column_property, declared_attr, mapped_column
 
-from engine import Base
-from workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
-from workflows.core.database.entry_notes.models import EntryNote
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
+from saanphaen.workflows.core.database.entry_notes.models import EntryNote
 
 AWAITS_ANSWER: Final = text("awaits_answer")
 ENTRY_KIND: Final = "task_note"

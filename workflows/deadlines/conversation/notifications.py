@@ -7,17 +7,17 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from engine import Task
-from workflows.deadlines.conversation.models import CaseNote, NoteKind
-from workflows.deadlines.conversation.permissions import IS_COMPLETED, TASKS, participant_in
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.notifications.models import Notification
-from workflows.notifications.muting import HAS_REACHED_RECIPIENT, dismiss_notifications
-from workflows.organization.positions.capacities import Holder, capacities_of_any, holders_of_any
+from saanphaen.engine import Task
+from saanphaen.workflows.deadlines.conversation.models import CaseNote, NoteKind
+from saanphaen.workflows.deadlines.conversation.permissions import IS_COMPLETED, TASKS, participant_in
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.notifications.muting import HAS_REACHED_RECIPIENT, dismiss_notifications
+from saanphaen.workflows.organization.positions.capacities import Holder, capacities_of_any, holders_of_any
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _SETTLED: Final = "note_settled"  # The reason in the delivery log.
 

@@ -18,16 +18,16 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import or_, select, text
 from sqlalchemy.orm import Session
 
-from engine import EngineTables, Task
-from workflows.core import process_ids
-from workflows.core.database.read_cache import once_per_reading
-from workflows.deadlines.conversation.models import CaseNote, NoteKind
-from workflows.organization.custom_cases import is_custom_case
-from workflows.organization.geography import containing_units, province_of
-from workflows.organization.people_search import Among, Others
-from workflows.organization.positions.capacities import Directory, split_capacity
-from workflows.organization.roles import READ_ONLY_ROLES, split_group, superiors_of, unit_of
-from workflows.organization.supervision import (
+from saanphaen.engine import EngineTables, Task
+from saanphaen.workflows.core import process_ids
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.deadlines.conversation.models import CaseNote, NoteKind
+from saanphaen.workflows.organization.custom_cases import is_custom_case
+from saanphaen.workflows.organization.geography import containing_units, province_of
+from saanphaen.workflows.organization.people_search import Among, Others
+from saanphaen.workflows.organization.positions.capacities import Directory, split_capacity
+from saanphaen.workflows.organization.roles import READ_ONLY_ROLES, split_group, superiors_of, unit_of
+from saanphaen.workflows.organization.supervision import (
     body_of,
     is_local,
     is_outside_office,
@@ -38,7 +38,7 @@ from workflows.organization.supervision import (
 )
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 TASK_SIDE: Final = "task"
 TASKS: Final = EngineTables.tasks

@@ -10,15 +10,15 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import literal, or_, select
 from sqlalchemy.orm import Session
 
-from engine import Task
-from workflows.core.calendar import day_of
-from workflows.deadlines.conversation.errors import NoteNotFound
-from workflows.deadlines.conversation.models import AWAITS_ANSWER, CaseFile, CaseNote, NoteKind
-from workflows.deadlines.conversation.permissions import TASK_SIDE, TASKS, Participant, participant_in
-from workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.engine import Task
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.deadlines.conversation.errors import NoteNotFound
+from saanphaen.workflows.deadlines.conversation.models import AWAITS_ANSWER, CaseFile, CaseNote, NoteKind
+from saanphaen.workflows.deadlines.conversation.permissions import TASK_SIDE, TASKS, Participant, participant_in
+from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 MAX_ASKED: Final = 100
 MAX_THREAD_NOTES: Final = 1_000

@@ -11,24 +11,30 @@ from typing import Final
 
 from sqlalchemy import select
 
-from engine import SYSTEM, Actor, EngineError, NotAuthorized, Task, UnitOfWork
-from workflows.core.errors import DomainError
-from workflows.core.process_ids import SHIPPED
-from workflows.deadlines.conversation.commands import checked_text, lock_conversation, save_note, settle_note
-from workflows.deadlines.conversation.errors import ConversationClosed, NoteNotFound
-from workflows.deadlines.conversation.models import CaseNote, NoteKind
-from workflows.deadlines.conversation.permissions import IS_COMPLETED, TASK_SIDE, TASKS, Participant, office_of
-from workflows.deadlines.conversation.queries import task_notes, unanswered_return_requests
-from workflows.notifications.kinds import MessageKind, RequestChange
-from workflows.notifications.messages import Notice, notify
-from workflows.organization.bodies import DecisionOutcome
-from workflows.organization.positions.capacities import Directory, split_capacity
-from workflows.plans.process.completion import Submission, complete_task, why_not_complete
-from workflows.plans.process.correction_notes.errors import OriginalNotFound
-from workflows.plans.process.correction_notes.originals import correctable_original
-from workflows.plans.process.take_back import take_back_task, try_take_back, why_not_take_back
-from workflows.plans.rules.correction_notes import OriginalKind
-from workflows.processes.tasks.approvals import (
+from saanphaen.engine import SYSTEM, Actor, EngineError, NotAuthorized, Task, UnitOfWork
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.deadlines.conversation.commands import checked_text, lock_conversation, save_note, settle_note
+from saanphaen.workflows.deadlines.conversation.errors import ConversationClosed, NoteNotFound
+from saanphaen.workflows.deadlines.conversation.models import CaseNote, NoteKind
+from saanphaen.workflows.deadlines.conversation.permissions import (
+    IS_COMPLETED,
+    TASK_SIDE,
+    TASKS,
+    Participant,
+    office_of,
+)
+from saanphaen.workflows.deadlines.conversation.queries import task_notes, unanswered_return_requests
+from saanphaen.workflows.notifications.kinds import MessageKind, RequestChange
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.organization.positions.capacities import Directory, split_capacity
+from saanphaen.workflows.plans.process.completion import Submission, complete_task, why_not_complete
+from saanphaen.workflows.plans.process.correction_notes.errors import OriginalNotFound
+from saanphaen.workflows.plans.process.correction_notes.originals import correctable_original
+from saanphaen.workflows.plans.process.take_back import take_back_task, try_take_back, why_not_take_back
+from saanphaen.workflows.plans.rules.correction_notes import OriginalKind
+from saanphaen.workflows.processes.tasks.approvals import (
     RETURN,
     approval_may_follow,
     open_approvals_of,
@@ -36,7 +42,7 @@ from workflows.processes.tasks.approvals import (
     return_answers,
     takes_return_path,
 )
-from workflows.processes.tasks.approvers import notify_approvers
+from saanphaen.workflows.processes.tasks.approvers import notify_approvers
 
 # "The recipient gave the work back on request". The request's text stays out of the audit log, so it can be erased.
 GIVEN_BACK_REASON: Final = "ผู้รับงานส่งเรื่องคืนตามคำขอ"

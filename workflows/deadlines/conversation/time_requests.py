@@ -8,37 +8,37 @@ from __future__ import annotations
 import datetime as dt
 from typing import TYPE_CHECKING, Final
 
-from engine import NotAuthorized, Task
-from workflows.core.calendar import day_of
-from workflows.deadlines.conversation.commands import checked_text, lock_conversation, save_note, settle_note
-from workflows.deadlines.conversation.errors import (
+from saanphaen.engine import NotAuthorized, Task
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.deadlines.conversation.commands import checked_text, lock_conversation, save_note, settle_note
+from saanphaen.workflows.deadlines.conversation.errors import (
     CauseNotDescribed,
     DeadlineIsFixed,
     NewDueDateRefused,
     NoteAlreadyAnswered,
     PastSafeDate,
 )
-from workflows.deadlines.conversation.models import CaseNote, NoteKind
-from workflows.deadlines.conversation.permissions import TASK_SIDE
-from workflows.deadlines.conversation.queries import find_delay, task_notes
-from workflows.deadlines.conversation.time_rules import (
+from saanphaen.workflows.deadlines.conversation.models import CaseNote, NoteKind
+from saanphaen.workflows.deadlines.conversation.permissions import TASK_SIDE
+from saanphaen.workflows.deadlines.conversation.queries import find_delay, task_notes
+from saanphaen.workflows.deadlines.conversation.time_rules import (
     Extension,
     find_safe_date,
     may_decide,
     may_grant_until,
     time_rule_for,
 )
-from workflows.deadlines.due_dates import DeadlineState, DeadlineView, find_deadline
-from workflows.deadlines.due_dates.extensions import GRANT_AUTHORITY, Order, Orders
-from workflows.deadlines.overview.board import NonWorkingDaysLookup
-from workflows.deadlines.overview.delay_causes import Cause, record_cause, store_cause
-from workflows.deadlines.overview.visibility import VisibleUnits
-from workflows.deadlines.overview.worklist import WorkItem
-from workflows.organization.authority import GRANT_TIME
-from workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.deadlines.due_dates import DeadlineState, DeadlineView, find_deadline
+from saanphaen.workflows.deadlines.due_dates.extensions import GRANT_AUTHORITY, Order, Orders
+from saanphaen.workflows.deadlines.overview.board import NonWorkingDaysLookup
+from saanphaen.workflows.deadlines.overview.delay_causes import Cause, record_cause, store_cause
+from saanphaen.workflows.deadlines.overview.visibility import VisibleUnits
+from saanphaen.workflows.deadlines.overview.worklist import WorkItem
+from saanphaen.workflows.organization.authority import GRANT_TIME
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 MAX_GRANT: Final = dt.timedelta(days=366)
 

@@ -8,21 +8,21 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from engine import Task
-from workflows.core import process_ids
-from workflows.core.calendar import read_period
-from workflows.deadlines.conversation.permissions import Participant, local_granters
-from workflows.deadlines.due_dates import DeadlineState, DeadlineView
-from workflows.deadlines.impact.results import SafeDate
-from workflows.deadlines.impact.safe_dates import task_safe_dates
-from workflows.organization.authority import Authority, positions_allowed_to
-from workflows.organization.positions.capacities import Directory
-from workflows.organization.roles import split_group
-from workflows.organization.supervision import BODY_HEADS
-from workflows.plans.editions.required_files import HOLD_MEETING_STEP
+from saanphaen.engine import Task
+from saanphaen.workflows.core import process_ids
+from saanphaen.workflows.core.calendar import read_period
+from saanphaen.workflows.deadlines.conversation.permissions import Participant, local_granters
+from saanphaen.workflows.deadlines.due_dates import DeadlineState, DeadlineView
+from saanphaen.workflows.deadlines.impact.results import SafeDate
+from saanphaen.workflows.deadlines.impact.safe_dates import task_safe_dates
+from saanphaen.workflows.organization.authority import Authority, positions_allowed_to
+from saanphaen.workflows.organization.positions.capacities import Directory
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.supervision import BODY_HEADS
+from saanphaen.workflows.plans.editions.required_files import HOLD_MEETING_STEP
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _CONSULTATION: Final = HOLD_MEETING_STEP[0]
 _FIXED_STEPS: Final = frozenset((_CONSULTATION, step) for step in ("give_opinion", "answer", "publish_answers"))

@@ -7,14 +7,14 @@ clocks explain`.
 
 from __future__ import annotations
 
-from workflows.deadlines.due_dates.counting_rules import store_calculations
-from workflows.deadlines.due_dates.escalation_actions import EscalationActionJob
-from workflows.deadlines.due_dates.escalation_job import EscalationJob
-from workflows.deadlines.due_dates.escalation_policy import EscalationLevel, EscalationPolicy
-from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
-from workflows.deadlines.due_dates.explanation import Explanation, explain
-from workflows.deadlines.due_dates.listener import DeadlineListener
-from workflows.deadlines.due_dates.queries import (
+from saanphaen.workflows.deadlines.due_dates.counting_rules import store_calculations
+from saanphaen.workflows.deadlines.due_dates.escalation_actions import EscalationActionJob
+from saanphaen.workflows.deadlines.due_dates.escalation_job import EscalationJob
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import EscalationLevel, EscalationPolicy
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
+from saanphaen.workflows.deadlines.due_dates.explanation import Explanation, explain
+from saanphaen.workflows.deadlines.due_dates.listener import DeadlineListener
+from saanphaen.workflows.deadlines.due_dates.queries import (
     DeadlineHistoryEntry,
     DeadlineView,
     explain_deadline,
@@ -23,8 +23,8 @@ from workflows.deadlines.due_dates.queries import (
     is_paused,
     upcoming_escalations,
 )
-from workflows.deadlines.due_dates.states import DeadlineEventKind, DeadlineState
-from workflows.organization.directory.position_holders import OrganizationPositions, PositionLookup
+from saanphaen.workflows.deadlines.due_dates.states import DeadlineEventKind, DeadlineState
+from saanphaen.workflows.organization.directory.position_holders import OrganizationPositions, PositionLookup
 
 __all__ = [
     "DeadlineEventKind",

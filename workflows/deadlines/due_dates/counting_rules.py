@@ -10,9 +10,9 @@ from typing import Any, Final
 from sqlalchemy import bindparam, update
 from sqlalchemy.orm import Session
 
-from engine import Prepared
-from workflows.core.calendar import CalendarPeriod, CountedDate, day_of, read_period
-from workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.engine import Prepared
+from saanphaen.workflows.core.calendar import CalendarPeriod, CountedDate, day_of, read_period
+from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
 
 _UPDATE_PERIOD: Final = Prepared(
     update(TaskDeadline)

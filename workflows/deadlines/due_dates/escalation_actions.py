@@ -17,19 +17,19 @@ from sqlalchemy import Row, bindparam, func, insert, select, update
 from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, ConcurrentUpdate, InstanceNotActive, Prepared, StateConflict, TaskNotFound
-from workflows.core.jobs.scheduled import TimedDuty
-from workflows.deadlines.due_dates.escalation_policy import EscalationActionKind
-from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
-from workflows.deadlines.due_dates.escalation_recipients import Ownership, positions_of_audience
-from workflows.deadlines.due_dates.listener import deadline_event_row
-from workflows.deadlines.due_dates.models import HAS_NEXT_ATTEMPT, DeadlineAction, DeadlineEvent, TaskDeadline
-from workflows.deadlines.due_dates.states import DeadlineEventKind
-from workflows.organization.directory.position_holders import CachedPositions, PositionLookup
-from workflows.organization.roles import DECIDING_ROLES
+from saanphaen.engine import SYSTEM, ConcurrentUpdate, InstanceNotActive, Prepared, StateConflict, TaskNotFound
+from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import EscalationActionKind
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
+from saanphaen.workflows.deadlines.due_dates.escalation_recipients import Ownership, positions_of_audience
+from saanphaen.workflows.deadlines.due_dates.listener import deadline_event_row
+from saanphaen.workflows.deadlines.due_dates.models import HAS_NEXT_ATTEMPT, DeadlineAction, DeadlineEvent, TaskDeadline
+from saanphaen.workflows.deadlines.due_dates.states import DeadlineEventKind
+from saanphaen.workflows.organization.directory.position_holders import CachedPositions, PositionLookup
+from saanphaen.workflows.organization.roles import DECIDING_ROLES
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 RETRY_DELAY: Final = dt.timedelta(hours=1)
 """The delay before an action on a suspended instance is retried."""

@@ -12,20 +12,24 @@ from typing import TYPE_CHECKING, ClassVar
 
 from typing_extensions import override
 
-from workflows.deadlines.due_dates.escalation_policy import EscalationLevel, EscalationPolicy, serialize_levels
-from workflows.deadlines.due_dates.escalation_policy_changes import (
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import (
+    EscalationLevel,
+    EscalationPolicy,
+    serialize_levels,
+)
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_changes import (
     assign_escalation_policy,
     check_levels,
     policies_replaced_by,
     removes_reminders,
     save_escalation_policy,
 )
-from workflows.deadlines.due_dates.escalation_policy_lookup import PolicyTarget, read_escalation_policies
-from workflows.organization.approvals.commands import ChangeCommand
-from workflows.organization.approvals.differences import ApprovalDifference, CodedValue
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import PolicyTarget, read_escalation_policies
+from saanphaen.workflows.organization.approvals.commands import ChangeCommand
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 @dataclass(frozen=True, slots=True)

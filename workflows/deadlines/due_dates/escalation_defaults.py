@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from workflows.deadlines.due_dates.escalation_policy import ROLE, EscalationLevel, EscalationPolicy
-from workflows.notifications.kinds import Audience
-from workflows.organization.assignees import (
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import ROLE, EscalationLevel, EscalationPolicy
+from saanphaen.workflows.notifications.kinds import Audience
+from saanphaen.workflows.organization.assignees import (
     COMMITTEE_MEETING,
     PARTNER_COMMITMENT,
     PARTNERSHIP,

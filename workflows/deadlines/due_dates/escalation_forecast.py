@@ -14,16 +14,19 @@ from typing import Any, Final
 from sqlalchemy import Row, select, text
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import AreasOf, day_of, end_of, late_from, moment_of, read_calendar
-from workflows.deadlines.due_dates.escalation_job import recipients_of_step
-from workflows.deadlines.due_dates.escalation_policy import EscalationStep, moment_of_level, next_step
-from workflows.deadlines.due_dates.escalation_policy_lookup import EscalationPolicies, read_escalation_policies
-from workflows.deadlines.due_dates.escalation_recipients import EscalationRecipient, ownership_of
-from workflows.deadlines.due_dates.models import TaskDeadline
-from workflows.deadlines.due_dates.states import DeadlineState
-from workflows.notifications.kinds import Audience
-from workflows.organization.directory.position_holders import CachedPositions, PositionLookup
-from workflows.organization.geography import areas_or_nation, cluster_of
+from saanphaen.workflows.core.calendar import AreasOf, day_of, end_of, late_from, moment_of, read_calendar
+from saanphaen.workflows.deadlines.due_dates.escalation_job import recipients_of_step
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import EscalationStep, moment_of_level, next_step
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import (
+    EscalationPolicies,
+    read_escalation_policies,
+)
+from saanphaen.workflows.deadlines.due_dates.escalation_recipients import EscalationRecipient, ownership_of
+from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.workflows.deadlines.due_dates.states import DeadlineState
+from saanphaen.workflows.notifications.kinds import Audience
+from saanphaen.workflows.organization.directory.position_holders import CachedPositions, PositionLookup
+from saanphaen.workflows.organization.geography import areas_or_nation, cluster_of
 
 MAX_LISTED: Final = 200
 _WORKING_DAYS_PER_WEEK: Final = 5

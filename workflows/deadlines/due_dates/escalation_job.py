@@ -22,11 +22,11 @@ from sqlalchemy import Row, bindparam, func, insert, select, update
 from sqlalchemy.exc import DBAPIError
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, EngineError, Prepared
-from workflows.core.calendar import AreasOf, DaysOff, day_of, late_from, read_calendar, was_overdue_on_arrival
-from workflows.core.jobs.scheduled import TimedDuty
-from workflows.deadlines.due_dates.escalation_actions import queue_escalation_actions
-from workflows.deadlines.due_dates.escalation_policy import (
+from saanphaen.engine import SYSTEM, EngineError, Prepared
+from saanphaen.workflows.core.calendar import AreasOf, DaysOff, day_of, late_from, read_calendar, was_overdue_on_arrival
+from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.deadlines.due_dates.escalation_actions import queue_escalation_actions
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import (
     EscalationPolicy,
     EscalationStep,
     PlannedStep,
@@ -34,28 +34,38 @@ from workflows.deadlines.due_dates.escalation_policy import (
     moment_of_level,
     next_step,
 )
-from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
-from workflows.deadlines.due_dates.escalation_recipients import (
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
+from saanphaen.workflows.deadlines.due_dates.escalation_recipients import (
     EscalationRecipient,
     Ownership,
     all_candidate_groups,
     find_recipients,
     ownership_of,
 )
-from workflows.deadlines.due_dates.listener import deadline_event_row
-from workflows.deadlines.due_dates.models import HAS_NEXT_ESCALATION, IS_OPEN_WITH_PERIOD, DeadlineEvent, TaskDeadline
-from workflows.deadlines.due_dates.notifications import escalation_notification_key
-from workflows.deadlines.due_dates.states import TASK_OPENED, DeadlineEventKind
-from workflows.notifications.kinds import Audience, MessageKind
-from workflows.notifications.messages import Notice, create_notifications, mark_new_tasks_superseded, mark_superseded
-from workflows.notifications.scheduling import DIGEST_DELAY
-from workflows.organization.directory.position_holders import CachedPositions, PositionLookup
-from workflows.organization.units import unit_names
+from saanphaen.workflows.deadlines.due_dates.listener import deadline_event_row
+from saanphaen.workflows.deadlines.due_dates.models import (
+    HAS_NEXT_ESCALATION,
+    IS_OPEN_WITH_PERIOD,
+    DeadlineEvent,
+    TaskDeadline,
+)
+from saanphaen.workflows.deadlines.due_dates.notifications import escalation_notification_key
+from saanphaen.workflows.deadlines.due_dates.states import TASK_OPENED, DeadlineEventKind
+from saanphaen.workflows.notifications.kinds import Audience, MessageKind
+from saanphaen.workflows.notifications.messages import (
+    Notice,
+    create_notifications,
+    mark_new_tasks_superseded,
+    mark_superseded,
+)
+from saanphaen.workflows.notifications.scheduling import DIGEST_DELAY
+from saanphaen.workflows.organization.directory.position_holders import CachedPositions, PositionLookup
+from saanphaen.workflows.organization.units import unit_names
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
-log = logging.getLogger("workflows.clocks.escalation")
+log = logging.getLogger(__name__)
 
 BATCH_SIZE: Final = 500
 RETRY_DELAY: Final = dt.timedelta(minutes=10)

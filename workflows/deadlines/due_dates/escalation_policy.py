@@ -14,7 +14,7 @@ from enum import StrEnum
 from functools import lru_cache
 from typing import Any, Final
 
-from workflows.core.calendar import DaysOff, day_of
+from saanphaen.workflows.core.calendar import DaysOff, day_of
 
 MAX_LEVEL_DAYS: Final = 250
 """The maximum number of working days between a due date and a level, which is about a year."""

@@ -16,9 +16,9 @@ from typing import Final
 from sqlalchemy import bindparam, case, func, select, text, update
 from sqlalchemy.orm import Session
 
-from engine import Actor
-from workflows.deadlines.due_dates.errors import LadderRefused
-from workflows.deadlines.due_dates.escalation_policy import (
+from saanphaen.engine import Actor
+from saanphaen.workflows.deadlines.due_dates.errors import LadderRefused
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import (
     MAX_LEVEL_DAYS,
     MAX_LEVELS,
     MAX_REPETITIONS,
@@ -31,26 +31,26 @@ from workflows.deadlines.due_dates.escalation_policy import (
     Until,
     serialize_levels,
 )
-from workflows.deadlines.due_dates.escalation_policy_lookup import (
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import (
     EscalationPolicies,
     PolicyTarget,
     forget_cached_policies,
     read_escalation_policies,
 )
-from workflows.deadlines.due_dates.models import (
+from saanphaen.workflows.deadlines.due_dates.models import (
     EscalationPolicyAssignment,
     EscalationPolicyRevision,
     EscalationPolicyVersion,
     TaskDeadline,
 )
-from workflows.deadlines.due_dates.states import DeadlineState
-from workflows.notifications.channels import Channel
-from workflows.notifications.kinds import Audience
-from workflows.organization.geography import areas_or_nation
-from workflows.organization.models import Unit
-from workflows.organization.positions.role_names import role_names
-from workflows.organization.roles import find_role, split_group
-from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from saanphaen.workflows.deadlines.due_dates.states import DeadlineState
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.kinds import Audience
+from saanphaen.workflows.organization.geography import areas_or_nation
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.positions.role_names import role_names
+from saanphaen.workflows.organization.roles import find_role, split_group
+from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 
 HIGHEST_PRIORITY: Final = 100
 _ADVISORY_LOCK: Final = text("SELECT pg_advisory_xact_lock(4921830056113)")

@@ -17,21 +17,27 @@ from typing import Any, Final
 from sqlalchemy import Row, select
 from sqlalchemy.orm import Session
 
-from engine import Cache, Prepared
-from workflows.core import process_ids
-from workflows.deadlines.due_dates.escalation_defaults import DEFAULT, FOR_ROLES, FOR_STEPS, LOCAL, SHIPPED_POLICIES
-from workflows.deadlines.due_dates.escalation_policy import EscalationPolicy, parse_levels
-from workflows.deadlines.due_dates.models import (
+from saanphaen.engine import Cache, Prepared
+from saanphaen.workflows.core import process_ids
+from saanphaen.workflows.deadlines.due_dates.escalation_defaults import (
+    DEFAULT,
+    FOR_ROLES,
+    FOR_STEPS,
+    LOCAL,
+    SHIPPED_POLICIES,
+)
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import EscalationPolicy, parse_levels
+from saanphaen.workflows.deadlines.due_dates.models import (
     EscalationPolicyAssignment,
     EscalationPolicyRevision,
     EscalationPolicyVersion,
 )
-from workflows.organization.custom_cases import parse_case_key
-from workflows.organization.geography import areas_or_nation, cluster_of, province_of
+from saanphaen.workflows.organization.custom_cases import parse_case_key
+from saanphaen.workflows.organization.geography import areas_or_nation, cluster_of, province_of
 
 _CACHE_SIZE: Final = 16
 _CYCLE_KEY: Final = re.compile(r"FY\d{4}-")  # The start of the business key of a cycle or a plan.
-_SESSION_KEY: Final = "workflows.deadlines.due_dates.escalation_policy_lookup"
+_SESSION_KEY: Final = "saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup"
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,12 +12,12 @@ from typing import Any, Final
 
 from sqlalchemy import Row
 
-from workflows.deadlines.due_dates.escalation_policy import POSITION, ROLE
-from workflows.notifications.kinds import Audience
-from workflows.notifications.new_tasks.office_requests import waiting_planner
-from workflows.organization.directory.position_holders import CachedPositions
-from workflows.organization.geography import cluster_of, province_of
-from workflows.organization.roles import office_manager_of, split_group, unit_of
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import POSITION, ROLE
+from saanphaen.workflows.notifications.kinds import Audience
+from saanphaen.workflows.notifications.new_tasks.office_requests import waiting_planner
+from saanphaen.workflows.organization.directory.position_holders import CachedPositions
+from saanphaen.workflows.organization.geography import cluster_of, province_of
+from saanphaen.workflows.organization.roles import office_manager_of, split_group, unit_of
 
 _AUDIENCE_BY_HEIGHT: Final = (Audience.OWNER, Audience.SUPERIOR, Audience.SECOND_SUPERIOR)
 _HEIGHT_BY_AUDIENCE: Final = {

@@ -7,9 +7,9 @@ from dataclasses import dataclass
 
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import Calendar, NonWorkingDay, Unit, count, read_calendar, shipped_calendar
-from workflows.deadlines.due_dates.errors import UnitRefused
-from workflows.organization.geography import areas_of_place
+from saanphaen.workflows.core.calendar import Calendar, NonWorkingDay, Unit, count, read_calendar, shipped_calendar
+from saanphaen.workflows.deadlines.due_dates.errors import UnitRefused
+from saanphaen.workflows.organization.geography import areas_of_place
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

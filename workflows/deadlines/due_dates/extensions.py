@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING, Any, Final
 from sqlalchemy import Row, insert, select, update
 from sqlalchemy.orm import Session
 
-from engine import ConcurrentUpdate
-from workflows.core.calendar import (
+from saanphaen.engine import ConcurrentUpdate
+from saanphaen.workflows.core.calendar import (
     AreasOf,
     Calendar,
     CalendarPeriod,
@@ -30,14 +30,14 @@ from workflows.core.calendar import (
     resume_period,
     was_overdue_on_arrival,
 )
-from workflows.deadlines.due_dates.counting_rules import store_calculations
-from workflows.deadlines.due_dates.errors import OrderRefused
-from workflows.deadlines.due_dates.listener import deadline_event_row
-from workflows.deadlines.due_dates.models import DeadlineEvent, DeadlineOrder, TaskDeadline
-from workflows.deadlines.due_dates.states import DeadlineEventKind, DeadlineState
+from saanphaen.workflows.deadlines.due_dates.counting_rules import store_calculations
+from saanphaen.workflows.deadlines.due_dates.errors import OrderRefused
+from saanphaen.workflows.deadlines.due_dates.listener import deadline_event_row
+from saanphaen.workflows.deadlines.due_dates.models import DeadlineEvent, DeadlineOrder, TaskDeadline
+from saanphaen.workflows.deadlines.due_dates.states import DeadlineEventKind, DeadlineState
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _DEADLINE: Final = TaskDeadline.__table__.c
 MAX_EXTENSION: Final = dt.timedelta(days=3_652)

@@ -17,16 +17,21 @@ from typing import Any, Final
 from sqlalchemy import bindparam, insert, select, update
 from sqlalchemy.orm import Session
 
-import engine
-from engine import Prepared
-from workflows.core.calendar import AreasOf, DaysOff, day_of, is_in_time, late_from, read_calendar
-from workflows.deadlines.due_dates.counting_rules import calculation_columns
-from workflows.deadlines.due_dates.escalation_policy import PlannedStep, next_step
-from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
-from workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
-from workflows.deadlines.due_dates.notifications import HAS_NOTIFICATIONS, withdraw_deadline_notifications
-from workflows.deadlines.due_dates.states import DUE_DATE_ASSIGNED, TASK_OPENED, DeadlineEventKind, DeadlineState
-from workflows.organization.roles import unit_of
+from saanphaen import engine
+from saanphaen.engine import Prepared
+from saanphaen.workflows.core.calendar import AreasOf, DaysOff, day_of, is_in_time, late_from, read_calendar
+from saanphaen.workflows.deadlines.due_dates.counting_rules import calculation_columns
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import PlannedStep, next_step
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
+from saanphaen.workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
+from saanphaen.workflows.deadlines.due_dates.notifications import HAS_NOTIFICATIONS, withdraw_deadline_notifications
+from saanphaen.workflows.deadlines.due_dates.states import (
+    DUE_DATE_ASSIGNED,
+    TASK_OPENED,
+    DeadlineEventKind,
+    DeadlineState,
+)
+from saanphaen.workflows.organization.roles import unit_of
 
 BasisOf = Callable[[str, str], str]
 """Returns the legal basis for a process key and element ID, or an empty string if there is none."""

@@ -10,9 +10,9 @@ from __future__ import annotations
 from sqlalchemy import ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base
-from workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
-from workflows.core.database.running_command import FromRequest
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
+from saanphaen.workflows.core.database.running_command import FromRequest
 
 # These conditions are literals, because a partial index serves only queries that use the same text.
 HAS_NEXT_ESCALATION = text("next_at IS NOT NULL")

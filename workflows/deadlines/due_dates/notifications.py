@@ -13,12 +13,12 @@ from typing import Final
 from sqlalchemy import ColumnElement, bindparam, exists, literal_column, select
 from sqlalchemy.orm import Session
 
-from engine import Prepared
-from workflows.core.calendar import day_of
-from workflows.deadlines.due_dates.models import DeadlineEvent
-from workflows.deadlines.due_dates.states import DeadlineEventKind
-from workflows.notifications.models import Notification
-from workflows.notifications.muting import dismiss_notifications
+from saanphaen.engine import Prepared
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.deadlines.due_dates.models import DeadlineEvent
+from saanphaen.workflows.deadlines.due_dates.states import DeadlineEventKind
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.notifications.muting import dismiss_notifications
 
 TASK_ENDED_REASON: Final = "over"
 """The reason that the delivery log records for a withdrawn notification."""

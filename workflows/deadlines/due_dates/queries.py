@@ -15,14 +15,14 @@ from typing import Any, Final
 from sqlalchemy import BigInteger, Row, cast, select
 from sqlalchemy.orm import Session
 
-from engine import PreparedOfSome, Task
-from workflows.core.calendar import AreasOf, late_from, read_calendar, was_overdue_on_arrival
-from workflows.deadlines.due_dates.counting_rules import read_period_and_start
-from workflows.deadlines.due_dates.escalation_policy import EscalationStep, next_step
-from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
-from workflows.deadlines.due_dates.explanation import Explanation, explain_with_calendar
-from workflows.deadlines.due_dates.models import DeadlineEvent, DeadlineOrder, TaskDeadline
-from workflows.deadlines.due_dates.states import DeadlineEventKind, DeadlineState
+from saanphaen.engine import PreparedOfSome, Task
+from saanphaen.workflows.core.calendar import AreasOf, late_from, read_calendar, was_overdue_on_arrival
+from saanphaen.workflows.deadlines.due_dates.counting_rules import read_period_and_start
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import EscalationStep, next_step
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
+from saanphaen.workflows.deadlines.due_dates.explanation import Explanation, explain_with_calendar
+from saanphaen.workflows.deadlines.due_dates.models import DeadlineEvent, DeadlineOrder, TaskDeadline
+from saanphaen.workflows.deadlines.due_dates.states import DeadlineEventKind, DeadlineState
 
 MAX_HISTORY_ENTRIES: Final = 1_000
 

@@ -10,8 +10,8 @@ from typing import Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
-from workflows.deadlines.due_dates.states import DeadlineEventKind
+from saanphaen.workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
+from saanphaen.workflows.deadlines.due_dates.states import DeadlineEventKind
 
 _KINDS: Final = DeadlineEventKind
 _CHANGES: Final = [str(kind) for kind in (_KINDS.MOVED, _KINDS.RESUMED, _KINDS.BEGUN_AGAIN, _KINDS.REOPENED)]

@@ -13,33 +13,33 @@ from typing import TYPE_CHECKING, ClassVar
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import SYSTEM, Actor
-from workflows.core.calendar import read_calendar
-from workflows.core.calendar.commands import CalendarChange, announced_until_now, find_settled_awaited_ids
-from workflows.core.calendar.models import WorkingHours
-from workflows.core.calendar.queries import (
+from saanphaen.engine import SYSTEM, Actor
+from saanphaen.workflows.core.calendar import read_calendar
+from saanphaen.workflows.core.calendar.commands import CalendarChange, announced_until_now, find_settled_awaited_ids
+from saanphaen.workflows.core.calendar.models import WorkingHours
+from saanphaen.workflows.core.calendar.queries import (
     StoredHoliday,
     get_holiday,
     holidays_between,
     revisions,
     working_hours_in_force,
 )
-from workflows.core.calendar.shipped_holidays import SeedHoliday
-from workflows.core.calendar.working_hours import Hours
-from workflows.deadlines.holidays.stored_imports import close_import
-from workflows.deadlines.recalculation import announce
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.store import find_import, require_ready
-from workflows.organization.approvals.commands import ChangeCommand, require_valid
-from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, day, text
-from workflows.organization.approvals.lifecycle import RequestOutdated
-from workflows.organization.geography import NATION, clusters, province_of, provinces, regions
-from workflows.organization.models import Unit
-from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
-from workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.core.calendar.shipped_holidays import SeedHoliday
+from saanphaen.workflows.core.calendar.working_hours import Hours
+from saanphaen.workflows.deadlines.holidays.stored_imports import close_import
+from saanphaen.workflows.deadlines.recalculation import announce
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.store import find_import, require_ready
+from saanphaen.workflows.organization.approvals.commands import ChangeCommand, require_valid
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue, day, text
+from saanphaen.workflows.organization.approvals.lifecycle import RequestOutdated
+from saanphaen.workflows.organization.geography import NATION, clusters, province_of, provinces, regions
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 @dataclass(frozen=True, slots=True)

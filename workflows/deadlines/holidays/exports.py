@@ -6,11 +6,11 @@ import datetime as dt
 from collections.abc import Sequence
 from typing import Final, TypeVar
 
-from workflows.core import spreadsheets
-from workflows.core.calendar.icalendar_files import icalendar_bytes
-from workflows.core.calendar.queries import StoredHoliday
-from workflows.core.calendar.shipped_holidays import HolidayKind, SeedHoliday
-from workflows.deadlines.holidays.icalendar import ANNOUNCED_ON, AREA, KIND
+from saanphaen.workflows.core import spreadsheets
+from saanphaen.workflows.core.calendar.icalendar_files import icalendar_bytes
+from saanphaen.workflows.core.calendar.queries import StoredHoliday
+from saanphaen.workflows.core.calendar.shipped_holidays import HolidayKind, SeedHoliday
+from saanphaen.workflows.deadlines.holidays.icalendar import ANNOUNCED_ON, AREA, KIND
 
 _Holiday = TypeVar("_Holiday", bound=StoredHoliday | SeedHoliday)
 

@@ -10,11 +10,11 @@ from dataclasses import dataclass
 from itertools import islice
 from typing import TYPE_CHECKING, Any, Final
 
-from workflows.core.calendar.local_time import day_of
-from workflows.core.calendar.shipped_holidays import LAST_YEAR
-from workflows.core.thai import tidy
-from workflows.core.typed_values.dates import common_era, read_date
-from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
+from saanphaen.workflows.core.calendar.local_time import day_of
+from saanphaen.workflows.core.calendar.shipped_holidays import LAST_YEAR
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.core.typed_values.dates import common_era, read_date
+from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 
 if TYPE_CHECKING:
     from icalendar import Event

@@ -17,27 +17,27 @@ from functools import partial
 from itertools import islice
 from typing import Final
 
-from workflows.core.calendar.shipped_holidays import NATION, is_non_government_holiday
-from workflows.core.thai import canonical, tidy
-from workflows.core.typed_values.dates import month_number
-from workflows.deadlines.holidays.icalendar import read_occurrences, unfold_lines
-from workflows.deadlines.holidays.reader.context import HolidayTableContext
-from workflows.deadlines.holidays.reader.headings import FIELDS, field_of, find_holiday_tables, headed_tables
-from workflows.deadlines.holidays.reader.lines import AreaOf, HolidayLine, HolidayProblem, kind_named
-from workflows.imports.readers.cells.preparation import prepare_cells
-from workflows.imports.readers.errors import FileUnreadable, SizeLimit, UnreadableReason, too_large
-from workflows.imports.readers.findings import ReaderFinding
-from workflows.imports.readers.formats.delimited_text import read_text
-from workflows.imports.readers.formats.format_detection import decode_if_text, open_file
-from workflows.imports.readers.interpretation.choices import Choices, reads_hidden
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import Interpretation
-from workflows.imports.readers.merged_cells import filled_down
-from workflows.imports.readers.pipeline.driver import Reading, interpret
-from workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
-from workflows.imports.readers.pipeline.row_roles import RowTally, check_grand_totals
-from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, format_cell_value
-from workflows.imports.readers.values.holiday_dates import read_days
+from saanphaen.workflows.core.calendar.shipped_holidays import NATION, is_non_government_holiday
+from saanphaen.workflows.core.thai import canonical, tidy
+from saanphaen.workflows.core.typed_values.dates import month_number
+from saanphaen.workflows.deadlines.holidays.icalendar import read_occurrences, unfold_lines
+from saanphaen.workflows.deadlines.holidays.reader.context import HolidayTableContext
+from saanphaen.workflows.deadlines.holidays.reader.headings import FIELDS, field_of, find_holiday_tables, headed_tables
+from saanphaen.workflows.deadlines.holidays.reader.lines import AreaOf, HolidayLine, HolidayProblem, kind_named
+from saanphaen.workflows.imports.readers.cells.preparation import prepare_cells
+from saanphaen.workflows.imports.readers.errors import FileUnreadable, SizeLimit, UnreadableReason, too_large
+from saanphaen.workflows.imports.readers.findings import ReaderFinding
+from saanphaen.workflows.imports.readers.formats.delimited_text import read_text
+from saanphaen.workflows.imports.readers.formats.format_detection import decode_if_text, open_file
+from saanphaen.workflows.imports.readers.interpretation.choices import Choices, reads_hidden
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation
+from saanphaen.workflows.imports.readers.merged_cells import filled_down
+from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret
+from saanphaen.workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
+from saanphaen.workflows.imports.readers.pipeline.row_roles import RowTally, check_grand_totals
+from saanphaen.workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, format_cell_value
+from saanphaen.workflows.imports.readers.values.holiday_dates import read_days
 
 __all__ = ["HolidayLine", "HolidayList", "HolidayProblem", "decode", "open_holidays", "read_holidays", "read_lines"]
 
@@ -76,7 +76,7 @@ def decode(content: bytes) -> str:
     Raises:
         FileUnreadable: The file is neither text nor a workbook.
     """
-    from workflows.imports.readers.formats.html_tables import is_web_page
+    from saanphaen.workflows.imports.readers.formats.html_tables import is_web_page
 
     text = decode_if_text(unfold_lines(content))
     return text_of_workbook(content) if text is None or is_web_page(text) else text
@@ -88,7 +88,7 @@ def open_holidays(content: bytes | str, *, with_hidden: bool = False) -> OpenedF
     Raises:
         FileUnreadable: The file cannot be opened.
     """
-    from workflows.imports.readers.formats.html_tables import is_web_page
+    from saanphaen.workflows.imports.readers.formats.html_tables import is_web_page
 
     if isinstance(content, bytes):
         text = decode_if_text(unfold_lines(content))
@@ -146,7 +146,7 @@ def _read_sheets(
     opened: OpenedFile, interpreter: Interpreter, *, area_of: AreaOf, area: str | None
 ) -> Reading[HolidayLine]:
     """Read the holiday tables of all sheets. Tables are detected only in sheets that seem to list days."""
-    from workflows.deadlines.holidays.reader.rows import HolidayReader
+    from saanphaen.workflows.deadlines.holidays.reader.rows import HolidayReader
 
     findings: list[ReaderFinding] = []
     dated_sheet_names = {sheet.name for sheet in dated_sheets(opened.sheets)}

@@ -11,15 +11,15 @@ from collections.abc import Callable, Sequence
 
 from typing_extensions import override
 
-from workflows.core.calendar.shipped_holidays import SeedHoliday
-from workflows.deadlines.holidays.imports import HolidayList, read_holidays
-from workflows.imports.codec import build, dump, parse
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.sheets import OpenedFile
-from workflows.imports.reading import TableReader
-from workflows.imports.store import ParsedFile, mark_applied
-from workflows.imports.undo import HolidayRecord
+from saanphaen.workflows.core.calendar.shipped_holidays import SeedHoliday
+from saanphaen.workflows.deadlines.holidays.imports import HolidayList, read_holidays
+from saanphaen.workflows.imports.codec import build, dump, parse
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+from saanphaen.workflows.imports.readers.sheets import OpenedFile
+from saanphaen.workflows.imports.reading import TableReader
+from saanphaen.workflows.imports.store import ParsedFile, mark_applied
+from saanphaen.workflows.imports.undo import HolidayRecord
 
 
 class HolidayReader(TableReader):

@@ -16,31 +16,31 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from workflows.core.calendar import read_calendar
-from workflows.core.calendar.commands import CalendarChange, announced_until_now
-from workflows.core.calendar.drafts import CalendarPreview
-from workflows.core.calendar.models import CalendarRevision, Holiday
-from workflows.core.calendar.shipped_holidays import HolidayKind, SeedHoliday
-from workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
-from workflows.deadlines.due_dates.states import DeadlineEventKind, DeadlineState
-from workflows.deadlines.holidays.commands import ChangeCalendar
-from workflows.deadlines.holidays.stored_imports import holiday_key
-from workflows.deadlines.recalculation.affected_due_dates import DueDateCalculator, NewHolidays
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.undo import (
+from saanphaen.workflows.core.calendar import read_calendar
+from saanphaen.workflows.core.calendar.commands import CalendarChange, announced_until_now
+from saanphaen.workflows.core.calendar.drafts import CalendarPreview
+from saanphaen.workflows.core.calendar.models import CalendarRevision, Holiday
+from saanphaen.workflows.core.calendar.shipped_holidays import HolidayKind, SeedHoliday
+from saanphaen.workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
+from saanphaen.workflows.deadlines.due_dates.states import DeadlineEventKind, DeadlineState
+from saanphaen.workflows.deadlines.holidays.commands import ChangeCalendar
+from saanphaen.workflows.deadlines.holidays.stored_imports import holiday_key
+from saanphaen.workflows.deadlines.recalculation.affected_due_dates import DueDateCalculator, NewHolidays
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.undo import (
     UNDO_REASON,
     Dependency,
     HolidayRecord,
     NothingToUndo,
     Use,
 )
-from workflows.organization.approvals.commands import ChangeCommand
-from workflows.organization.approvals.differences import ApprovalDifference
-from workflows.organization.approvals.undo import UndoImport, load_undo_record
-from workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.organization.approvals.commands import ChangeCommand
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference
+from saanphaen.workflows.organization.approvals.undo import UndoImport, load_undo_record
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _BATCH_SIZE: Final = 5_000
 

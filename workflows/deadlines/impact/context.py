@@ -17,21 +17,21 @@ from typing import Any, Final
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-import engine
-from engine import Expression, Variables
-from workflows.core.calendar import BANGKOK, DueDates, UnitCalendar, day_of, moment_of, read_calendar
-from workflows.core.calendar.errors import PeriodTooLong
-from workflows.deadlines.impact.results import NoScheduleReason, NotCalculable
-from workflows.deadlines.impact.statutory import expected_results
-from workflows.organization.geography import areas_or_nation, cluster_of
-from workflows.organization.structure.calendar_areas import areas_of
-from workflows.plans.models import Cycle
-from workflows.plans.records import CYCLE_DUES
-from workflows.plans.rules.steps import calendar_steps_for
-from workflows.plans.schedule.cycles import USUAL_NOTICE_DAYS, plan_key
-from workflows.plans.schedule.due_dates import CycleDueDates
-from workflows.plans.states import CycleKind
-from workflows.processes.cycle_dates import CYCLE_DUE
+from saanphaen import engine
+from saanphaen.engine import Expression, Variables
+from saanphaen.workflows.core.calendar import BANGKOK, DueDates, UnitCalendar, day_of, moment_of, read_calendar
+from saanphaen.workflows.core.calendar.errors import PeriodTooLong
+from saanphaen.workflows.deadlines.impact.results import NoScheduleReason, NotCalculable
+from saanphaen.workflows.deadlines.impact.statutory import expected_results
+from saanphaen.workflows.organization.geography import areas_or_nation, cluster_of
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.plans.models import Cycle
+from saanphaen.workflows.plans.records import CYCLE_DUES
+from saanphaen.workflows.plans.rules.steps import calendar_steps_for
+from saanphaen.workflows.plans.schedule.cycles import USUAL_NOTICE_DAYS, plan_key
+from saanphaen.workflows.plans.schedule.due_dates import CycleDueDates
+from saanphaen.workflows.plans.states import CycleKind
+from saanphaen.workflows.processes.cycle_dates import CYCLE_DUE
 
 CycleDays = Mapping[str, tuple[dt.date, bool]]
 """The date of each calendar step, and whether an order has changed it."""

@@ -13,9 +13,9 @@ from bisect import bisect_left
 from collections.abc import Mapping, Sequence
 from typing import Final, NamedTuple
 
-from workflows.deadlines.impact.context import ScheduleContext
-from workflows.deadlines.impact.nodes import ScheduleNode
-from workflows.deadlines.impact.results import DurationSource, NoScheduleReason, NotCalculable
+from saanphaen.workflows.deadlines.impact.context import ScheduleContext
+from saanphaen.workflows.deadlines.impact.nodes import ScheduleNode
+from saanphaen.workflows.deadlines.impact.results import DurationSource, NoScheduleReason, NotCalculable
 
 HORIZON: Final = dt.timedelta(days=30 * 366)
 

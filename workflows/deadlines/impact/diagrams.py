@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 
-from engine import Element, Process, ProcessDefinition, ProcessNotFound, UnitOfWork
-from workflows.processes.deploy_rules.exemptions import shipped_graph
+from saanphaen.engine import Element, Process, ProcessDefinition, ProcessNotFound, UnitOfWork
+from saanphaen.workflows.processes.deploy_rules.exemptions import shipped_graph
 
 
 def shipped_process(process_id: str) -> Process | None:

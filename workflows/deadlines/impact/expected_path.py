@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Callable
 from typing import Final
 
-from engine import (
+from saanphaen.engine import (
     Element,
     ElementKind,
     EventKind,
@@ -21,9 +21,9 @@ from engine import (
     link_targets,
     walk_from,
 )
-from workflows.deadlines.impact.context import UNKNOWN
-from workflows.deadlines.impact.results import NoScheduleReason, NotCalculable
-from workflows.processes.definitions import flows_of
+from saanphaen.workflows.deadlines.impact.context import UNKNOWN
+from saanphaen.workflows.deadlines.impact.results import NoScheduleReason, NotCalculable
+from saanphaen.workflows.processes.definitions import flows_of
 
 _REFUSAL: Final = re.compile(r'[\w.]+\s*=\s*"(return|reject|defer)"')
 

@@ -13,12 +13,12 @@ import math
 from collections.abc import Collection
 from typing import Final
 
-from engine import UnitOfWork
-from workflows.deadlines.analytics import Spread, observed_durations
-from workflows.deadlines.impact.critical_path import ObservedDurations
-from workflows.deadlines.impact.nodes import ScheduleNode
-from workflows.deadlines.impact.results import Basis
-from workflows.plans.access.visibility import Sight
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.deadlines.analytics import Spread, observed_durations
+from saanphaen.workflows.deadlines.impact.critical_path import ObservedDurations
+from saanphaen.workflows.deadlines.impact.nodes import ScheduleNode
+from saanphaen.workflows.deadlines.impact.results import Basis
+from saanphaen.workflows.plans.access.visibility import Sight
 
 MIN_CASES: Final = 3
 """A task that was completed fewer times keeps its due date."""

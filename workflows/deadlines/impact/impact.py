@@ -16,18 +16,18 @@ from functools import cached_property
 
 from sqlalchemy import select
 
-from engine import Bundle, Process, UnitOfWork, walk_from
-from workflows.core.calendar import day_of, read_calendar
-from workflows.core.form_values import day
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.deadlines.impact.context import CycleCalendars, CycleDays, ScheduleContext
-from workflows.deadlines.impact.critical_path import ObservedDurations, Timing
-from workflows.deadlines.impact.diagrams import ProcessLibrary, definitions, shipped_process
-from workflows.deadlines.impact.expected_path import ImpactDiagram
-from workflows.deadlines.impact.history import DurationHistory
-from workflows.deadlines.impact.network import Network
-from workflows.deadlines.impact.nodes import ScheduleNode, sent_and_received_message
-from workflows.deadlines.impact.results import (
+from saanphaen.engine import Bundle, Process, UnitOfWork, walk_from
+from saanphaen.workflows.core.calendar import day_of, read_calendar
+from saanphaen.workflows.core.form_values import day
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.deadlines.impact.context import CycleCalendars, CycleDays, ScheduleContext
+from saanphaen.workflows.deadlines.impact.critical_path import ObservedDurations, Timing
+from saanphaen.workflows.deadlines.impact.diagrams import ProcessLibrary, definitions, shipped_process
+from saanphaen.workflows.deadlines.impact.expected_path import ImpactDiagram
+from saanphaen.workflows.deadlines.impact.history import DurationHistory
+from saanphaen.workflows.deadlines.impact.network import Network
+from saanphaen.workflows.deadlines.impact.nodes import ScheduleNode, sent_and_received_message
+from saanphaen.workflows.deadlines.impact.results import (
     Basis,
     CriticalPath,
     DraftImpact,
@@ -42,19 +42,19 @@ from workflows.deadlines.impact.results import (
     StepDates,
     UnitImpact,
 )
-from workflows.deadlines.impact.statutory import CLUSTER, CLUSTER_INPUT, CYCLE, NATIONAL, PROVINCE
-from workflows.deadlines.impact.units import severity, units_running
-from workflows.organization.assignees import ACTION_CYCLE, ACTION_PLAN
-from workflows.organization.geography import NATION, provinces
-from workflows.organization.structure.calendar_areas import areas_of
-from workflows.organization.structure.installation_scope import served_unit_code
-from workflows.plans.access.visibility import Sight
-from workflows.plans.models import Cycle
-from workflows.plans.rules.plan_types import in_family
-from workflows.plans.schedule.cycles import USUAL_NOTICE_DAYS
-from workflows.plans.schedule.local_calendar import proposed_calendar
-from workflows.plans.states import CycleKind, CycleState
-from workflows.processes.calendar_steps import CALENDAR_NAMES
+from saanphaen.workflows.deadlines.impact.statutory import CLUSTER, CLUSTER_INPUT, CYCLE, NATIONAL, PROVINCE
+from saanphaen.workflows.deadlines.impact.units import severity, units_running
+from saanphaen.workflows.organization.assignees import ACTION_CYCLE, ACTION_PLAN
+from saanphaen.workflows.organization.geography import NATION, provinces
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
+from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.models import Cycle
+from saanphaen.workflows.plans.rules.plan_types import in_family
+from saanphaen.workflows.plans.schedule.cycles import USUAL_NOTICE_DAYS
+from saanphaen.workflows.plans.schedule.local_calendar import proposed_calendar
+from saanphaen.workflows.plans.states import CycleKind, CycleState
+from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES
 
 
 def draft_impact(read: UnitOfWork, draft_id: int, visibility: Sight | None = None) -> DraftImpact:

@@ -18,14 +18,14 @@ from decimal import Decimal
 from graphlib import TopologicalSorter
 from typing import Final
 
-from engine import Element, ElementKind, EventKind, Expression, Process, SequenceFlow, Variables
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.deadlines.impact import statutory
-from workflows.deadlines.impact.context import UNKNOWN, ScheduleContext
-from workflows.deadlines.impact.diagrams import ProcessLibrary
-from workflows.deadlines.impact.expected_path import ImpactDiagram, output_expressions
-from workflows.deadlines.impact.nodes import ScheduleNode, sent_and_received_message, set_duration
-from workflows.deadlines.impact.results import DurationSource, NoScheduleReason, NotCalculable
+from saanphaen.engine import Element, ElementKind, EventKind, Expression, Process, SequenceFlow, Variables
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.deadlines.impact import statutory
+from saanphaen.workflows.deadlines.impact.context import UNKNOWN, ScheduleContext
+from saanphaen.workflows.deadlines.impact.diagrams import ProcessLibrary
+from saanphaen.workflows.deadlines.impact.expected_path import ImpactDiagram, output_expressions
+from saanphaen.workflows.deadlines.impact.nodes import ScheduleNode, sent_and_received_message, set_duration
+from saanphaen.workflows.deadlines.impact.results import DurationSource, NoScheduleReason, NotCalculable
 
 MAX_NODES: Final = 5_000
 MAX_DEPTH: Final = 40

@@ -8,11 +8,11 @@ from dataclasses import dataclass, field
 from functools import cache
 from typing import Final
 
-from engine import Element, ElementKind, Expression, Variables, walk_from
-from workflows.deadlines.impact.context import ScheduleContext
-from workflows.deadlines.impact.results import DurationSource
-from workflows.deadlines.impact.statutory import AWAITS_RESULT, READS_CUT_OFF, service_task_type
-from workflows.processes.cycle_dates import CYCLE_DUE, read_cycle_date
+from saanphaen.engine import Element, ElementKind, Expression, Variables, walk_from
+from saanphaen.workflows.deadlines.impact.context import ScheduleContext
+from saanphaen.workflows.deadlines.impact.results import DurationSource
+from saanphaen.workflows.deadlines.impact.statutory import AWAITS_RESULT, READS_CUT_OFF, service_task_type
+from saanphaen.workflows.processes.cycle_dates import CYCLE_DUE, read_cycle_date
 
 _MUCH_LATER: Final = dt.timedelta(days=400)
 _THROWING: Final = frozenset({ElementKind.SEND_TASK, ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT})

@@ -18,27 +18,27 @@ from typing import Final, NamedTuple, Protocol
 from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
-from engine import Cache, Element, Process, UnitOfWork, Variables
-from workflows.core.calendar import day_of, read_calendar
-from workflows.core.database.read_cache import is_reading, once_per_reading, shared_row
-from workflows.core.form_values import day, mapping
-from workflows.deadlines.impact.context import CycleCalendars, ScheduleContext
-from workflows.deadlines.impact.critical_path import Timing
-from workflows.deadlines.impact.diagrams import ProcessLibrary
-from workflows.deadlines.impact.history import DurationHistory
-from workflows.deadlines.impact.network import Network, Position
-from workflows.deadlines.impact.nodes import ScheduleNode
-from workflows.deadlines.impact.results import Basis, NotCalculable, PastPace, SafeDate
-from workflows.organization.assignees import CYCLE_PROCESSES
-from workflows.organization.geography import NATION
-from workflows.organization.structure.calendar_areas import areas_of
-from workflows.plans.access.visibility import Sight
-from workflows.plans.editions.lifecycle import find_document, find_documents
-from workflows.plans.models import Cycle
-from workflows.plans.schedule.due_dates import MEETING_DATE_VARIABLE, UNAFFECTED_BY_RETURN
-from workflows.plans.schedule.imposed_dates import resubmission_deadlines
-from workflows.plans.tracking.callers import with_callers
-from workflows.processes.calendar_steps import CALENDAR_NAMES
+from saanphaen.engine import Cache, Element, Process, UnitOfWork, Variables
+from saanphaen.workflows.core.calendar import day_of, read_calendar
+from saanphaen.workflows.core.database.read_cache import is_reading, once_per_reading, shared_row
+from saanphaen.workflows.core.form_values import day, mapping
+from saanphaen.workflows.deadlines.impact.context import CycleCalendars, ScheduleContext
+from saanphaen.workflows.deadlines.impact.critical_path import Timing
+from saanphaen.workflows.deadlines.impact.diagrams import ProcessLibrary
+from saanphaen.workflows.deadlines.impact.history import DurationHistory
+from saanphaen.workflows.deadlines.impact.network import Network, Position
+from saanphaen.workflows.deadlines.impact.nodes import ScheduleNode
+from saanphaen.workflows.deadlines.impact.results import Basis, NotCalculable, PastPace, SafeDate
+from saanphaen.workflows.organization.assignees import CYCLE_PROCESSES
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.editions.lifecycle import find_document, find_documents
+from saanphaen.workflows.plans.models import Cycle
+from saanphaen.workflows.plans.schedule.due_dates import MEETING_DATE_VARIABLE, UNAFFECTED_BY_RETURN
+from saanphaen.workflows.plans.schedule.imposed_dates import resubmission_deadlines
+from saanphaen.workflows.plans.tracking.callers import with_callers
+from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES
 
 _CYCLES: Final = select(Cycle).where(Cycle.code.in_(bindparam("keys")))
 _calculation_cache: Final = Cache[Hashable, "_Calculation"](256)

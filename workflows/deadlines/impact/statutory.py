@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from engine import Element
+from saanphaen.engine import Element
 
 PROVINCE: Final = "provincial-plan"
 CLUSTER: Final = "cluster-plan"

@@ -2,18 +2,18 @@
 
 from __future__ import annotations
 
-from engine import Process
-from workflows.deadlines.impact.results import MilestoneVerdict, ScheduleComparison
-from workflows.deadlines.impact.statutory import NATIONAL
-from workflows.organization.assignees import (
+from saanphaen.engine import Process
+from saanphaen.workflows.deadlines.impact.results import MilestoneVerdict, ScheduleComparison
+from saanphaen.workflows.deadlines.impact.statutory import NATIONAL
+from saanphaen.workflows.organization.assignees import (
     CYCLE_PROCESSES,
     PROCESSES_FOR_BOTH_LEVELS,
     UNIT_VARIABLE,
     has_instances_per_unit,
     unit_kinds_of,
 )
-from workflows.organization.geography import NATION, clusters, provinces, provinces_overlapping, regions
-from workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.geography import NATION, clusters, provinces, provinces_overlapping, regions
+from saanphaen.workflows.organization.roles import UnitKind
 
 
 def units_running(process: Process, served: str) -> list[str]:

@@ -7,22 +7,27 @@ the caller's transaction.
 
 from __future__ import annotations
 
-from workflows.deadlines.overview.board import (
+from saanphaen.workflows.deadlines.overview.board import (
     DeadlineBoard,
     DeadlineBoardCell,
     DeadlineBoardRow,
     Lateness,
     deadline_board,
 )
-from workflows.deadlines.overview.board_stages import COLUMNS
-from workflows.deadlines.overview.delay_causes import Cause, CauseSum, record_cause, sums_by_cause
-from workflows.deadlines.overview.forecast_dates import Outlook
-from workflows.deadlines.overview.forecasts import forecast_plan, forecast_steps
-from workflows.deadlines.overview.manual_reminders import remind
-from workflows.deadlines.overview.month import DueDay, DueStep, due_days, month_after, steps_due
-from workflows.deadlines.overview.on_time_rates import Rate, UnitRates, months_until, on_time_rates
-from workflows.deadlines.overview.visibility import DeadlineBoardUnit, VisibleUnits, board_unit_of, find_visible_units
-from workflows.deadlines.overview.worklist import WorkItem, WorklistFilter, WorkPage, find_work_item, worklist
+from saanphaen.workflows.deadlines.overview.board_stages import COLUMNS
+from saanphaen.workflows.deadlines.overview.delay_causes import Cause, CauseSum, record_cause, sums_by_cause
+from saanphaen.workflows.deadlines.overview.forecast_dates import Outlook
+from saanphaen.workflows.deadlines.overview.forecasts import forecast_plan, forecast_steps
+from saanphaen.workflows.deadlines.overview.manual_reminders import remind
+from saanphaen.workflows.deadlines.overview.month import DueDay, DueStep, due_days, month_after, steps_due
+from saanphaen.workflows.deadlines.overview.on_time_rates import Rate, UnitRates, months_until, on_time_rates
+from saanphaen.workflows.deadlines.overview.visibility import (
+    DeadlineBoardUnit,
+    VisibleUnits,
+    board_unit_of,
+    find_visible_units,
+)
+from saanphaen.workflows.deadlines.overview.worklist import WorkItem, WorklistFilter, WorkPage, find_work_item, worklist
 
 __all__ = [
     "COLUMNS",

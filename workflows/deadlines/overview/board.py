@@ -11,11 +11,11 @@ from typing import Any, Final
 from sqlalchemy import Select, bindparam, case, func, null, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import DaysOff, day_of, is_late_in_sql, late_from
-from workflows.deadlines.due_dates.models import ARRIVED_OVERDUE, IS_RUNNING, TaskDeadline
-from workflows.deadlines.overview.board_stages import COLUMNS, column_of
-from workflows.deadlines.overview.visibility import DeadlineBoardUnit, VisibleUnits, board_unit_of
-from workflows.plans.rules.steps import PlanStage
+from saanphaen.workflows.core.calendar import DaysOff, day_of, is_late_in_sql, late_from
+from saanphaen.workflows.deadlines.due_dates.models import ARRIVED_OVERDUE, IS_RUNNING, TaskDeadline
+from saanphaen.workflows.deadlines.overview.board_stages import COLUMNS, column_of
+from saanphaen.workflows.deadlines.overview.visibility import DeadlineBoardUnit, VisibleUnits, board_unit_of
+from saanphaen.workflows.plans.rules.steps import PlanStage
 
 DUE_SOON_DAYS: Final = 3
 """A step is due soon if at most this many working days are left."""

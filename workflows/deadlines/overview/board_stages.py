@@ -5,8 +5,8 @@ from __future__ import annotations
 from functools import cache
 from typing import Final
 
-from workflows.plans.rules.steps import BOARD_STAGES, PlanStage, display_stage_of
-from workflows.processes.definitions import stages
+from saanphaen.workflows.plans.rules.steps import BOARD_STAGES, PlanStage, display_stage_of
+from saanphaen.workflows.processes.definitions import stages
 
 OTHER: Final = "other"
 _REVIEW: Final = frozenset({"screening", "regional_review", "policy_committee", "cabinet"})

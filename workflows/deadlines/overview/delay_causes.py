@@ -13,21 +13,21 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import bindparam, func, insert, select, update
 from sqlalchemy.orm import Session
 
-from workflows.deadlines.due_dates.listener import deadline_event_row
-from workflows.deadlines.due_dates.models import IS_RUNNING, DeadlineEvent, TaskDeadline
-from workflows.deadlines.due_dates.states import DeadlineEventKind
-from workflows.deadlines.overview.board import Lateness, NonWorkingDaysLookup
-from workflows.deadlines.overview.errors import CauseRefused, DeadlineNotFound
-from workflows.deadlines.overview.models import CAUSE, DelayCause
-from workflows.deadlines.overview.visibility import VisibleUnits
-from workflows.deadlines.overview.worklist import find_work_item
-from workflows.organization.authority import Authority
-from workflows.organization.positions.capacities import Directory
+from saanphaen.workflows.deadlines.due_dates.listener import deadline_event_row
+from saanphaen.workflows.deadlines.due_dates.models import IS_RUNNING, DeadlineEvent, TaskDeadline
+from saanphaen.workflows.deadlines.due_dates.states import DeadlineEventKind
+from saanphaen.workflows.deadlines.overview.board import Lateness, NonWorkingDaysLookup
+from saanphaen.workflows.deadlines.overview.errors import CauseRefused, DeadlineNotFound
+from saanphaen.workflows.deadlines.overview.models import CAUSE, DelayCause
+from saanphaen.workflows.deadlines.overview.visibility import VisibleUnits
+from saanphaen.workflows.deadlines.overview.worklist import find_work_item
+from saanphaen.workflows.organization.authority import Authority
+from saanphaen.workflows.organization.positions.capacities import Directory
 
 if TYPE_CHECKING:
     import datetime as dt
 
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 MAX_NOTE_LENGTH: Final = 500
 _DEADLINE: Final = TaskDeadline.__table__.c

@@ -8,8 +8,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.core.calendar import DaysOff
-from workflows.deadlines.overview.duration_estimates import Durations
+from saanphaen.workflows.core.calendar import DaysOff
+from saanphaen.workflows.deadlines.overview.duration_estimates import Durations
 
 MIN_FORECAST_CASES: Final = 10
 """The minimum number of completed cases for a forecast. With fewer, the 80th percentile is unreliable."""

@@ -16,16 +16,16 @@ from weakref import WeakKeyDictionary
 from sqlalchemy import ColumnElement, Engine, Row, bindparam, func, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import DaysOff, day_of
-from workflows.core.database.read_cache import shared_row
-from workflows.deadlines.overview.duration_estimates import Durations
-from workflows.deadlines.overview.forecast_dates import Outlook, outlook_of_path, outlook_of_step
-from workflows.deadlines.overview.worklist import WorkItem
-from workflows.plans.models import Document, PaperRecord, PaperRecordKind, PlanStep
-from workflows.plans.records import STEPS
-from workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
-from workflows.plans.rules.steps import STAGES
-from workflows.plans.states import FINAL_STATES, PlanLevel, StepState, is_action_key
+from saanphaen.workflows.core.calendar import DaysOff, day_of
+from saanphaen.workflows.core.database.read_cache import shared_row
+from saanphaen.workflows.deadlines.overview.duration_estimates import Durations
+from saanphaen.workflows.deadlines.overview.forecast_dates import Outlook, outlook_of_path, outlook_of_step
+from saanphaen.workflows.deadlines.overview.worklist import WorkItem
+from saanphaen.workflows.plans.models import Document, PaperRecord, PaperRecordKind, PlanStep
+from saanphaen.workflows.plans.records import STEPS
+from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
+from saanphaen.workflows.plans.rules.steps import STAGES
+from saanphaen.workflows.plans.states import FINAL_STATES, PlanLevel, StepState, is_action_key
 
 MAX_ENDED_SAMPLES: Final = 100
 """How many of the latest completed steps or plans are used. Durations change over the years."""

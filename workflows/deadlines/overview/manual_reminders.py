@@ -11,25 +11,29 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import insert, select
 
-from workflows.core.calendar import day_of, was_overdue_on_arrival
-from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
-from workflows.deadlines.due_dates.escalation_recipients import EscalationRecipient, find_recipients, ownership_of
-from workflows.deadlines.due_dates.listener import deadline_event_row
-from workflows.deadlines.due_dates.models import IS_RUNNING, DeadlineEvent, TaskDeadline
-from workflows.deadlines.due_dates.notifications import reminder_notification_key
-from workflows.deadlines.due_dates.states import DeadlineEventKind
-from workflows.deadlines.overview.board import Lateness, NonWorkingDaysLookup
-from workflows.deadlines.overview.errors import AlreadyReminded, DeadlineNotFound, NobodyToRemind
-from workflows.deadlines.overview.visibility import VisibleUnits
-from workflows.deadlines.overview.worklist import WorkItem, find_work_item
-from workflows.notifications.kinds import Audience, MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.organization.authority import Authority
-from workflows.organization.directory.position_holders import CachedPositions, OrganizationPositions
-from workflows.organization.positions.capacities import Directory
+from saanphaen.workflows.core.calendar import day_of, was_overdue_on_arrival
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
+from saanphaen.workflows.deadlines.due_dates.escalation_recipients import (
+    EscalationRecipient,
+    find_recipients,
+    ownership_of,
+)
+from saanphaen.workflows.deadlines.due_dates.listener import deadline_event_row
+from saanphaen.workflows.deadlines.due_dates.models import IS_RUNNING, DeadlineEvent, TaskDeadline
+from saanphaen.workflows.deadlines.due_dates.notifications import reminder_notification_key
+from saanphaen.workflows.deadlines.due_dates.states import DeadlineEventKind
+from saanphaen.workflows.deadlines.overview.board import Lateness, NonWorkingDaysLookup
+from saanphaen.workflows.deadlines.overview.errors import AlreadyReminded, DeadlineNotFound, NobodyToRemind
+from saanphaen.workflows.deadlines.overview.visibility import VisibleUnits
+from saanphaen.workflows.deadlines.overview.worklist import WorkItem, find_work_item
+from saanphaen.workflows.notifications.kinds import Audience, MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.organization.authority import Authority
+from saanphaen.workflows.organization.directory.position_holders import CachedPositions, OrganizationPositions
+from saanphaen.workflows.organization.positions.capacities import Directory
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _DEADLINE: Final = TaskDeadline.__table__.c
 _POLICY: Final = Authority(Directory())

@@ -7,9 +7,9 @@ from typing import Final
 from sqlalchemy import ForeignKey, case, func
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base
-from workflows.core.database.columns import BIG, Moment, Txt
-from workflows.deadlines.due_dates.models import ARRIVED_OVERDUE
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import BIG, Moment, Txt
+from saanphaen.workflows.deadlines.due_dates.models import ARRIVED_OVERDUE
 
 
 class DelayCause(Base):

@@ -9,10 +9,10 @@ from typing import Any, Final
 from sqlalchemy import ColumnElement, func, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of, moment_of
-from workflows.deadlines.due_dates.models import ARRIVED_OVERDUE, TaskDeadline
-from workflows.deadlines.due_dates.states import DeadlineState
-from workflows.deadlines.overview.visibility import VisibleUnits
+from saanphaen.workflows.core.calendar import day_of, moment_of
+from saanphaen.workflows.deadlines.due_dates.models import ARRIVED_OVERDUE, TaskDeadline
+from saanphaen.workflows.deadlines.due_dates.states import DeadlineState
+from saanphaen.workflows.deadlines.overview.visibility import VisibleUnits
 
 MAX_LISTED_STEPS: Final = 300
 """The most due dates that a month's page lists. If there are more, the user opens a single day."""

@@ -10,12 +10,12 @@ from typing import Final
 from sqlalchemy import ColumnElement, Integer, bindparam, case, func, literal, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import BANGKOK
-from workflows.deadlines.due_dates.extensions import OrderKind
-from workflows.deadlines.due_dates.models import ARRIVED_OVERDUE, IS_RUNNING, DeadlineOrder, TaskDeadline
-from workflows.deadlines.due_dates.states import DeadlineState
-from workflows.deadlines.overview.visibility import DeadlineBoardUnit, VisibleUnits, board_unit_of
-from workflows.plans.queries.provenance import tasks_before_adoption
+from saanphaen.workflows.core.calendar import BANGKOK
+from saanphaen.workflows.deadlines.due_dates.extensions import OrderKind
+from saanphaen.workflows.deadlines.due_dates.models import ARRIVED_OVERDUE, IS_RUNNING, DeadlineOrder, TaskDeadline
+from saanphaen.workflows.deadlines.due_dates.states import DeadlineState
+from saanphaen.workflows.deadlines.overview.visibility import DeadlineBoardUnit, VisibleUnits, board_unit_of
+from saanphaen.workflows.plans.queries.provenance import tasks_before_adoption
 
 MONTHS: Final = 12
 _DEADLINE: Final = TaskDeadline.__table__.c

@@ -15,13 +15,13 @@ from typing import Any, Final
 from sqlalchemy import ColumnElement, select, true
 from sqlalchemy.orm import Session
 
-from workflows.deadlines.due_dates.models import IS_RUNNING, TaskDeadline
-from workflows.organization.geography import NATION, province_of
-from workflows.organization.models import Unit
-from workflows.organization.roles import IN_PROVINCES, UnitKind
-from workflows.organization.structure.installation_scope import served_units
-from workflows.organization.structure.region_tree import GroupedUnit, grouping_at
-from workflows.plans.access.visibility import Sight
+from saanphaen.workflows.deadlines.due_dates.models import IS_RUNNING, TaskDeadline
+from saanphaen.workflows.organization.geography import NATION, province_of
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.roles import IN_PROVINCES, UnitKind
+from saanphaen.workflows.organization.structure.installation_scope import served_units
+from saanphaen.workflows.organization.structure.region_tree import GroupedUnit, grouping_at
+from saanphaen.workflows.plans.access.visibility import Sight
 
 _OUTSIDE: Final = ""  # The region or cluster code of a unit that belongs to none.
 

@@ -10,14 +10,14 @@ from typing import Any, Final
 from sqlalchemy import ColumnElement, Row, Select, TextClause, func, not_, select, tuple_
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of, end_of
-from workflows.deadlines.due_dates.models import IS_RUNNING, DeadlineEvent, TaskDeadline
-from workflows.deadlines.due_dates.states import DeadlineEventKind
-from workflows.deadlines.overview.board import DUE_SOON_DAYS, Lateness, NonWorkingDaysLookup, lateness_of
-from workflows.deadlines.overview.board_stages import OTHER, column_of, elements_of
-from workflows.deadlines.overview.models import CAUSE, DelayCause
-from workflows.deadlines.overview.visibility import VisibleUnits, board_unit_of
-from workflows.organization.geography import NATION
+from saanphaen.workflows.core.calendar import day_of, end_of
+from saanphaen.workflows.deadlines.due_dates.models import IS_RUNNING, DeadlineEvent, TaskDeadline
+from saanphaen.workflows.deadlines.due_dates.states import DeadlineEventKind
+from saanphaen.workflows.deadlines.overview.board import DUE_SOON_DAYS, Lateness, NonWorkingDaysLookup, lateness_of
+from saanphaen.workflows.deadlines.overview.board_stages import OTHER, column_of, elements_of
+from saanphaen.workflows.deadlines.overview.models import CAUSE, DelayCause
+from saanphaen.workflows.deadlines.overview.visibility import VisibleUnits, board_unit_of
+from saanphaen.workflows.organization.geography import NATION
 
 PAGE_SIZE: Final = 25
 MAX_PAGES: Final = 400

@@ -6,9 +6,9 @@ moves the due dates and their timers in batches, records their history and notif
 
 from __future__ import annotations
 
-from workflows.deadlines.recalculation.affected_due_dates import MovedDeadline
-from workflows.deadlines.recalculation.commands import announce
-from workflows.deadlines.recalculation.job import Recounting
-from workflows.deadlines.recalculation.preview import RecalculationPreview, preview
+from saanphaen.workflows.deadlines.recalculation.affected_due_dates import MovedDeadline
+from saanphaen.workflows.deadlines.recalculation.commands import announce
+from saanphaen.workflows.deadlines.recalculation.job import Recounting
+from saanphaen.workflows.deadlines.recalculation.preview import RecalculationPreview, preview
 
 __all__ = ["MovedDeadline", "RecalculationPreview", "Recounting", "announce", "preview"]

@@ -17,11 +17,19 @@ from typing import Any, Final
 from sqlalchemy import ColumnElement, Row, and_, func, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import SAME_DAY, AreasOf, Calendar, day_of, end_of, period_due_moment, read_period
-from workflows.core.calendar.models import Holiday
-from workflows.core.calendar.reader import in_force
-from workflows.deadlines.due_dates.models import IS_OPEN_WITH_PERIOD, TaskDeadline
-from workflows.deadlines.due_dates.states import DeadlineState
+from saanphaen.workflows.core.calendar import (
+    SAME_DAY,
+    AreasOf,
+    Calendar,
+    day_of,
+    end_of,
+    period_due_moment,
+    read_period,
+)
+from saanphaen.workflows.core.calendar.models import Holiday
+from saanphaen.workflows.core.calendar.reader import in_force
+from saanphaen.workflows.deadlines.due_dates.models import IS_OPEN_WITH_PERIOD, TaskDeadline
+from saanphaen.workflows.deadlines.due_dates.states import DeadlineState
 
 CalendarOf = Callable[[Sequence[str]], Calendar]
 """Returns the calendar for the areas in which a unit lies."""

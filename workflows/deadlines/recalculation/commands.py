@@ -5,16 +5,19 @@ from __future__ import annotations
 import datetime as dt
 from typing import TYPE_CHECKING, Final
 
-from workflows.core.calendar import CalendarChange, change_calendar
-from workflows.core.calendar.errors import HolidayRefused
-from workflows.core.errors import N_, REASON_FIELDS, DomainError
-from workflows.deadlines.due_dates.escalation_job import replan_escalations, suspend_escalations_for_recalculation
-from workflows.deadlines.recalculation.affected_due_dates import count_affected_deadlines, find_new_holidays
-from workflows.deadlines.recalculation.models import DeadlineRecalculation
-from workflows.organization.geography import areas_of_code
+from saanphaen.workflows.core.calendar import CalendarChange, change_calendar
+from saanphaen.workflows.core.calendar.errors import HolidayRefused
+from saanphaen.workflows.core.errors import N_, REASON_FIELDS, DomainError
+from saanphaen.workflows.deadlines.due_dates.escalation_job import (
+    replan_escalations,
+    suspend_escalations_for_recalculation,
+)
+from saanphaen.workflows.deadlines.recalculation.affected_due_dates import count_affected_deadlines, find_new_holidays
+from saanphaen.workflows.deadlines.recalculation.models import DeadlineRecalculation
+from saanphaen.workflows.organization.geography import areas_of_code
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 FIRST_DAY: Final = dt.date(1957, 1, 1)
 LAST_DAY: Final = dt.date(2156, 12, 31)

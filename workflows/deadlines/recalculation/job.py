@@ -15,25 +15,25 @@ from sqlalchemy import bindparam, func, select
 from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
-from engine import Prepared
-from workflows.core.calendar import AreasOf, read_calendar
-from workflows.core.calendar.models import CalendarRevision, Holiday
-from workflows.core.jobs.scheduled import TimedDuty
-from workflows.deadlines.due_dates import PositionLookup
-from workflows.deadlines.due_dates.counting_rules import store_calculations
-from workflows.deadlines.due_dates.escalation_job import resume_escalations
-from workflows.deadlines.recalculation.affected_due_dates import (
+from saanphaen.engine import Prepared
+from saanphaen.workflows.core.calendar import AreasOf, read_calendar
+from saanphaen.workflows.core.calendar.models import CalendarRevision, Holiday
+from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.deadlines.due_dates import PositionLookup
+from saanphaen.workflows.deadlines.due_dates.counting_rules import store_calculations
+from saanphaen.workflows.deadlines.due_dates.escalation_job import resume_escalations
+from saanphaen.workflows.deadlines.recalculation.affected_due_dates import (
     DueDateCalculator,
     MovedDeadline,
     NewHolidays,
     find_new_holidays,
     read_affected_deadlines,
 )
-from workflows.deadlines.recalculation.models import UNFINISHED, DeadlineRecalculation, RecalculatedDeadline
-from workflows.deadlines.recalculation.notifications import notify_recalculated_owners
+from saanphaen.workflows.deadlines.recalculation.models import UNFINISHED, DeadlineRecalculation, RecalculatedDeadline
+from saanphaen.workflows.deadlines.recalculation.notifications import notify_recalculated_owners
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 BATCH_SIZE: Final = 250
 """The number of deadlines checked in one transaction. On SQLite, it blocks all other writers."""

@@ -5,8 +5,8 @@ from __future__ import annotations
 from sqlalchemy import ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base
-from workflows.core.database.columns import BIG, Key, Moment, Ref
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import BIG, Key, Moment, Ref
 
 # This condition is a literal, because a partial index serves only queries that use the same text.
 UNFINISHED = text("next_at IS NOT NULL")

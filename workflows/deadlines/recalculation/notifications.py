@@ -13,20 +13,20 @@ from typing import Any, Final
 from sqlalchemy import Row, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar.models import CalendarRevision
-from workflows.deadlines.due_dates import PositionLookup
-from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
-from workflows.deadlines.due_dates.escalation_recipients import (
+from saanphaen.workflows.core.calendar.models import CalendarRevision
+from saanphaen.workflows.deadlines.due_dates import PositionLookup
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
+from saanphaen.workflows.deadlines.due_dates.escalation_recipients import (
     EscalationRecipient,
     all_candidate_groups,
     find_recipients,
     ownership_of,
 )
-from workflows.deadlines.due_dates.models import TaskDeadline
-from workflows.deadlines.recalculation.models import DeadlineRecalculation, RecalculatedDeadline
-from workflows.notifications.kinds import Audience, MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.organization.directory.position_holders import CachedPositions
+from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.workflows.deadlines.recalculation.models import DeadlineRecalculation, RecalculatedDeadline
+from saanphaen.workflows.notifications.kinds import Audience, MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.organization.directory.position_holders import CachedPositions
 
 _BATCH_SIZE: Final = 500
 _DEADLINE: Final = TaskDeadline.__table__.c

@@ -8,9 +8,9 @@ from dataclasses import dataclass
 
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import AreasOf, CalendarChange
-from workflows.core.calendar.drafts import CalendarPreview
-from workflows.deadlines.recalculation.affected_due_dates import (
+from saanphaen.workflows.core.calendar import AreasOf, CalendarChange
+from saanphaen.workflows.core.calendar.drafts import CalendarPreview
+from saanphaen.workflows.deadlines.recalculation.affected_due_dates import (
     DueDateCalculator,
     MovedDeadline,
     count_moved_by_unit,

@@ -12,8 +12,8 @@ from typing import Any, Final
 from sqlalchemy import Row, func, select
 from sqlalchemy.orm import Session
 
-from workflows.deadlines.due_dates.models import TaskDeadline
-from workflows.deadlines.recalculation.models import DeadlineRecalculation, RecalculatedDeadline
+from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.workflows.deadlines.recalculation.models import DeadlineRecalculation, RecalculatedDeadline
 
 _DEADLINE: Final = TaskDeadline.__table__.c
 _MOVE: Final = RecalculatedDeadline.__table__.c

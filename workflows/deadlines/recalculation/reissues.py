@@ -6,9 +6,9 @@ import datetime as dt
 
 from sqlalchemy.orm import Session
 
-from workflows.deadlines.due_dates import OrganizationPositions, store_calculations
-from workflows.deadlines.recalculation.notifications import notify_rescheduled_owners
-from workflows.plans.schedule.rescheduling import ReissuedDate
+from saanphaen.workflows.deadlines.due_dates import OrganizationPositions, store_calculations
+from saanphaen.workflows.deadlines.recalculation.notifications import notify_rescheduled_owners
+from saanphaen.workflows.plans.schedule.rescheduling import ReissuedDate
 
 
 def update_rescheduled_deadlines(session: Session, reissued: ReissuedDate, now: dt.datetime) -> None:

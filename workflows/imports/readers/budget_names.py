@@ -10,9 +10,9 @@ from collections.abc import Collection
 from functools import cache, lru_cache
 from typing import Final
 
-from workflows.core.province_table import province_rows
-from workflows.imports.readers.tables import plain_heading
-from workflows.imports.readers.values.areas import province_code
+from saanphaen.workflows.core.province_table import province_rows
+from saanphaen.workflows.imports.readers.tables import plain_heading
+from saanphaen.workflows.imports.readers.values.areas import province_code
 
 CAPITAL: Final = "งบลงทุน"
 # Capital, operating, other, subsidy and personnel expenses.

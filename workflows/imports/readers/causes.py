@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterable
 from typing import Final, TypeVar
 
-from workflows.imports.readers.findings import Code, ReaderFinding
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
 
 T = TypeVar("T")
 

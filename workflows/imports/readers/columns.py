@@ -10,10 +10,10 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Final
 
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, SheetTable, plain_heading
-from workflows.imports.readers.values.amounts import named_scale
-from workflows.imports.readers.values.years import split_years
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, SheetTable, plain_heading
+from saanphaen.workflows.imports.readers.values.amounts import named_scale
+from saanphaen.workflows.imports.readers.values.years import split_years
 
 ColumnFields = Mapping[str, str]
 """Maps the key of each column to the field that the user chose for it."""

@@ -7,9 +7,14 @@ from __future__ import annotations
 
 from typing import Final, NamedTuple
 
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.tables import SheetTable
+from saanphaen.workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    CellRef,
+    ChoiceOrigin,
+    InterpretationChoice,
+)
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.tables import SheetTable
 
 NO_CONTEXT: Final = "none"
 

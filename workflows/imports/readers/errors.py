@@ -6,10 +6,10 @@ from collections.abc import Sequence
 from enum import StrEnum
 from typing import Final
 
-from workflows.core.errors import N_, DomainError
-from workflows.imports.readers.findings import ReaderFinding
-from workflows.imports.readers.interpretation.model import FoundTable, Interpretation
-from workflows.imports.readers.sheets import MAX_CELLS, MAX_COLUMNS, MAX_FILE_BYTES, MAX_ROWS
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.imports.readers.findings import ReaderFinding
+from saanphaen.workflows.imports.readers.interpretation.model import FoundTable, Interpretation
+from saanphaen.workflows.imports.readers.sheets import MAX_CELLS, MAX_COLUMNS, MAX_FILE_BYTES, MAX_ROWS
 
 
 class UnreadableReason(StrEnum):

@@ -13,22 +13,27 @@ from functools import cache
 from itertools import groupby, pairwise, takewhile
 from typing import Final
 
-from workflows.core.fiscal_years import to_common_year
-from workflows.core.thai import canonical, tidy
-from workflows.imports.readers.cells.ditto import Dittos, has_dittos, is_ditto
-from workflows.imports.readers.errors import no_table
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.hidden_data import find_skipped_columns, hidden_row_findings
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import RowRole
-from workflows.imports.readers.merged_cells import filled_down
-from workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
-from workflows.imports.readers.personal_numbers import find_personal_number, without_number
-from workflows.imports.readers.pipeline.driver import RecordT
-from workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
-from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
-from workflows.imports.readers.sheets import (
+from saanphaen.workflows.core.fiscal_years import to_common_year
+from saanphaen.workflows.core.thai import canonical, tidy
+from saanphaen.workflows.imports.readers.cells.ditto import Dittos, has_dittos, is_ditto
+from saanphaen.workflows.imports.readers.errors import no_table
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.hidden_data import find_skipped_columns, hidden_row_findings
+from saanphaen.workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    CellRef,
+    ChoiceOrigin,
+    InterpretationChoice,
+)
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import RowRole
+from saanphaen.workflows.imports.readers.merged_cells import filled_down
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
+from saanphaen.workflows.imports.readers.personal_numbers import find_personal_number, without_number
+from saanphaen.workflows.imports.readers.pipeline.driver import RecordT
+from saanphaen.workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
+from saanphaen.workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
+from saanphaen.workflows.imports.readers.sheets import (
     FORMULA_ERRORS,
     OpenedFile,
     Sheet,
@@ -37,7 +42,7 @@ from workflows.imports.readers.sheets import (
     column_to_letters,
     format_cell_value,
 )
-from workflows.imports.readers.tables import (
+from saanphaen.workflows.imports.readers.tables import (
     YEAR_FIELD_PREFIX,
     FieldOf,
     IsDataRow,
@@ -46,9 +51,9 @@ from workflows.imports.readers.tables import (
     plain_heading,
     possible_header_rows,
 )
-from workflows.imports.readers.values.amounts import is_blank_cell, read_number
-from workflows.imports.readers.values.areas import is_province
-from workflows.imports.readers.values.years import split_years
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_number
+from saanphaen.workflows.imports.readers.values.areas import is_province
+from saanphaen.workflows.imports.readers.values.years import split_years
 
 ROW_NUMBER = "number"
 YEAR = "year"

@@ -8,11 +8,11 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 from typing import Final
 
-from workflows.core.personal_data.numbers import PersonalNumberKind
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.personal_numbers import find_personal_number, personal_number_kind_of_heading
-from workflows.imports.readers.sheets import OpenedFile, column_to_letters, format_cell_value, join_truncated
-from workflows.imports.readers.tables import SheetTable, plain_heading
+from saanphaen.workflows.core.personal_data.numbers import PersonalNumberKind
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.personal_numbers import find_personal_number, personal_number_kind_of_heading
+from saanphaen.workflows.imports.readers.sheets import OpenedFile, column_to_letters, format_cell_value, join_truncated
+from saanphaen.workflows.imports.readers.tables import SheetTable, plain_heading
 
 _MAJORITY: Final = 0.5
 

@@ -11,10 +11,14 @@ from dataclasses import replace
 from functools import partial
 from typing import Final
 
-from workflows.imports.readers.hidden_data import find_skipped_columns
-from workflows.imports.readers.personal_numbers import PLACEHOLDERS, mask_numbers, personal_number_kind_of_heading
-from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, Value, format_cell_value
-from workflows.imports.readers.tables import SheetTable, plain_heading
+from saanphaen.workflows.imports.readers.hidden_data import find_skipped_columns
+from saanphaen.workflows.imports.readers.personal_numbers import (
+    PLACEHOLDERS,
+    mask_numbers,
+    personal_number_kind_of_heading,
+)
+from saanphaen.workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, Value, format_cell_value
+from saanphaen.workflows.imports.readers.tables import SheetTable, plain_heading
 
 # The Thai word for "hidden", in brackets.
 HIDDEN: Final = "[ซ่อน]"

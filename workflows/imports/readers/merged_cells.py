@@ -6,7 +6,7 @@ from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 
-from workflows.imports.readers.sheets import MAX_COLUMNS, Sheet, Value, format_cell_value
+from saanphaen.workflows.imports.readers.sheets import MAX_COLUMNS, Sheet, Value, format_cell_value
 
 
 def horizontal_merges(sheet: Sheet) -> Mapping[int, Sequence[tuple[int, int]]]:

@@ -6,8 +6,8 @@ import re
 from collections.abc import Collection, Iterator, Sequence
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.imports.readers.sheets import SheetRow, Value, format_cell_value
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.sheets import SheetRow, Value, format_cell_value
 
 # Spaces and the mark "(continued)".
 _IGNORED: Final = re.compile(r"\s|\(ต่อ\)")

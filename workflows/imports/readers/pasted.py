@@ -7,11 +7,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from engine import mended
-from workflows.core.thai import canonical
-from workflows.imports.readers.cells.ditto import Dittos
-from workflows.imports.readers.formats.quoting import RecordSplitter, without_text_prefix
-from workflows.imports.readers.sheets import format_cell_value
+from saanphaen.engine import mended
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.cells.ditto import Dittos
+from saanphaen.workflows.imports.readers.formats.quoting import RecordSplitter, without_text_prefix
+from saanphaen.workflows.imports.readers.sheets import format_cell_value
 
 _NUMBERING: Final = re.compile(r"^[(\[]?\d{1,3}(?:\.\d{1,2})*[.)\]]*\s*(?=\D)")
 # Listed explicitly, because Python does not count Thai vowel and tone marks as letters.

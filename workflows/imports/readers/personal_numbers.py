@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from workflows.core.personal_data.masking import PLAN_TEXT
-from workflows.core.personal_data.numbers import PersonalNumberKind
-from workflows.core.thai import canonical, tidy
+from saanphaen.workflows.core.personal_data.masking import PLAN_TEXT
+from saanphaen.workflows.core.personal_data.numbers import PersonalNumberKind
+from saanphaen.workflows.core.thai import canonical, tidy
 
 PLACEHOLDERS: Final = {PersonalNumberKind.ID_NUMBER: "[ไม่แสดงเลขบัตร]", PersonalNumberKind.PHONE: "[ไม่แสดงเบอร์โทร]"}
 """The texts that replace such numbers in a stored sheet. `find_personal_number` reports them like real numbers."""

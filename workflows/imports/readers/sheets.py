@@ -10,7 +10,7 @@ from decimal import Decimal
 from enum import StrEnum
 from typing import Final
 
-from workflows.core.numbers import format_plain
+from saanphaen.workflows.core.numbers import format_plain
 
 MAX_ROWS: Final = 50_000
 """The limit on non-empty rows in all sheets of a file together."""

@@ -15,10 +15,10 @@ from typing import Final
 from sqlalchemy import ColumnElement, insert, update
 from sqlalchemy.orm import Session
 
-from workflows.notifications.channels import Channel
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.models import WAITING, Delivery, Notification
-from workflows.notifications.states import DeliveryState
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.models import WAITING, Delivery, Notification
+from saanphaen.workflows.notifications.states import DeliveryState
 
 _DELIVERY: Final = Delivery.__table__.c
 _NOTIFICATION: Final = Notification.__table__.c

@@ -23,20 +23,20 @@ from typing import Any, Final
 from sqlalchemy import Row, and_, func, select, text, true, update
 from sqlalchemy.orm import Session
 
-from workflows.core.jobs.backoff import DEFAULT_BACKOFF
-from workflows.notifications.channels import Channel
-from workflows.notifications.delivery.digests import (
+from saanphaen.workflows.core.jobs.backoff import DEFAULT_BACKOFF
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.delivery.digests import (
     IS_WAITING,
     pack_digest,
     pack_new_tasks,
     postpone_for_quiet_hours,
     postpone_to_working_morning,
 )
-from workflows.notifications.kinds import OFFICE_HOUR_KINDS, SECURITY_KINDS, MessageKind
-from workflows.notifications.messages import NotificationMessage
-from workflows.notifications.models import WAITING, Delivery, Notification, Preference
-from workflows.notifications.preferences import NotificationPreferences, parse_preferences
-from workflows.notifications.states import DeliveryState
+from saanphaen.workflows.notifications.kinds import OFFICE_HOUR_KINDS, SECURITY_KINDS, MessageKind
+from saanphaen.workflows.notifications.messages import NotificationMessage
+from saanphaen.workflows.notifications.models import WAITING, Delivery, Notification, Preference
+from saanphaen.workflows.notifications.preferences import NotificationPreferences, parse_preferences
+from saanphaen.workflows.notifications.states import DeliveryState
 
 LEASE: Final = dt.timedelta(minutes=10)
 """How long a parcel is reserved for the sender that leased it."""

@@ -12,17 +12,22 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of
-from workflows.notifications.channels import Channel
-from workflows.notifications.delivery.dispatch import Parcel, drop_parcel, extend_lease, record_delivery_failure
-from workflows.notifications.delivery.log import queue_copies
-from workflows.notifications.kinds import MessageKind, is_sent_after_departure
-from workflows.notifications.messages import Notice, notify
-from workflows.notifications.models import Delivery
-from workflows.notifications.preferences import IN_APP_ONLY, load_recipient_settings
-from workflows.notifications.states import DeliveryState
-from workflows.organization.approvals.notices import approvers
-from workflows.organization.roles import ADMIN
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.delivery.dispatch import (
+    Parcel,
+    drop_parcel,
+    extend_lease,
+    record_delivery_failure,
+)
+from saanphaen.workflows.notifications.delivery.log import queue_copies
+from saanphaen.workflows.notifications.kinds import MessageKind, is_sent_after_departure
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.notifications.models import Delivery
+from saanphaen.workflows.notifications.preferences import IN_APP_ONLY, load_recipient_settings
+from saanphaen.workflows.notifications.states import DeliveryState
+from saanphaen.workflows.organization.approvals.notices import approvers
+from saanphaen.workflows.organization.roles import ADMIN
 
 QUOTA_EXHAUSTED: Final = "line_quota"
 _REROUTED: Final = "line_quota_rerouted"

@@ -16,13 +16,13 @@ from typing import Final
 from sqlalchemy import func, insert, select, update
 from sqlalchemy.orm import Session
 
-from engine import Actor
-from workflows.core.calendar import moment_of
-from workflows.core.errors import N_, DomainError
-from workflows.notifications.channels import Channel
-from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS
-from workflows.notifications.models import WAITING, Delivery, Notification
-from workflows.notifications.states import DeliveryState
+from saanphaen.engine import Actor
+from saanphaen.workflows.core.calendar import moment_of
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS
+from saanphaen.workflows.notifications.models import WAITING, Delivery, Notification
+from saanphaen.workflows.notifications.states import DeliveryState
 
 MAX_PAGE_SIZE: Final = 200
 _DELIVERY: Final = Delivery.__table__.c

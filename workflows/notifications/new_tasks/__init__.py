@@ -6,8 +6,8 @@ The listener stores a row for each task event, and a worker turns the stored row
 
 from __future__ import annotations
 
-from workflows.notifications.new_tasks.listener import TaskEventRecorder, record_sent_back
-from workflows.notifications.new_tasks.notifying import NewTaskNotifier
-from workflows.notifications.new_tasks.recipients import OWN_TASK_DELAY
+from saanphaen.workflows.notifications.new_tasks.listener import TaskEventRecorder, record_sent_back
+from saanphaen.workflows.notifications.new_tasks.notifying import NewTaskNotifier
+from saanphaen.workflows.notifications.new_tasks.recipients import OWN_TASK_DELAY
 
 __all__ = ["OWN_TASK_DELAY", "NewTaskNotifier", "TaskEventRecorder", "record_sent_back"]

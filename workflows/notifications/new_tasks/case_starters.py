@@ -11,16 +11,16 @@ from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import Row, select
 
-from engine import SYSTEM
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice
-from workflows.notifications.models import Notification
-from workflows.notifications.muting import WITHDRAWN, withdraw
-from workflows.notifications.new_tasks.models import TaskEventKind
-from workflows.organization.custom_cases import is_custom_case
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.notifications.muting import WITHDRAWN, withdraw
+from saanphaen.workflows.notifications.new_tasks.models import TaskEventKind
+from saanphaen.workflows.organization.custom_cases import is_custom_case
 
 if TYPE_CHECKING:
-    from engine import HistoryEntry, Instance, Task, UnitOfWork
+    from saanphaen.engine import HistoryEntry, Instance, Task, UnitOfWork
 
 _COMPLETION_KINDS: Final = ("task_completed",)
 _HISTORY_LIMIT: Final = 20  # Allows for steps that are completed before the worker handles the event.

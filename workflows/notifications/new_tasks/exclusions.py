@@ -12,16 +12,16 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select, tuple_
 from sqlalchemy.orm import Session
 
-import engine
-from workflows.notifications.models import UNREAD_NEW_TASK, Notification
-from workflows.notifications.muting import dismiss_notifications
-from workflows.notifications.new_tasks.recipients import TASK_WITH_OTHERS
-from workflows.notifications.new_tasks.unsignable import notify_unsignable_tasks
-from workflows.organization.positions.capacities import holders_of_any
-from workflows.organization.safeguards.excluded_people import excluded_people, has_exclusions, round_task_ids
+from saanphaen import engine
+from saanphaen.workflows.notifications.models import UNREAD_NEW_TASK, Notification
+from saanphaen.workflows.notifications.muting import dismiss_notifications
+from saanphaen.workflows.notifications.new_tasks.recipients import TASK_WITH_OTHERS
+from saanphaen.workflows.notifications.new_tasks.unsignable import notify_unsignable_tasks
+from saanphaen.workflows.organization.positions.capacities import holders_of_any
+from saanphaen.workflows.organization.safeguards.excluded_people import excluded_people, has_exclusions, round_task_ids
 
 if TYPE_CHECKING:
-    from engine import Task, UnitOfWork
+    from saanphaen.engine import Task, UnitOfWork
 
 _MAX_TASKS: Final = 1_000
 

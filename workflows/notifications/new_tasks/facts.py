@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import datetime as dt
 
-from engine import Task
-from workflows.core.calendar import day_of
-from workflows.notifications.kinds import Audience, MessageKind, NewTaskCause
-from workflows.notifications.messages import Notice
-from workflows.organization.roles import unit_of
+from saanphaen.engine import Task
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.notifications.kinds import Audience, MessageKind, NewTaskCause
+from saanphaen.workflows.notifications.messages import Notice
+from saanphaen.workflows.organization.roles import unit_of
 
 
 def new_task_key(task_id: str, event: int | None = None) -> str:

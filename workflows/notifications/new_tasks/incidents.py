@@ -7,15 +7,15 @@ from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import Row
 
-from engine import IncidentState
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice
-from workflows.notifications.new_tasks.models import TaskEventKind
-from workflows.organization.positions.capacities import holders_of
-from workflows.organization.roles import ADMIN
+from saanphaen.engine import IncidentState
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice
+from saanphaen.workflows.notifications.new_tasks.models import TaskEventKind
+from saanphaen.workflows.organization.positions.capacities import holders_of
+from saanphaen.workflows.organization.roles import ADMIN
 
 if TYPE_CHECKING:
-    from engine import Incident, UnitOfWork
+    from saanphaen.engine import Incident, UnitOfWork
 
 
 def build_incident_notices(uow: UnitOfWork, events: Sequence[Row[Any]]) -> Iterator[Notice]:

@@ -10,13 +10,13 @@ from typing import Final
 from sqlalchemy import bindparam, insert, update
 from sqlalchemy.orm import Session
 
-import engine
-from engine import HandlerContext, Prepared
-from workflows.notifications.kinds import TaskRemoval
-from workflows.notifications.models import UNREAD_NEW_TASK, Notification
-from workflows.notifications.new_tasks.models import QueuedTaskEvent, TaskEventKind
-from workflows.notifications.new_tasks.returned_tasks import BACK_TO_AUTHOR
-from workflows.organization.custom_cases import is_custom_case
+from saanphaen import engine
+from saanphaen.engine import HandlerContext, Prepared
+from saanphaen.workflows.notifications.kinds import TaskRemoval
+from saanphaen.workflows.notifications.models import UNREAD_NEW_TASK, Notification
+from saanphaen.workflows.notifications.new_tasks.models import QueuedTaskEvent, TaskEventKind
+from saanphaen.workflows.notifications.new_tasks.returned_tasks import BACK_TO_AUTHOR
+from saanphaen.workflows.organization.custom_cases import is_custom_case
 
 _KINDS: Final[Mapping[type[engine.events.TaskEvent], TaskEventKind]] = {
     engine.events.TaskCreated: TaskEventKind.OPENED,

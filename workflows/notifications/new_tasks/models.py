@@ -7,8 +7,8 @@ from enum import StrEnum
 from sqlalchemy import Index, text
 from sqlalchemy.orm import Mapped
 
-from engine import Base
-from workflows.core.database.columns import Key, Moment, Ref, Txt
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import Key, Moment, Ref, Txt
 
 # This is a literal because a partial index serves only queries that contain the same condition.
 IS_DEFERRED = text("later_at IS NOT NULL")

@@ -11,20 +11,24 @@ from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import Row, and_, bindparam, delete, func, insert, or_, select, text, union_all
 
-from engine import Prepared
-from workflows.core.jobs.scheduled import TimedDuty
-from workflows.notifications.acting_orders import notify_of_order
-from workflows.notifications.kinds import NewTaskCause
-from workflows.notifications.messages import notify
-from workflows.notifications.new_tasks.facts import build_new_task_notice, new_task_key
-from workflows.notifications.new_tasks.models import IS_DEFERRED, QueuedTaskEvent
-from workflows.notifications.new_tasks.recipients import CAUSE_BY_EVENT_KIND, ReturnReasonFinder, TaskEventBatch
-from workflows.notifications.new_tasks.unsignable import is_barred_from_signing, notify_unsignable_tasks
-from workflows.organization.directory.position_holders import PositionLookup
-from workflows.organization.models import WELCOME_PENDING, ActingOrder, PositionAppointment, covers
+from saanphaen.engine import Prepared
+from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.notifications.acting_orders import notify_of_order
+from saanphaen.workflows.notifications.kinds import NewTaskCause
+from saanphaen.workflows.notifications.messages import notify
+from saanphaen.workflows.notifications.new_tasks.facts import build_new_task_notice, new_task_key
+from saanphaen.workflows.notifications.new_tasks.models import IS_DEFERRED, QueuedTaskEvent
+from saanphaen.workflows.notifications.new_tasks.recipients import (
+    CAUSE_BY_EVENT_KIND,
+    ReturnReasonFinder,
+    TaskEventBatch,
+)
+from saanphaen.workflows.notifications.new_tasks.unsignable import is_barred_from_signing, notify_unsignable_tasks
+from saanphaen.workflows.organization.directory.position_holders import PositionLookup
+from saanphaen.workflows.organization.models import WELCOME_PENDING, ActingOrder, PositionAppointment, covers
 
 if TYPE_CHECKING:
-    from engine import Task, UnitOfWork
+    from saanphaen.engine import Task, UnitOfWork
 
 NEWCOMER_BATCH: Final = 50
 MAX_TASKS: Final = 1_000
@@ -126,6 +130,6 @@ def _orders_to_announce(
 
 
 def _unclaimed_tasks(uow: UnitOfWork, position: str) -> Sequence[Task]:
-    from engine import TaskFilter
+    from saanphaen.engine import TaskFilter
 
     return uow.tasks.find(TaskFilter(candidate_groups=[position], unassigned=True), limit=MAX_TASKS)

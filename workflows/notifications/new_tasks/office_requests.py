@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final
 
-from workflows.organization import assignees
-from workflows.organization.geography import clusters, province_of
-from workflows.organization.roles import IN_PROVINCES, find_role, split_group
-from workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.organization import assignees
+from saanphaen.workflows.organization.geography import clusters, province_of
+from saanphaen.workflows.organization.roles import IN_PROVINCES, find_role, split_group
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
 
 _CALLS: Final = frozenset({"provincial-plan", assignees.ACTION_PLAN, assignees.PROJECT_CALL})
 _REQUESTS: Final = _CALLS | {

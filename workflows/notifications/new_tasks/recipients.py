@@ -15,28 +15,28 @@ from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import Row, and_, or_, select, update
 
-from engine import SYSTEM, TaskState
-from workflows.notifications.kinds import NewTaskCause
-from workflows.notifications.messages import Notice, create_notifications
-from workflows.notifications.models import UNREAD_NEW_TASK, Notification
-from workflows.notifications.muting import dismiss_notifications
-from workflows.notifications.new_tasks.case_starters import build_case_notices, was_returned
-from workflows.notifications.new_tasks.facts import build_new_task_notice, new_task_key
-from workflows.notifications.new_tasks.incidents import build_incident_notices
-from workflows.notifications.new_tasks.models import TaskEventKind
-from workflows.notifications.new_tasks.removed_tasks import build_removal_notices
-from workflows.notifications.new_tasks.returned_tasks import assign_to_author
-from workflows.notifications.new_tasks.unassignable import (
+from saanphaen.engine import SYSTEM, TaskState
+from saanphaen.workflows.notifications.kinds import NewTaskCause
+from saanphaen.workflows.notifications.messages import Notice, create_notifications
+from saanphaen.workflows.notifications.models import UNREAD_NEW_TASK, Notification
+from saanphaen.workflows.notifications.muting import dismiss_notifications
+from saanphaen.workflows.notifications.new_tasks.case_starters import build_case_notices, was_returned
+from saanphaen.workflows.notifications.new_tasks.facts import build_new_task_notice, new_task_key
+from saanphaen.workflows.notifications.new_tasks.incidents import build_incident_notices
+from saanphaen.workflows.notifications.new_tasks.models import TaskEventKind
+from saanphaen.workflows.notifications.new_tasks.removed_tasks import build_removal_notices
+from saanphaen.workflows.notifications.new_tasks.returned_tasks import assign_to_author
+from saanphaen.workflows.notifications.new_tasks.unassignable import (
     notify_if_accounts_closed,
     notify_unassignable_tasks,
     people_named_by_task,
 )
-from workflows.notifications.new_tasks.unsignable import is_barred_from_signing, notify_unsignable_tasks
-from workflows.organization.custom_cases import is_custom_case
-from workflows.organization.directory.position_holders import CachedPositions, PositionLookup
+from saanphaen.workflows.notifications.new_tasks.unsignable import is_barred_from_signing, notify_unsignable_tasks
+from saanphaen.workflows.organization.custom_cases import is_custom_case
+from saanphaen.workflows.organization.directory.position_holders import CachedPositions, PositionLookup
 
 if TYPE_CHECKING:
-    from engine import Task, UnitOfWork
+    from saanphaen.engine import Task, UnitOfWork
 
 ReturnReasonFinder = Callable[["UnitOfWork", Collection["Task"]], Mapping[str, str]]
 """Receives completed or reopened tasks, and returns by task ID the reasons of those that returned work."""

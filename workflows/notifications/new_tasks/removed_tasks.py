@@ -13,23 +13,23 @@ from typing import TYPE_CHECKING, Any, Final
 from sqlalchemy import Row, select
 from sqlalchemy.orm import Session
 
-import engine
-from engine import SYSTEM, HistoryEntry, HistoryFilter, TaskFilter, TaskState
-from workflows.core.process_ids import CLOSE_INTAKE_STEP
-from workflows.notifications.kinds import MessageKind, TaskRemoval
-from workflows.notifications.messages import Notice
-from workflows.notifications.models import Notification
-from workflows.notifications.muting import HAS_REACHED_RECIPIENT
-from workflows.notifications.new_tasks.facts import new_task_key
-from workflows.notifications.new_tasks.office_requests import answers_call
-from workflows.organization.instance_trees import WITHDRAWN_AUDIT_KIND
-from workflows.organization.safeguards.excluded_people import (
+from saanphaen import engine
+from saanphaen.engine import SYSTEM, HistoryEntry, HistoryFilter, TaskFilter, TaskState
+from saanphaen.workflows.core.process_ids import CLOSE_INTAKE_STEP
+from saanphaen.workflows.notifications.kinds import MessageKind, TaskRemoval
+from saanphaen.workflows.notifications.messages import Notice
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.notifications.muting import HAS_REACHED_RECIPIENT
+from saanphaen.workflows.notifications.new_tasks.facts import new_task_key
+from saanphaen.workflows.notifications.new_tasks.office_requests import answers_call
+from saanphaen.workflows.organization.instance_trees import WITHDRAWN_AUDIT_KIND
+from saanphaen.workflows.organization.safeguards.excluded_people import (
     excluded_people,
     has_rounds,
 )
 
 if TYPE_CHECKING:
-    from engine import Task, UnitOfWork
+    from saanphaen.engine import Task, UnitOfWork
 
 RemovedTask = tuple[Row[Any], "Task", Mapping[str, str]]
 """The event, its task, and the task's candidates with their candidate groups."""

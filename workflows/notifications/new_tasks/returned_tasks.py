@@ -6,12 +6,12 @@ from collections.abc import Collection
 from contextlib import suppress
 from typing import TYPE_CHECKING, Final
 
-from engine import InstanceNotActive, NotAuthorized, TaskNotActive, TaskState
-from workflows.organization.custom_cases import is_multi_instance_step
-from workflows.organization.delegation.absences import substitutes_of_absent
+from saanphaen.engine import InstanceNotActive, NotAuthorized, TaskNotActive, TaskState
+from saanphaen.workflows.organization.custom_cases import is_multi_instance_step
+from saanphaen.workflows.organization.delegation.absences import substitutes_of_absent
 
 if TYPE_CHECKING:
-    from engine import Task, UnitOfWork
+    from saanphaen.engine import Task, UnitOfWork
 
 BACK_TO_AUTHOR: Final = "ส่งกลับถึงผู้ที่ทำขั้นตอนนี้ครั้งก่อน"
 """The reason that is recorded in the history ("returned to the person who last did this step")."""

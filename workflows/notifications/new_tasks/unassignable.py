@@ -12,23 +12,27 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of
-from workflows.core.process_ids import CLOSE_INTAKE_STEP
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.notifications.new_tasks.unsignable import notify_unsignable_tasks
-from workflows.organization.authority import appointing_positions
-from workflows.organization.directory.vacancies import filter_existing_positions
-from workflows.organization.geography import NATION, province_of
-from workflows.organization.positions.capacities import filter_active_people, filter_filled_positions, holders_of_any
-from workflows.organization.positions.titles import position_title
-from workflows.organization.roles import ADMIN, split_group
-from workflows.organization.safeguards.closed_accounts import people_with_closed_accounts
-from workflows.organization.safeguards.last_administrator import can_sign_in
-from workflows.organization.structure.installation_scope import served_unit_code
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.process_ids import CLOSE_INTAKE_STEP
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.notifications.new_tasks.unsignable import notify_unsignable_tasks
+from saanphaen.workflows.organization.authority import appointing_positions
+from saanphaen.workflows.organization.directory.vacancies import filter_existing_positions
+from saanphaen.workflows.organization.geography import NATION, province_of
+from saanphaen.workflows.organization.positions.capacities import (
+    filter_active_people,
+    filter_filled_positions,
+    holders_of_any,
+)
+from saanphaen.workflows.organization.positions.titles import position_title
+from saanphaen.workflows.organization.roles import ADMIN, split_group
+from saanphaen.workflows.organization.safeguards.closed_accounts import people_with_closed_accounts
+from saanphaen.workflows.organization.safeguards.last_administrator import can_sign_in
+from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
 
 if TYPE_CHECKING:
-    from engine import Task, UnitOfWork
+    from saanphaen.engine import Task, UnitOfWork
 
 _MAX_TASKS_CHECKED: Final = 50
 
@@ -70,7 +74,7 @@ def notify_unassignable_tasks(session: Session, tasks: Collection[Task], now: dt
 
 def notify_vacated_positions(uow: UnitOfWork, positions: Collection[str]) -> None:
     """Send notifications for positions that have lost their last available holder while tasks are waiting."""
-    from engine import TaskFilter
+    from saanphaen.engine import TaskFilter
 
     session = uow.session
     now = uow.now

@@ -8,23 +8,23 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING, Final
 
-import engine
-from engine import Actor
-from workflows.core.calendar import day_of
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.organization.authority import OwnWork, appointing_positions
-from workflows.organization.delegation.absences import substitutes_of_absent
-from workflows.organization.positions.capacities import holders_of_any
-from workflows.organization.positions.titles import position_title
-from workflows.organization.roles import ADMIN, office_manager_of
-from workflows.organization.safeguards.barred_signers import includes_signer
-from workflows.organization.safeguards.excluded_people import (
+from saanphaen import engine
+from saanphaen.engine import Actor
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.organization.authority import OwnWork, appointing_positions
+from saanphaen.workflows.organization.delegation.absences import substitutes_of_absent
+from saanphaen.workflows.organization.positions.capacities import holders_of_any
+from saanphaen.workflows.organization.positions.titles import position_title
+from saanphaen.workflows.organization.roles import ADMIN, office_manager_of
+from saanphaen.workflows.organization.safeguards.barred_signers import includes_signer
+from saanphaen.workflows.organization.safeguards.excluded_people import (
     excluded_people,
 )
 
 if TYPE_CHECKING:
-    from engine import Task, UnitOfWork
+    from saanphaen.engine import Task, UnitOfWork
 
 _PAGE: Final = 500
 
@@ -71,7 +71,7 @@ def excludes_all_candidates(uow: UnitOfWork, task: Task) -> bool:
 
 def find_unsignable_tasks(uow: UnitOfWork) -> list[Task]:
     """Return all open tasks that nobody present can sign."""
-    from engine import TaskFilter
+    from saanphaen.engine import TaskFilter
 
     tasks_by_id: dict[str, Task] = {}
     restricted_ids = list(engine.excluded_users(uow.session))

@@ -14,13 +14,13 @@ from typing import Any, Final, TypeAlias
 from sqlalchemy import ColumnElement, or_, select
 from sqlalchemy.orm import QueryableAttribute, Session, defer
 
-from workflows.imports.undo import UNDO_REASON
-from workflows.organization.approvals.models import ApprovalRequest, ChangeRequest, RequestState
-from workflows.organization.approvals.unit_staff import may_have_set_up
-from workflows.organization.models import ActingOrder, PositionAppointment, RegisterCorrection
-from workflows.organization.positions.term_history import TermChange
-from workflows.organization.roles import ADMIN
-from workflows.organization.safeguards.account_status import ACCOUNT_ACCESS_GRANTS, RECENT_ACCESS_PERIOD
+from saanphaen.workflows.imports.undo import UNDO_REASON
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest, ChangeRequest, RequestState
+from saanphaen.workflows.organization.approvals.unit_staff import may_have_set_up
+from saanphaen.workflows.organization.models import ActingOrder, PositionAppointment, RegisterCorrection
+from saanphaen.workflows.organization.positions.term_history import TermChange
+from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.organization.safeguards.account_status import ACCOUNT_ACCESS_GRANTS, RECENT_ACCESS_PERIOD
 
 RecordOrigin: TypeAlias = tuple[str, dt.datetime | None, int | None]
 """Who wrote a record, when they wrote it, and the id of the request that it came from."""

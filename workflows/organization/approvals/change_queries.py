@@ -5,11 +5,11 @@ from __future__ import annotations
 from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 
-from workflows.core.database.running_command import running_request
-from workflows.organization.approvals.lifecycle import load_request
-from workflows.organization.approvals.models import ChangeRequest, RequestState
-from workflows.organization.models import Person, PositionAppointment
-from workflows.organization.roles import ADMIN
+from saanphaen.workflows.core.database.running_command import running_request
+from saanphaen.workflows.organization.approvals.lifecycle import load_request
+from saanphaen.workflows.organization.approvals.models import ChangeRequest, RequestState
+from saanphaen.workflows.organization.models import Person, PositionAppointment
+from saanphaen.workflows.organization.roles import ADMIN
 
 
 def get_change(session: Session, number: int) -> ChangeRequest:

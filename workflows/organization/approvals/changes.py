@@ -18,28 +18,33 @@ from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import InvalidArgument, NotAuthorized
-from workflows.core.calendar import day_of
-from workflows.core.database.running_command import applying_command
-from workflows.core.errors import N_, DomainError
-from workflows.organization.approvals.commands import COMMANDS_BY_KIND, ChangeCommand, command_of, payload_of
-from workflows.organization.approvals.differences import (
+from saanphaen.engine import InvalidArgument, NotAuthorized
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.running_command import applying_command
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.organization.approvals.commands import COMMANDS_BY_KIND, ChangeCommand, command_of, payload_of
+from saanphaen.workflows.organization.approvals.differences import (
     ApprovalDifference,
     read_differences,
     write_differences,
 )
-from workflows.organization.approvals.lifecycle import RequestOutdated, RequestQueue, as_requester
-from workflows.organization.approvals.models import ChangeRequest, RequestState
-from workflows.organization.approvals.unit_staff import headed_unit, is_office_position, office_holders, second_people
-from workflows.organization.authority import administers
-from workflows.organization.roles import split_group
-from workflows.organization.safeguards.account_status import units_manage_staff
-from workflows.organization.safeguards.last_administrator import (
+from saanphaen.workflows.organization.approvals.lifecycle import RequestOutdated, RequestQueue, as_requester
+from saanphaen.workflows.organization.approvals.models import ChangeRequest, RequestState
+from saanphaen.workflows.organization.approvals.unit_staff import (
+    headed_unit,
+    is_office_position,
+    office_holders,
+    second_people,
+)
+from saanphaen.workflows.organization.authority import administers
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.safeguards.account_status import units_manage_staff
+from saanphaen.workflows.organization.safeguards.last_administrator import (
     can_sign_in,
     check_administrator_remains,
     lock_administration,
 )
-from workflows.organization.safeguards.two_person_rule import (
+from saanphaen.workflows.organization.safeguards.two_person_rule import (
     ApprovalMode,
     SecondPersonNeeded,
     approval_mode_of,
@@ -47,7 +52,7 @@ from workflows.organization.safeguards.two_person_rule import (
 )
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 Result = TypeVar("Result")
 

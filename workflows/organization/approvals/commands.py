@@ -14,17 +14,17 @@ from typing import TYPE_CHECKING, Any, ClassVar, Final, Generic, TypeVar, overlo
 
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, NotAuthorized
-from workflows.core.database.payloads import dump_payload, load_payload
-from workflows.core.errors import N_, DomainError
-from workflows.core.files.store import StoredFile
-from workflows.organization.approvals.differences import ApprovalDifference, CodedValue
-from workflows.organization.approvals.models import ApprovalRequest, ChangeRequest
-from workflows.organization.authority import administers
+from saanphaen.engine import SYSTEM, NotAuthorized
+from saanphaen.workflows.core.database.payloads import dump_payload, load_payload
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.files.store import StoredFile
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest, ChangeRequest
+from saanphaen.workflows.organization.authority import administers
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
-    from workflows.organization.approvals.unit_staff import StaffConcern
+    from saanphaen.engine import UnitOfWork
+    from saanphaen.workflows.organization.approvals.unit_staff import StaffConcern
 
 Result = TypeVar("Result")
 

@@ -9,11 +9,11 @@ from contextlib import contextmanager
 from copy import copy
 from typing import TYPE_CHECKING, NamedTuple
 
-from workflows.core.database.running_command import applying_command
-from workflows.organization.safeguards.two_person_rule import ALWAYS_TWO_PERSON, TWO_PERSON_DEFAULTS
+from saanphaen.workflows.core.database.running_command import applying_command
+from saanphaen.workflows.organization.safeguards.two_person_rule import ALWAYS_TWO_PERSON, TWO_PERSON_DEFAULTS
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 class CodedValue(NamedTuple):

@@ -16,23 +16,23 @@ from typing import TYPE_CHECKING, Generic, TypeVar
 
 from sqlalchemy.orm import Session
 
-from engine import Actor, InvalidArgument, NotAuthorized
-from workflows.core.errors import N_, DomainError
-from workflows.organization.approvals.models import Request, RequestState
-from workflows.organization.approvals.notices import (
+from saanphaen.engine import Actor, InvalidArgument, NotAuthorized
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.organization.approvals.models import Request, RequestState
+from saanphaen.workflows.organization.approvals.notices import (
     NOTIFY_OF_REQUEST,
     WITHDRAW_REQUEST_NOTICES,
     RequestNotice,
     approvers,
 )
-from workflows.organization.authority import administers
-from workflows.organization.models import Person
-from workflows.organization.positions.capacities import Directory
-from workflows.organization.safeguards.last_administrator import administrators, lock_administration
-from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded, is_exempt_from_approval
+from saanphaen.workflows.organization.authority import administers
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.organization.positions.capacities import Directory
+from saanphaen.workflows.organization.safeguards.last_administrator import administrators, lock_administration
+from saanphaen.workflows.organization.safeguards.two_person_rule import SecondPersonNeeded, is_exempt_from_approval
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 R = TypeVar("R", bound=Request)
 

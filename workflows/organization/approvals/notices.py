@@ -9,10 +9,10 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.hooks import Hook
-from workflows.organization.approvals.models import RequestState
-from workflows.organization.positions.capacities import holders_of_any
-from workflows.organization.roles import ADMIN
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.organization.approvals.models import RequestState
+from saanphaen.workflows.organization.positions.capacities import holders_of_any
+from saanphaen.workflows.organization.roles import ADMIN
 
 NOT_INDEPENDENT: Final = "not_independent"
 """The result code that warns a unit's heads that one person could have both recorded and confirmed a request."""

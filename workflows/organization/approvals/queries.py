@@ -13,14 +13,14 @@ from typing import Final
 from sqlalchemy import ColumnElement, bindparam, select
 from sqlalchemy.orm import Session
 
-from engine import Actor
-from workflows.organization.approvals.commands import COMMANDS_BY_KIND
-from workflows.organization.approvals.lifecycle import load_request
-from workflows.organization.approvals.models import ApprovalFile, ApprovalRequest, RequestState
-from workflows.organization.authority import administers, is_auditor
-from workflows.organization.positions.capacities import Directory, holders_of_any
-from workflows.organization.roles import ADMIN, group, split_group
-from workflows.organization.structure.installation_scope import planner_of
+from saanphaen.engine import Actor
+from saanphaen.workflows.organization.approvals.commands import COMMANDS_BY_KIND
+from saanphaen.workflows.organization.approvals.lifecycle import load_request
+from saanphaen.workflows.organization.approvals.models import ApprovalFile, ApprovalRequest, RequestState
+from saanphaen.workflows.organization.authority import administers, is_auditor
+from saanphaen.workflows.organization.positions.capacities import Directory, holders_of_any
+from saanphaen.workflows.organization.roles import ADMIN, group, split_group
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
 
 CONFIRMING_ROLES: Final = (
     "province_strategy",

@@ -11,23 +11,28 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import SYSTEM
-from workflows.core.errors import N_, DomainError
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.organization.approvals.authors import lacks_independent_check
-from workflows.organization.approvals.commands import ApprovalTarget, Command, command_of, payload_of
-from workflows.organization.approvals.lifecycle import RequestQueue, as_requester
-from workflows.organization.approvals.models import ApprovalFile, ApprovalRequest, RequestState
-from workflows.organization.approvals.notices import NOT_INDEPENDENT, NOTIFY_OF_REQUEST, RequestNotice
-from workflows.organization.approvals.queries import confirmers, is_from_system, may_confirm, waiting_request_about
-from workflows.organization.authority import HEADS
-from workflows.organization.positions.capacities import holders_of_any
-from workflows.organization.roles import group
-from workflows.organization.safeguards.last_administrator import lock_administration
-from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.organization.approvals.authors import lacks_independent_check
+from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Command, command_of, payload_of
+from saanphaen.workflows.organization.approvals.lifecycle import RequestQueue, as_requester
+from saanphaen.workflows.organization.approvals.models import ApprovalFile, ApprovalRequest, RequestState
+from saanphaen.workflows.organization.approvals.notices import NOT_INDEPENDENT, NOTIFY_OF_REQUEST, RequestNotice
+from saanphaen.workflows.organization.approvals.queries import (
+    confirmers,
+    is_from_system,
+    may_confirm,
+    waiting_request_about,
+)
+from saanphaen.workflows.organization.authority import HEADS
+from saanphaen.workflows.organization.positions.capacities import holders_of_any
+from saanphaen.workflows.organization.roles import group
+from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
+from saanphaen.workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 class AlreadyRequested(DomainError):

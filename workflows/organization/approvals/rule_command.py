@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, ClassVar
 
 from typing_extensions import override
 
-from engine import Actor
-from workflows.core.database.running_command import running_request
-from workflows.organization.approvals.change_queries import get_change
-from workflows.organization.approvals.commands import ChangeCommand, require_valid
-from workflows.organization.approvals.differences import ApprovalDifference, CodedValue
-from workflows.organization.safeguards.two_person_rule import (
+from saanphaen.engine import Actor
+from saanphaen.workflows.core.database.running_command import running_request
+from saanphaen.workflows.organization.approvals.change_queries import get_change
+from saanphaen.workflows.organization.approvals.commands import ChangeCommand, require_valid
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue
+from saanphaen.workflows.organization.safeguards.two_person_rule import (
     TWO_PERSON_DEFAULTS,
     actions_needing_approval,
     is_exempt_from_approval,
@@ -22,7 +22,7 @@ from workflows.organization.safeguards.two_person_rule import (
 )
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,11 +15,11 @@ from typing import TYPE_CHECKING, ClassVar, TypeVar
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from workflows.core.database.entry_notes.commands import note_withdrawal
-from workflows.imports.codec import build, parse
-from workflows.imports.models import ImportKind, ImportState, StoredImport
-from workflows.imports.store import later_imports
-from workflows.imports.undo import (
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.imports.codec import build, parse
+from saanphaen.workflows.imports.models import ImportKind, ImportState, StoredImport
+from saanphaen.workflows.imports.store import later_imports
+from saanphaen.workflows.imports.undo import (
     AlreadyUndone,
     Dependency,
     NothingToUndo,
@@ -28,11 +28,11 @@ from workflows.imports.undo import (
     mark_undone,
     require_unused,
 )
-from workflows.organization.approvals.commands import COMMANDS_BY_KIND, ChangeCommand
-from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
+from saanphaen.workflows.organization.approvals.commands import COMMANDS_BY_KIND, ChangeCommand
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 Record = TypeVar("Record")
 

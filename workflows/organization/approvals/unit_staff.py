@@ -15,16 +15,20 @@ from typing import Final
 from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM
-from workflows.organization.authority import HEADS
-from workflows.organization.geography import province_of
-from workflows.organization.models import ActingOrder, PositionAppointment, RegisterCorrection
-from workflows.organization.positions.capacities import holders_of_any, split_capacity
-from workflows.organization.positions.corrections import FOR_AUDITORS
-from workflows.organization.positions.term_history import TermChangeKind
-from workflows.organization.roles import DECIDING_ROLES, ROLES, UnitKind, group, split_group
-from workflows.organization.safeguards.account_status import ADMISSIONS, RECENT_ACCESS_PERIOD, units_manage_staff
-from workflows.organization.safeguards.last_administrator import can_sign_in
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.organization.authority import HEADS
+from saanphaen.workflows.organization.geography import province_of
+from saanphaen.workflows.organization.models import ActingOrder, PositionAppointment, RegisterCorrection
+from saanphaen.workflows.organization.positions.capacities import holders_of_any, split_capacity
+from saanphaen.workflows.organization.positions.corrections import FOR_AUDITORS
+from saanphaen.workflows.organization.positions.term_history import TermChangeKind
+from saanphaen.workflows.organization.roles import DECIDING_ROLES, ROLES, UnitKind, group, split_group
+from saanphaen.workflows.organization.safeguards.account_status import (
+    ADMISSIONS,
+    RECENT_ACCESS_PERIOD,
+    units_manage_staff,
+)
+from saanphaen.workflows.organization.safeguards.last_administrator import can_sign_in
 
 PROTECTED_ROLES: Final = HEADS | DECIDING_ROLES | {"deputy_governor"}
 """The heads, the signers and their deputies. Only administrators give access to their accounts."""

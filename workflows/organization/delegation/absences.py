@@ -13,12 +13,12 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import bindparam, func, select
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Actor, InstanceNotActive, Prepared, PreparedOfSome, TaskNotActive, UtcDateTime
-from workflows.core.database.read_cache import once_per_key
-from workflows.core.jobs.scheduled import TimedDuty
-from workflows.organization.authority import Authority
-from workflows.organization.errors import AbsenceRefused, PeriodRefused, UnknownRecord
-from workflows.organization.models import (
+from saanphaen.engine import SYSTEM, Actor, InstanceNotActive, Prepared, PreparedOfSome, TaskNotActive, UtcDateTime
+from saanphaen.workflows.core.database.read_cache import once_per_key
+from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.organization.authority import Authority
+from saanphaen.workflows.organization.errors import AbsenceRefused, PeriodRefused, UnknownRecord
+from saanphaen.workflows.organization.models import (
     HANDOVER_PENDING,
     Absence,
     ActingOrder,
@@ -27,16 +27,16 @@ from workflows.organization.models import (
     covers,
     overlaps,
 )
-from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order, lock_rows
-from workflows.organization.positions.appointments import get_person
-from workflows.organization.positions.capacities import capacities_of
-from workflows.organization.positions.endings import end_term
-from workflows.organization.positions.substitutes import eligible_until, may_act_for
-from workflows.organization.positions.term_history import find_term_cut
-from workflows.organization.roles import role_of, split_group
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind, issue_acting_order, lock_rows
+from saanphaen.workflows.organization.positions.appointments import get_person
+from saanphaen.workflows.organization.positions.capacities import capacities_of
+from saanphaen.workflows.organization.positions.endings import end_term
+from saanphaen.workflows.organization.positions.substitutes import eligible_until, may_act_for
+from saanphaen.workflows.organization.positions.term_history import find_term_cut
+from saanphaen.workflows.organization.roles import role_of, split_group
 
 if TYPE_CHECKING:
-    from engine import Task, UnitOfWork
+    from saanphaen.engine import Task, UnitOfWork
 
 BATCH_SIZE: Final = 20
 _MAX_ROWS: Final = 200
@@ -354,7 +354,7 @@ def hand_over_tasks(
 
 def tasks_assigned_to(uow: UnitOfWork, person: str, *, position: str | None = None) -> Iterator[Task]:
     """Yield a person's open tasks, optionally only those of one position. The tasks are read in batches."""
-    from engine import TaskFilter
+    from saanphaen.engine import TaskFilter
 
     task_filter = TaskFilter(assignee=person, candidate_groups=[position] if position else None)
     last_task: Task | None = None

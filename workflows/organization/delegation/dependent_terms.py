@@ -20,11 +20,18 @@ from sqlalchemy import event, or_, select
 from sqlalchemy.orm import Session, UOWTransaction
 from sqlalchemy.orm.attributes import get_history
 
-from engine import SYSTEM
-from workflows.organization.delegation.absences import orders_for_absences, orders_replacing_heads
-from workflows.organization.models import END_NOT_PROCESSED, Absence, ActingOrder, Person, PositionAppointment, overlaps
-from workflows.organization.positions.acting_orders import ActingKind, acts_in_place_of, lock_rows
-from workflows.organization.positions.departures import (
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.organization.delegation.absences import orders_for_absences, orders_replacing_heads
+from saanphaen.workflows.organization.models import (
+    END_NOT_PROCESSED,
+    Absence,
+    ActingOrder,
+    Person,
+    PositionAppointment,
+    overlaps,
+)
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind, acts_in_place_of, lock_rows
+from saanphaen.workflows.organization.positions.departures import (
     DependentTerm,
     effective_end,
     end_dependent_term,
@@ -32,7 +39,12 @@ from workflows.organization.positions.departures import (
     successor_of,
     terms_ending_with,
 )
-from workflows.organization.positions.term_history import TermChangeKind, TermCut, find_term_cut, logging_term_change
+from saanphaen.workflows.organization.positions.term_history import (
+    TermChangeKind,
+    TermCut,
+    find_term_cut,
+    logging_term_change,
+)
 
 NotifyOfNewEnd: TypeAlias = Callable[[Session, DependentTerm, TermCut | None, dt.datetime], None]
 """Called when a substitute's period changes because of their own appointment.

@@ -14,17 +14,21 @@ from sqlalchemy import func, select, union_all
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import InstanceNotActive, Prepared, TaskNotActive
-from workflows.core.jobs.scheduled import TimedDuty
-from workflows.organization.authority import Authority
-from workflows.organization.delegation.absences import hand_over_tasks, substitutes_of_absent, tasks_assigned_to
-from workflows.organization.models import END_NOT_PROCESSED, Absence, ActingOrder, PositionAppointment
-from workflows.organization.positions.departures import settle_dependent_terms, successor_of
-from workflows.organization.positions.term_history import find_term_cut
-from workflows.organization.units import RENAME_COUNT, sync_name_cache
+from saanphaen.engine import InstanceNotActive, Prepared, TaskNotActive
+from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.organization.authority import Authority
+from saanphaen.workflows.organization.delegation.absences import (
+    hand_over_tasks,
+    substitutes_of_absent,
+    tasks_assigned_to,
+)
+from saanphaen.workflows.organization.models import END_NOT_PROCESSED, Absence, ActingOrder, PositionAppointment
+from saanphaen.workflows.organization.positions.departures import settle_dependent_terms, successor_of
+from saanphaen.workflows.organization.positions.term_history import find_term_cut
+from saanphaen.workflows.organization.units import RENAME_COUNT, sync_name_cache
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 BATCH_SIZE: Final = 50
 _ENDS: Final = union_all(

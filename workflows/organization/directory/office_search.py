@@ -7,10 +7,10 @@ from collections.abc import Collection, Sequence
 from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 
-from workflows.organization.models import Unit
-from workflows.organization.roles import UnitKind
-from workflows.organization.search_index import MAX_QUERY_LENGTH, MAX_QUERY_WORDS
-from workflows.organization.structure.installation_scope import staffed_units
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.search_index import MAX_QUERY_LENGTH, MAX_QUERY_WORDS
+from saanphaen.workflows.organization.structure.installation_scope import staffed_units
 
 
 def find_offices(session: Session, text: str, kinds: Collection[str], *, limit: int) -> Sequence[Unit]:

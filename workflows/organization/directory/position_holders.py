@@ -8,12 +8,12 @@ from typing import Protocol
 
 from sqlalchemy.orm import Session
 
-import engine
-from workflows.core.errors import DomainError
-from workflows.organization import roles
-from workflows.organization.delegation.absences import substitutes_of_absent
-from workflows.organization.positions import capacities
-from workflows.organization.supervision import first_positions_of
+from saanphaen import engine
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization import roles
+from saanphaen.workflows.organization.delegation.absences import substitutes_of_absent
+from saanphaen.workflows.organization.positions import capacities
+from saanphaen.workflows.organization.supervision import first_positions_of
 
 
 class Holder(Protocol):

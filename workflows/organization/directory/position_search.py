@@ -7,10 +7,10 @@ from collections.abc import Callable, Collection
 from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 
-from engine import fold
-from workflows.organization.models import Position, Unit
-from workflows.organization.positions.titles import position_titles
-from workflows.organization.search_index import has_words, split_search_words, to_index_text
+from saanphaen.engine import fold
+from saanphaen.workflows.organization.models import Position, Unit
+from saanphaen.workflows.organization.positions.titles import position_titles
+from saanphaen.workflows.organization.search_index import has_words, split_search_words, to_index_text
 
 
 def search_positions(

@@ -8,16 +8,16 @@ from functools import cache
 from sqlalchemy import ColumnElement, Select, Text, bindparam, false, func, select, true
 from sqlalchemy.orm import Session
 
-from workflows.core.database.read_cache import once_per_reading
-from workflows.core.search.statements import has_similar_word, like_pattern
-from workflows.core.search.terms import SearchTerms
-from workflows.core.search.typing_errors import TypedWord
-from workflows.organization.authority import administers, is_auditor, is_head_of
-from workflows.organization.geography import clusters, province_of, provinces
-from workflows.organization.models import SearchableText, Unit
-from workflows.organization.people_search import Among, Others, SelectablePerson
-from workflows.organization.permissions import Access
-from workflows.organization.roles import split_group
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.core.search.statements import has_similar_word, like_pattern
+from saanphaen.workflows.core.search.terms import SearchTerms
+from saanphaen.workflows.core.search.typing_errors import TypedWord
+from saanphaen.workflows.organization.authority import administers, is_auditor, is_head_of
+from saanphaen.workflows.organization.geography import clusters, province_of, provinces
+from saanphaen.workflows.organization.models import SearchableText, Unit
+from saanphaen.workflows.organization.people_search import Among, Others, SelectablePerson
+from saanphaen.workflows.organization.permissions import Access
+from saanphaen.workflows.organization.roles import split_group
 
 
 class DirectoryAccess(Access):

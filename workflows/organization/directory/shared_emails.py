@@ -11,8 +11,8 @@ from collections.abc import Sequence
 from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 
-from workflows.organization.models import Person
-from workflows.organization.positions.appointments import normalize_email
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.organization.positions.appointments import normalize_email
 
 
 def others_with_email(

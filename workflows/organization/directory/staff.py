@@ -14,9 +14,9 @@ from typing import Final
 from sqlalchemy import ColumnElement, and_, case, func, literal, or_, select, union_all
 from sqlalchemy.orm import Session
 
-from workflows.core.thai import tidy
-from workflows.organization.geography import NATION, province_of
-from workflows.organization.models import (
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.organization.geography import NATION, province_of
+from saanphaen.workflows.organization.models import (
     ActingOrder,
     ClusterMembership,
     Person,
@@ -26,10 +26,10 @@ from workflows.organization.models import (
     covers,
     starts_after,
 )
-from workflows.organization.people_search import Among, Others, SelectablePerson, find_people
-from workflows.organization.roles import UnitKind
-from workflows.organization.staff_import.names import name_key
-from workflows.organization.structure.installation_scope import staffed_units
+from saanphaen.workflows.organization.people_search import Among, Others, SelectablePerson, find_people
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.staff_import.names import name_key
+from saanphaen.workflows.organization.structure.installation_scope import staffed_units
 
 _TERM_TABLES: Final = (PositionAppointment, ActingOrder)
 

@@ -11,11 +11,11 @@ from weakref import WeakKeyDictionary
 from sqlalchemy import Engine, func, select
 from sqlalchemy.orm import Session
 
-from engine import Named, Prepared, sought_words
-from workflows.organization.models import Position
-from workflows.organization.people_search import person_ids_by_name, position_search_texts
-from workflows.organization.search_index import TRIGRAM_LENGTH
-from workflows.organization.units import RENAME_COUNT, sync_name_cache
+from saanphaen.engine import Named, Prepared, sought_words
+from saanphaen.workflows.organization.models import Position
+from saanphaen.workflows.organization.people_search import person_ids_by_name, position_search_texts
+from saanphaen.workflows.organization.search_index import TRIGRAM_LENGTH
+from saanphaen.workflows.organization.units import RENAME_COUNT, sync_name_cache
 
 _CACHE_VERSION_QUERY: Final = Prepared(select(func.count().label("positions"), RENAME_COUNT).select_from(Position))
 _title_cache: WeakKeyDictionary[Engine, tuple[object, Mapping[str, str]]] = WeakKeyDictionary()

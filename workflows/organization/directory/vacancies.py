@@ -10,12 +10,12 @@ from typing import Final
 from sqlalchemy import ColumnElement, case, func, or_, select, true
 from sqlalchemy.orm import Session
 
-from workflows.organization.geography import NATION, clusters, provinces, regions
-from workflows.organization.models import ActingOrder, Person, Position, PositionAppointment, Unit, covers
-from workflows.organization.positions.acting_orders import ActingKind
-from workflows.organization.roles import IN_PROVINCES
-from workflows.organization.structure.installation_scope import served_units
-from workflows.organization.units import cluster_members_at
+from saanphaen.workflows.organization.geography import NATION, clusters, provinces, regions
+from saanphaen.workflows.organization.models import ActingOrder, Person, Position, PositionAppointment, Unit, covers
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind
+from saanphaen.workflows.organization.roles import IN_PROVINCES
+from saanphaen.workflows.organization.structure.installation_scope import served_units
+from saanphaen.workflows.organization.units import cluster_members_at
 
 OPTIONAL_ROLES: Final = frozenset({"deputy_governor", "auditor", "budget_bureau"})
 """Roles that no plan needs in order to proceed."""

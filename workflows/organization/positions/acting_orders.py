@@ -9,14 +9,14 @@ from typing import Final
 from sqlalchemy import ColumnElement, Select, select
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Actor
-from workflows.organization.errors import OrderRefused, UnknownRecord
-from workflows.organization.models import ActingOrder, Position, PositionAppointment, overlaps
-from workflows.organization.positions.appointments import check_period, get_person, get_position
-from workflows.organization.positions.endings import end_term
-from workflows.organization.positions.substitutes import eligible_from, eligible_until, holders_at
-from workflows.organization.roles import find_role, split_group
-from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from saanphaen.engine import SYSTEM, Actor
+from saanphaen.workflows.organization.errors import OrderRefused, UnknownRecord
+from saanphaen.workflows.organization.models import ActingOrder, Position, PositionAppointment, overlaps
+from saanphaen.workflows.organization.positions.appointments import check_period, get_person, get_position
+from saanphaen.workflows.organization.positions.endings import end_term
+from saanphaen.workflows.organization.positions.substitutes import eligible_from, eligible_until, holders_at
+from saanphaen.workflows.organization.roles import find_role, split_group
+from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 
 
 class ActingKind(StrEnum):

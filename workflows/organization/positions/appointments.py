@@ -15,9 +15,9 @@ from dataclasses import dataclass
 from sqlalchemy import and_, or_, select
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Actor
-from workflows.core.thai import tidy
-from workflows.organization.errors import (
+from saanphaen.engine import SYSTEM, Actor
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.organization.errors import (
     OfficeRefused,
     PeriodRefused,
     PositionTaken,
@@ -25,13 +25,17 @@ from workflows.organization.errors import (
     UnknownRecord,
     UnknownRole,
 )
-from workflows.organization.models import ActingOrder, Person, Position, PositionAppointment, Unit
-from workflows.organization.positions.cluster_head import CLUSTER_HEAD_ROLE, NEW_GOVERNOR_REASON, appoint_cluster_heads
-from workflows.organization.positions.corrections import apply_corrections
-from workflows.organization.positions.endings import end_term
-from workflows.organization.positions.term_history import TermChangeKind
-from workflows.organization.roles import Role, role_of, split_group
-from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from saanphaen.workflows.organization.models import ActingOrder, Person, Position, PositionAppointment, Unit
+from saanphaen.workflows.organization.positions.cluster_head import (
+    CLUSTER_HEAD_ROLE,
+    NEW_GOVERNOR_REASON,
+    appoint_cluster_heads,
+)
+from saanphaen.workflows.organization.positions.corrections import apply_corrections
+from saanphaen.workflows.organization.positions.endings import end_term
+from saanphaen.workflows.organization.positions.term_history import TermChangeKind
+from saanphaen.workflows.organization.roles import Role, role_of, split_group
+from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 
 
 def register_person(session: Session, name: str, *, email: str | None = None, person_id: str | None = None) -> Person:

@@ -14,11 +14,18 @@ from typing import Any, Final
 from sqlalchemy import ColumnElement, Executable, Select, Text, bindparam, cast, literal, null, or_, select, union_all
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Actor, Prepared, PreparedOfSome, UtcDateTime
-from workflows.core.database.read_cache import once_per_key
-from workflows.organization.models import Absence, ActingOrder, MomentExpression, Person, PositionAppointment, covers
-from workflows.organization.positions.acting_orders import ActingKind
-from workflows.organization.units import RENAME_COUNT, sync_name_cache
+from saanphaen.engine import SYSTEM, Actor, Prepared, PreparedOfSome, UtcDateTime
+from saanphaen.workflows.core.database.read_cache import once_per_key
+from saanphaen.workflows.organization.models import (
+    Absence,
+    ActingOrder,
+    MomentExpression,
+    Person,
+    PositionAppointment,
+    covers,
+)
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind
+from saanphaen.workflows.organization.units import RENAME_COUNT, sync_name_cache
 
 _ORDER_SEPARATOR: Final = "#"
 

@@ -9,9 +9,9 @@ from typing import Final
 from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 
-from engine import Actor
-from workflows.organization.models import ClusterMembership, PositionAppointment, covers
-from workflows.organization.roles import group, split_group
+from saanphaen.engine import Actor
+from saanphaen.workflows.organization.models import ClusterMembership, PositionAppointment, covers
+from saanphaen.workflows.organization.roles import group, split_group
 
 CLUSTER_HEAD_ROLE: Final = "cluster_head"
 _GOVERNOR: Final = "governor"

@@ -10,9 +10,9 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Actor, PreparedOfSome
-from workflows.core.database.read_cache import once_per_key
-from workflows.organization.models import Person, PositionAppointment, RegisterCorrection, Unit
+from saanphaen.engine import Actor, PreparedOfSome
+from saanphaen.workflows.core.database.read_cache import once_per_key
+from saanphaen.workflows.organization.models import Person, PositionAppointment, RegisterCorrection, Unit
 
 UNLOGGED_COLUMNS: Final = frozenset({"email"})
 """Columns whose values a correction does not record, because nobody needs an old email address."""

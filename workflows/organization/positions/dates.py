@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 
-from workflows.core.calendar import day_of, moment_of
+from saanphaen.workflows.core.calendar import day_of, moment_of
 
 
 def start_of_day(day: dt.date) -> dt.datetime:

@@ -17,15 +17,15 @@ from typing import Final, TypeAlias
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM
-from workflows.organization.errors import OrderRefused
-from workflows.organization.geography import province_of
-from workflows.organization.models import Absence, ActingOrder, Period, PositionAppointment, covers, overlaps
-from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
-from workflows.organization.positions.endings import end_term
-from workflows.organization.positions.substitutes import eligible_positions, holders_at, substitute_ranks_of
-from workflows.organization.positions.term_history import TermChangeKind, logging_term_change
-from workflows.organization.roles import role_of, split_group
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.organization.errors import OrderRefused
+from saanphaen.workflows.organization.geography import province_of
+from saanphaen.workflows.organization.models import Absence, ActingOrder, Period, PositionAppointment, covers, overlaps
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
+from saanphaen.workflows.organization.positions.endings import end_term
+from saanphaen.workflows.organization.positions.substitutes import eligible_positions, holders_at, substitute_ranks_of
+from saanphaen.workflows.organization.positions.term_history import TermChangeKind, logging_term_change
+from saanphaen.workflows.organization.roles import role_of, split_group
 
 DEFAULT_END_REASON: Final = "วาระการดำรงตำแหน่งสิ้นสุด"
 """The end reason of a dependent term when the end of its appointment has no reason."""

@@ -6,12 +6,12 @@ import datetime as dt
 
 from sqlalchemy.orm import object_session
 
-from engine import SYSTEM, Actor
-from workflows.core.calendar import day_of
-from workflows.organization.errors import PeriodRefused
-from workflows.organization.models import Absence, ActingOrder, PositionAppointment
-from workflows.organization.positions.term_history import TermChangeKind, logging_term_change
-from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from saanphaen.engine import SYSTEM, Actor
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.organization.errors import PeriodRefused
+from saanphaen.workflows.organization.models import Absence, ActingOrder, PositionAppointment
+from saanphaen.workflows.organization.positions.term_history import TermChangeKind, logging_term_change
+from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 
 
 def end_term(

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-from engine import DeploymentRejected, DiagramSteps, fold
-from workflows.organization.positions.role_names import RoleNames
+from saanphaen.engine import DeploymentRejected, DiagramSteps, fold
+from saanphaen.workflows.organization.positions.role_names import RoleNames
 
 
 def role_named(name: str, names: RoleNames) -> str:

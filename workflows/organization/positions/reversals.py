@@ -14,21 +14,21 @@ from typing import Any
 from sqlalchemy import and_, or_, select, true
 from sqlalchemy.orm import Session
 
-from engine import Actor
-from workflows.core.errors import DomainError
-from workflows.organization.errors import OfficeRefused, PeriodRefused, PositionTaken
-from workflows.organization.models import ActingOrder, Person, PositionAppointment
-from workflows.organization.positions.acting_orders import ActingKind, acts_in_place_of
-from workflows.organization.positions.appointments import (
+from saanphaen.engine import Actor
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.errors import OfficeRefused, PeriodRefused, PositionTaken
+from saanphaen.workflows.organization.models import ActingOrder, Person, PositionAppointment
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind, acts_in_place_of
+from saanphaen.workflows.organization.positions.appointments import (
     ProposedAppointment,
     check_position_free,
     get_appointment,
     get_person,
 )
-from workflows.organization.positions.corrections import apply_corrections
-from workflows.organization.positions.endings import acted_until, end_term
-from workflows.organization.positions.term_history import TermChangeKind, logging_term_change, was_ended_once
-from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from saanphaen.workflows.organization.positions.corrections import apply_corrections
+from saanphaen.workflows.organization.positions.endings import acted_until, end_term
+from saanphaen.workflows.organization.positions.term_history import TermChangeKind, logging_term_change, was_ended_once
+from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 
 
 def correct_appointment(

@@ -14,13 +14,13 @@ from weakref import WeakKeyDictionary
 from sqlalchemy import Engine, select
 from sqlalchemy.orm import Session
 
-from engine import Actor, fold
-from workflows.core.errors import N_, DomainError
-from workflows.organization.errors import UnknownRole
-from workflows.organization.models import RoleName
-from workflows.organization.roles import ROLES, Role, find_role
-from workflows.organization.safeguards.last_administrator import lock_administration
-from workflows.organization.units import invalidate_name_caches, shared_unit_name_cache
+from saanphaen.engine import Actor, fold
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.organization.errors import UnknownRole
+from saanphaen.workflows.organization.models import RoleName
+from saanphaen.workflows.organization.roles import ROLES, Role, find_role
+from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
+from saanphaen.workflows.organization.units import invalidate_name_caches, shared_unit_name_cache
 
 UNIT_PLACEHOLDER: Final = "{unit}"
 

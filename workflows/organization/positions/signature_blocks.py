@@ -11,12 +11,12 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.organization.models import ActingOrder, PositionAppointment, covers
-from workflows.organization.positions.acting_orders import KIND_NAMES, KIND_NAMES_EN, displayed_acting_kind
-from workflows.organization.positions.capacities import split_capacity
-from workflows.organization.positions.role_names import role_names
-from workflows.organization.positions.titles import THAI, position_title
-from workflows.organization.roles import ROLES, split_group
+from saanphaen.workflows.organization.models import ActingOrder, PositionAppointment, covers
+from saanphaen.workflows.organization.positions.acting_orders import KIND_NAMES, KIND_NAMES_EN, displayed_acting_kind
+from saanphaen.workflows.organization.positions.capacities import split_capacity
+from saanphaen.workflows.organization.positions.role_names import role_names
+from saanphaen.workflows.organization.positions.titles import THAI, position_title
+from saanphaen.workflows.organization.roles import ROLES, split_group
 
 _MAX_POSTS: Final = 50  # of one person at one moment
 _RANKS: Final = {code: rank for rank, code in enumerate(ROLES)}

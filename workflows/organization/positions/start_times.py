@@ -7,9 +7,9 @@ import datetime as dt
 from sqlalchemy import select, true
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of, moment_of
-from workflows.organization.models import ActingOrder, PositionAppointment
-from workflows.organization.roles import role_of, split_group
+from saanphaen.workflows.core.calendar import day_of, moment_of
+from saanphaen.workflows.organization.models import ActingOrder, PositionAppointment
+from saanphaen.workflows.organization.roles import role_of, split_group
 
 _DAY = dt.timedelta(days=1)
 

@@ -10,13 +10,13 @@ from typing import Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from engine import Actor
-from workflows.core.errors import CHANGED_MEANWHILE, N_, DomainError
-from workflows.organization.models import SubstituteRule
-from workflows.organization.positions.role_names import SHIPPED_ROLE_NAMES, RoleNames, role_names
-from workflows.organization.roles import IN_PROVINCES, UnitKind, role_of
-from workflows.organization.safeguards.last_administrator import lock_administration
-from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from saanphaen.engine import Actor
+from saanphaen.workflows.core.errors import CHANGED_MEANWHILE, N_, DomainError
+from saanphaen.workflows.organization.models import SubstituteRule
+from saanphaen.workflows.organization.positions.role_names import SHIPPED_ROLE_NAMES, RoleNames, role_names
+from saanphaen.workflows.organization.roles import IN_PROVINCES, UnitKind, role_of
+from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
+from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,11 +12,11 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.organization.geography import provinces
-from workflows.organization.models import PositionAppointment, covers, overlaps
-from workflows.organization.positions.substitute_rules import rules_starting_after, substitutes_at
-from workflows.organization.roles import UnitKind, position_for_unit, role_of, split_group
-from workflows.organization.safeguards.barred_signers import find_barred_signers
+from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.organization.models import PositionAppointment, covers, overlaps
+from saanphaen.workflows.organization.positions.substitute_rules import rules_starting_after, substitutes_at
+from saanphaen.workflows.organization.roles import UnitKind, position_for_unit, role_of, split_group
+from saanphaen.workflows.organization.safeguards.barred_signers import find_barred_signers
 
 # Limits the colleagues that are checked. Among this many, at least one is assumed to be allowed to sign.
 _MAX_PEOPLE: Final = 50

@@ -7,14 +7,14 @@ import datetime as dt
 from sqlalchemy import or_, select, union
 from sqlalchemy.orm import Session, aliased
 
-from engine import Actor
-from workflows.organization.errors import UnknownRecord
-from workflows.organization.models import ActingOrder, PositionAppointment
-from workflows.organization.positions.acting_orders import ActingKind
-from workflows.organization.positions.appointments import appoint, get_appointment, get_position
-from workflows.organization.positions.endings import end_term
-from workflows.organization.roles import role_of
-from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from saanphaen.engine import Actor
+from saanphaen.workflows.organization.errors import UnknownRecord
+from saanphaen.workflows.organization.models import ActingOrder, PositionAppointment
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind
+from saanphaen.workflows.organization.positions.appointments import appoint, get_appointment, get_position
+from saanphaen.workflows.organization.positions.endings import end_term
+from saanphaen.workflows.organization.roles import role_of
+from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 
 
 def transfer_person(

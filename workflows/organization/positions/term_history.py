@@ -19,9 +19,9 @@ from typing import Final, NamedTuple, TypeAlias
 from sqlalchemy import ColumnElement, and_, or_, select
 from sqlalchemy.orm import Session, aliased, object_session
 
-from engine import SYSTEM, Actor
-from workflows.organization.models import Absence, ActingOrder, PositionAppointment, RegisterCorrection
-from workflows.organization.positions.corrections import FOR_AUDITORS
+from saanphaen.engine import SYSTEM, Actor
+from saanphaen.workflows.organization.models import Absence, ActingOrder, PositionAppointment, RegisterCorrection
+from saanphaen.workflows.organization.positions.corrections import FOR_AUDITORS
 
 AnyTerm: TypeAlias = PositionAppointment | ActingOrder | Absence
 

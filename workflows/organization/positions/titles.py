@@ -7,12 +7,12 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.thai import canonical
-from workflows.organization.models import Unit
-from workflows.organization.positions.acting_orders import KIND_NAMES, KIND_NAMES_EN, ActingKind
-from workflows.organization.positions.role_names import role_names
-from workflows.organization.roles import split_group
-from workflows.organization.units import UnitNames, unit_names
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.positions.acting_orders import KIND_NAMES, KIND_NAMES_EN, ActingKind
+from saanphaen.workflows.organization.positions.role_names import role_names
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.units import UnitNames, unit_names
 
 THAI: Final = "th"
 

@@ -11,7 +11,7 @@ from sqlalchemy import Engine, Select
 from sqlalchemy.orm import Session
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 PersonQuery: TypeAlias = "Select[*tuple[Any, ...]]"
 """A query whose first column is the id of a person."""

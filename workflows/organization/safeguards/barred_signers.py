@@ -7,8 +7,8 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.hooks import Hook
-from workflows.organization.roles import split_group
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.organization.roles import split_group
 
 SIGNERS: Final = frozenset({"governor", "cluster_head", "province_committee", "cluster_committee"})
 """The roles that sign, or pass resolutions on, plans that others have written."""

@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import Select
 from sqlalchemy.orm import Session
 
-from workflows.organization.safeguards.account_status import HostQuery
+from saanphaen.workflows.organization.safeguards.account_status import HostQuery
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 _CLOSED: Final = HostQuery()
 

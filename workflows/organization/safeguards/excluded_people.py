@@ -13,12 +13,12 @@ from typing import TYPE_CHECKING, Any, Final
 from sqlalchemy import Row, select
 from sqlalchemy.orm import Session
 
-import engine
-from engine import EngineTables, Task, TaskState
-from workflows.core.database.read_cache import once_per_reading
+from saanphaen import engine
+from saanphaen.engine import EngineTables, Task, TaskState
+from saanphaen.workflows.core.database.read_cache import once_per_reading
 
 if TYPE_CHECKING:
-    from engine import Element
+    from saanphaen.engine import Element
 
 NOT_BY: Final = "saanphaen:notBy"
 """The attribute that lists, separated by commas, the user tasks whose performers may not do a step."""

@@ -11,13 +11,13 @@ from sqlalchemy import ColumnElement, Select, and_, event, or_, select
 from sqlalchemy.orm import Session, UOWTransaction
 from sqlalchemy.orm.attributes import get_history
 
-from workflows.organization.errors import AdministratorNeeded
-from workflows.organization.models import Person, Position, PositionAppointment
-from workflows.organization.roles import ADMIN
-from workflows.organization.safeguards.account_status import HostQuery
+from saanphaen.workflows.organization.errors import AdministratorNeeded
+from saanphaen.workflows.organization.models import Person, Position, PositionAppointment
+from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.organization.safeguards.account_status import HostQuery
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 _ENDING_ADMINISTRATORS_KEY: Final = "administrators whose position ends"
 _LOST_SIGN_IN_KEY: Final = "people who can no longer sign in"

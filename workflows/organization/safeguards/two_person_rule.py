@@ -15,20 +15,20 @@ from weakref import WeakKeyDictionary
 from sqlalchemy import Engine, select
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Actor, NotAuthorized
-from workflows.core.database.running_command import running_actions
-from workflows.core.errors import N_
-from workflows.organization.models import SecondPersonRule
-from workflows.organization.roles import ADMIN
-from workflows.organization.safeguards.account_status import units_manage_staff
-from workflows.organization.safeguards.last_administrator import (
+from saanphaen.engine import SYSTEM, Actor, NotAuthorized
+from saanphaen.workflows.core.database.running_command import running_actions
+from saanphaen.workflows.core.errors import N_
+from saanphaen.workflows.organization.models import SecondPersonRule
+from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.organization.safeguards.account_status import units_manage_staff
+from saanphaen.workflows.organization.safeguards.last_administrator import (
     administrators,
     is_only_administrator,
     lock_administration,
 )
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 TWO_PERSON_DEFAULTS: Final = {
     "repair": True,  # moving, skipping, repeating or dropping steps of a running process

@@ -11,12 +11,12 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.organization.staff_import.missing_staff import COMPLETE_LIST
-from workflows.organization.staff_import.preview import StaffImportChoices
-from workflows.organization.staff_import.questions import SKIP_LINES
-from workflows.organization.staff_import.reader import StaffLine
-from workflows.organization.staff_import.rejected_rows import is_rejected_rows_file
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.organization.staff_import.missing_staff import COMPLETE_LIST
+from saanphaen.workflows.organization.staff_import.preview import StaffImportChoices
+from saanphaen.workflows.organization.staff_import.questions import SKIP_LINES
+from saanphaen.workflows.organization.staff_import.reader import StaffLine
+from saanphaen.workflows.organization.staff_import.rejected_rows import is_rejected_rows_file
 
 _LINE_PREFIX: Final = "line:"
 _LINE_REFERENCE: Final = re.compile(rf"((?:person|duty|remark|return:[\d-]*|spelling:\w+):|{_LINE_PREFIX})(\w+)")

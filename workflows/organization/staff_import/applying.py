@@ -16,31 +16,48 @@ from typing import Final
 from sqlalchemy import ColumnElement, or_, select, true
 from sqlalchemy.orm import Session
 
-from engine import Actor
-from workflows.core.errors import CHANGED_MEANWHILE, DomainError
-from workflows.imports.errors import require_answered
-from workflows.organization.approvals.unit_staff import invited_by_unit
-from workflows.organization.geography import NATION, clusters, lead_province_of
-from workflows.organization.models import Person, Position, PositionAppointment, RegisterCorrection, Unit, covers
-from workflows.organization.positions.appointments import (
+from saanphaen.engine import Actor
+from saanphaen.workflows.core.errors import CHANGED_MEANWHILE, DomainError
+from saanphaen.workflows.imports.errors import require_answered
+from saanphaen.workflows.organization.approvals.unit_staff import invited_by_unit
+from saanphaen.workflows.organization.geography import NATION, clusters, lead_province_of
+from saanphaen.workflows.organization.models import (
+    Person,
+    Position,
+    PositionAppointment,
+    RegisterCorrection,
+    Unit,
+    covers,
+)
+from saanphaen.workflows.organization.positions.appointments import (
     ProposedAppointment,
     appoint_all,
     correct_person,
     record_departure,
     register_people,
 )
-from workflows.organization.positions.corrections import apply_corrections
-from workflows.organization.positions.endings import end_term
-from workflows.organization.positions.role_names import role_names
-from workflows.organization.roles import UnitKind, group, is_custom_role, split_group
-from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
-from workflows.organization.staff_import.people_matching import differing_fields
-from workflows.organization.staff_import.preview import MayStaff, StaffImportChoices, StaffImportProposal, propose
-from workflows.organization.staff_import.proposed_term import AppointmentChangeKind, ProposedTerm
-from workflows.organization.staff_import.reader import StaffList
-from workflows.organization.staff_import.register_snapshot import KnownOffice, KnownPerson, KnownTerm, RegisterSnapshot
-from workflows.organization.structure.offices import KINDS_OWING_DATA, add_office
-from workflows.organization.structure.undone_imports import is_undone_office, is_undone_term, undone_people
+from saanphaen.workflows.organization.positions.corrections import apply_corrections
+from saanphaen.workflows.organization.positions.endings import end_term
+from saanphaen.workflows.organization.positions.role_names import role_names
+from saanphaen.workflows.organization.roles import UnitKind, group, is_custom_role, split_group
+from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from saanphaen.workflows.organization.staff_import.people_matching import differing_fields
+from saanphaen.workflows.organization.staff_import.preview import (
+    MayStaff,
+    StaffImportChoices,
+    StaffImportProposal,
+    propose,
+)
+from saanphaen.workflows.organization.staff_import.proposed_term import AppointmentChangeKind, ProposedTerm
+from saanphaen.workflows.organization.staff_import.reader import StaffList
+from saanphaen.workflows.organization.staff_import.register_snapshot import (
+    KnownOffice,
+    KnownPerson,
+    KnownTerm,
+    RegisterSnapshot,
+)
+from saanphaen.workflows.organization.structure.offices import KINDS_OWING_DATA, add_office
+from saanphaen.workflows.organization.structure.undone_imports import is_undone_office, is_undone_term, undone_people
 
 __all__ = ["ListChanged", "StaffImportResult", "import_staff_list", "preview_staff_import"]
 

@@ -10,22 +10,22 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 
-from workflows.imports.readers.budget_names import units_named_exactly
-from workflows.organization.geography import clusters, provinces
-from workflows.organization.staff_import.national_bodies import (
+from saanphaen.workflows.imports.readers.budget_names import units_named_exactly
+from saanphaen.workflows.organization.geography import clusters, provinces
+from saanphaen.workflows.organization.staff_import.national_bodies import (
     find_national_body,
     may_be_national,
     names_national_body,
     national_positions,
     province_in,
 )
-from workflows.organization.staff_import.office_matching import PositionMatches, match_positions
-from workflows.organization.staff_import.questions import SKIP_LINES, QuestionKind, StaffImportQuestion
-from workflows.organization.staff_import.reader import StaffLine
-from workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
-from workflows.organization.staff_import.register_snapshot import RegisterSnapshot
-from workflows.organization.staff_import.role_matching import is_acting, office_in_job_title
-from workflows.organization.structure.office_names import cluster_named, province_named, tidy
+from saanphaen.workflows.organization.staff_import.office_matching import PositionMatches, match_positions
+from saanphaen.workflows.organization.staff_import.questions import SKIP_LINES, QuestionKind, StaffImportQuestion
+from saanphaen.workflows.organization.staff_import.reader import StaffLine
+from saanphaen.workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
+from saanphaen.workflows.organization.staff_import.register_snapshot import RegisterSnapshot
+from saanphaen.workflows.organization.staff_import.role_matching import is_acting, office_in_job_title
+from saanphaen.workflows.organization.structure.office_names import cluster_named, province_named, tidy
 
 
 def match_country(

@@ -6,8 +6,8 @@ import datetime as dt
 import re
 from typing import Final
 
-from workflows.core.typed_values.dates import read_date
-from workflows.organization.staff_import.reader import StaffLine
+from saanphaen.workflows.core.typed_values.dates import read_date
+from saanphaen.workflows.organization.staff_import.reader import StaffLine
 
 _HEADING: Final = re.compile("หมายเหตุ|remark|note", re.IGNORECASE)
 _TRANSFER_OUT: Final = "(?<!รับ)(?:ย้าย|โอน)(?!มา)"

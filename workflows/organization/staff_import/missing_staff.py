@@ -7,14 +7,14 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.organization.roles import IN_PROVINCES, split_group
-from workflows.organization.staff_import.names import name_key
-from workflows.organization.staff_import.office_matching import PositionMatches
-from workflows.organization.staff_import.people_matching import PeopleMatches
-from workflows.organization.staff_import.proposed_term import ProposedTerms
-from workflows.organization.staff_import.questions import QuestionKind, StaffImportQuestion
-from workflows.organization.staff_import.reader import StaffLine
-from workflows.organization.staff_import.register_snapshot import KnownTerm, RegisterSnapshot
+from saanphaen.workflows.organization.roles import IN_PROVINCES, split_group
+from saanphaen.workflows.organization.staff_import.names import name_key
+from saanphaen.workflows.organization.staff_import.office_matching import PositionMatches
+from saanphaen.workflows.organization.staff_import.people_matching import PeopleMatches
+from saanphaen.workflows.organization.staff_import.proposed_term import ProposedTerms
+from saanphaen.workflows.organization.staff_import.questions import QuestionKind, StaffImportQuestion
+from saanphaen.workflows.organization.staff_import.reader import StaffLine
+from saanphaen.workflows.organization.staff_import.register_snapshot import KnownTerm, RegisterSnapshot
 
 # The answers to the question whether the list is complete. The first is also the question's key.
 COMPLETE_LIST: Final = "whole"

@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from functools import lru_cache
 
-from engine import fold
-from workflows.core.thai import canonical
-from workflows.imports.readers.values.name_titles import split_title
+from saanphaen.engine import fold
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.values.name_titles import split_title
 
 
 @dataclass(frozen=True, slots=True)

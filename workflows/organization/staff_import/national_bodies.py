@@ -12,9 +12,9 @@ from dataclasses import dataclass
 from functools import lru_cache
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.organization.geography import NATION, provinces, regions
-from workflows.organization.roles import ROLES, UnitKind, group
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.organization.geography import NATION, provinces, regions
+from saanphaen.workflows.organization.roles import ROLES, UnitKind, group
 
 
 def _pattern(names: str, *abbreviations: str) -> re.Pattern[str]:

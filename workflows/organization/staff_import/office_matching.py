@@ -11,21 +11,21 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
-from workflows.organization.geography import provinces
-from workflows.organization.roles import IN_PROVINCES, UnitKind, group, split_group
-from workflows.organization.staff_import.names import name_key
-from workflows.organization.staff_import.national_bodies import find_national_body, may_be_national
-from workflows.organization.staff_import.questions import (
+from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.organization.roles import IN_PROVINCES, UnitKind, group, split_group
+from saanphaen.workflows.organization.staff_import.names import name_key
+from saanphaen.workflows.organization.staff_import.national_bodies import find_national_body, may_be_national
+from saanphaen.workflows.organization.staff_import.questions import (
     SKIP_LINES,
     QuestionKind,
     StaffImportQuestion,
     grant_role_answer,
     secretary_only_answer,
 )
-from workflows.organization.staff_import.reader import StaffLine
-from workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
-from workflows.organization.staff_import.register_snapshot import RegisterSnapshot
-from workflows.organization.staff_import.role_matching import (
+from saanphaen.workflows.organization.staff_import.reader import StaffLine
+from saanphaen.workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
+from saanphaen.workflows.organization.staff_import.register_snapshot import RegisterSnapshot
+from saanphaen.workflows.organization.staff_import.role_matching import (
     is_acting,
     office_of,
     role_for_job_title,
@@ -33,9 +33,9 @@ from workflows.organization.staff_import.role_matching import (
     role_of_kind,
     roles_at,
 )
-from workflows.organization.staff_import.term_dates import JOB_SEPARATOR
-from workflows.organization.structure.office_names import ParsedOffice, office_name_key, read_office, tidy
-from workflows.organization.structure.similar_offices import similar_offices
+from saanphaen.workflows.organization.staff_import.term_dates import JOB_SEPARATOR
+from saanphaen.workflows.organization.structure.office_names import ParsedOffice, office_name_key, read_office, tidy
+from saanphaen.workflows.organization.structure.similar_offices import similar_offices
 
 NEW_OFFICE_PREFIX: Final = "+"
 """The prefix of the placeholder code of an office that does not exist yet."""

@@ -11,15 +11,15 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
-from engine import fold
-from workflows.organization.approvals.unit_staff import needs_known_identity
-from workflows.organization.roles import split_group
-from workflows.organization.staff_import.names import NameKey, name_key
-from workflows.organization.staff_import.questions import SKIP_LINES, QuestionKind, StaffImportQuestion
-from workflows.organization.staff_import.reader import StaffLine
-from workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
-from workflows.organization.staff_import.register_snapshot import KnownPerson, RegisterSnapshot
-from workflows.organization.staff_import.spellings import ask_spelling, keeps_register
+from saanphaen.engine import fold
+from saanphaen.workflows.organization.approvals.unit_staff import needs_known_identity
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.staff_import.names import NameKey, name_key
+from saanphaen.workflows.organization.staff_import.questions import SKIP_LINES, QuestionKind, StaffImportQuestion
+from saanphaen.workflows.organization.staff_import.reader import StaffLine
+from saanphaen.workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
+from saanphaen.workflows.organization.staff_import.register_snapshot import KnownPerson, RegisterSnapshot
+from saanphaen.workflows.organization.staff_import.spellings import ask_spelling, keeps_register
 
 # The answer that a listed person is none of the suggested people.
 DIFFERENT_PERSON: Final = "other"

@@ -17,21 +17,21 @@ from enum import Enum, auto
 from functools import lru_cache
 from typing import Final
 
-from workflows.core.calendar import day_of
-from workflows.organization.geography import province_of, provinces
-from workflows.organization.roles import ROLES, UnitKind, role_of, split_group
-from workflows.organization.staff_import.office_matching import PositionMatches
-from workflows.organization.staff_import.people_matching import PeopleMatches
-from workflows.organization.staff_import.questions import (
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.organization.geography import province_of, provinces
+from saanphaen.workflows.organization.roles import ROLES, UnitKind, role_of, split_group
+from saanphaen.workflows.organization.staff_import.office_matching import PositionMatches
+from saanphaen.workflows.organization.staff_import.people_matching import PeopleMatches
+from saanphaen.workflows.organization.staff_import.questions import (
     LEAVE_VACANT,
     QuestionKind,
     StaffImportQuestion,
     grant_role_answer,
 )
-from workflows.organization.staff_import.reader import StaffLine
-from workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
-from workflows.organization.staff_import.register_snapshot import KnownTerm, RegisterSnapshot
-from workflows.organization.staff_import.role_matching import full_title, office_in_job_title
+from saanphaen.workflows.organization.staff_import.reader import StaffLine
+from saanphaen.workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
+from saanphaen.workflows.organization.staff_import.register_snapshot import KnownTerm, RegisterSnapshot
+from saanphaen.workflows.organization.staff_import.role_matching import full_title, office_in_job_title
 
 _PLANNING_GROUPS: Final = frozenset({"province_strategy", "cluster_office"})
 """Roles of groups that exist for planning, so that all their desk staff take part."""

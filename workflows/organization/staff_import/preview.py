@@ -14,34 +14,38 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
 
-from workflows.imports.readers.findings import Code
-from workflows.organization.geography import province_of
-from workflows.organization.roles import split_group
-from workflows.organization.staff_import.country_matching import match_country
-from workflows.organization.staff_import.missing_staff import find_leaving, find_missing, settle_missing
-from workflows.organization.staff_import.names import NameKey, name_key
-from workflows.organization.staff_import.office_matching import (
+from saanphaen.workflows.imports.readers.findings import Code
+from saanphaen.workflows.organization.geography import province_of
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.staff_import.country_matching import match_country
+from saanphaen.workflows.organization.staff_import.missing_staff import find_leaving, find_missing, settle_missing
+from saanphaen.workflows.organization.staff_import.names import NameKey, name_key
+from saanphaen.workflows.organization.staff_import.office_matching import (
     NEW_OFFICE_PREFIX,
     NewOffice,
     PositionMatches,
     match_positions,
 )
-from workflows.organization.staff_import.people_matching import (
+from saanphaen.workflows.organization.staff_import.people_matching import (
     ListedPerson,
     PeopleMatches,
     differing_fields,
     match_people,
 )
-from workflows.organization.staff_import.planners import PlannerFinder, Planners
-from workflows.organization.staff_import.proposed_term import AppointmentChangeKind, ProposedTerm, ProposedTerms
-from workflows.organization.staff_import.questions import LEAVE_VACANT, QuestionKind, StaffImportQuestion
-from workflows.organization.staff_import.reader import StaffLine, StaffList
-from workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
-from workflows.organization.staff_import.register_snapshot import KnownTerm, RegisterSnapshot
-from workflows.organization.staff_import.rejected_rows import is_rejected_rows_file
-from workflows.organization.staff_import.secretary import ask_for_secretary
-from workflows.organization.staff_import.term_dates import find_terms
-from workflows.organization.structure.office_names import province_named
+from saanphaen.workflows.organization.staff_import.planners import PlannerFinder, Planners
+from saanphaen.workflows.organization.staff_import.proposed_term import (
+    AppointmentChangeKind,
+    ProposedTerm,
+    ProposedTerms,
+)
+from saanphaen.workflows.organization.staff_import.questions import LEAVE_VACANT, QuestionKind, StaffImportQuestion
+from saanphaen.workflows.organization.staff_import.reader import StaffLine, StaffList
+from saanphaen.workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
+from saanphaen.workflows.organization.staff_import.register_snapshot import KnownTerm, RegisterSnapshot
+from saanphaen.workflows.organization.staff_import.rejected_rows import is_rejected_rows_file
+from saanphaen.workflows.organization.staff_import.secretary import ask_for_secretary
+from saanphaen.workflows.organization.staff_import.term_dates import find_terms
+from saanphaen.workflows.organization.structure.office_names import province_named
 
 MayStaff = Callable[[str], bool]
 """Returns whether the importer may appoint people to a position."""

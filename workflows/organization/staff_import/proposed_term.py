@@ -6,10 +6,10 @@ import datetime as dt
 from dataclasses import dataclass, field
 from enum import StrEnum
 
-from workflows.organization.staff_import.people_matching import ListedPerson
-from workflows.organization.staff_import.questions import StaffImportQuestion
-from workflows.organization.staff_import.reasons import LineIssue
-from workflows.organization.staff_import.register_snapshot import KnownTerm
+from saanphaen.workflows.organization.staff_import.people_matching import ListedPerson
+from saanphaen.workflows.organization.staff_import.questions import StaffImportQuestion
+from saanphaen.workflows.organization.staff_import.reasons import LineIssue
+from saanphaen.workflows.organization.staff_import.register_snapshot import KnownTerm
 
 
 class AppointmentChangeKind(StrEnum):

@@ -9,11 +9,11 @@ from copy import copy
 from dataclasses import dataclass, field
 from typing import TypeVar
 
-from workflows.core.calendar import day_of, moment_of
-from workflows.organization.geography import NATION, clusters, lead_province_of
-from workflows.organization.roles import UnitKind
-from workflows.organization.staff_import.names import NameKey, name_key
-from workflows.organization.structure.office_names import office_name_key
+from saanphaen.workflows.core.calendar import day_of, moment_of
+from saanphaen.workflows.organization.geography import NATION, clusters, lead_province_of
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.staff_import.names import NameKey, name_key
+from saanphaen.workflows.organization.structure.office_names import office_name_key
 
 Key = TypeVar("Key")
 Value = TypeVar("Value")

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from workflows.core import spreadsheets
-from workflows.organization.staff_import.reader import REASON_HEADINGS, StaffLine
+from saanphaen.workflows.core import spreadsheets
+from saanphaen.workflows.organization.staff_import.reader import REASON_HEADINGS, StaffLine
 
 
 def is_rejected_rows_file(lines: Sequence[StaffLine]) -> bool:

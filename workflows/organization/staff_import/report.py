@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from workflows.organization.staff_import.preview import StaffImportProposal
-from workflows.organization.staff_import.questions import StaffImportQuestion
-from workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
+from saanphaen.workflows.organization.staff_import.preview import StaffImportProposal
+from saanphaen.workflows.organization.staff_import.questions import StaffImportQuestion
+from saanphaen.workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,11 +6,15 @@ import datetime as dt
 from collections.abc import Mapping
 from typing import Final
 
-from workflows.organization.positions.dates import last_day
-from workflows.organization.staff_import.proposed_term import AppointmentChangeKind, ProposedTerm, ProposedTerms
-from workflows.organization.staff_import.questions import SKIP_LINES, QuestionKind, StaffImportQuestion
-from workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
-from workflows.organization.staff_import.register_snapshot import KnownPerson, RegisterSnapshot
+from saanphaen.workflows.organization.positions.dates import last_day
+from saanphaen.workflows.organization.staff_import.proposed_term import (
+    AppointmentChangeKind,
+    ProposedTerm,
+    ProposedTerms,
+)
+from saanphaen.workflows.organization.staff_import.questions import SKIP_LINES, QuestionKind, StaffImportQuestion
+from saanphaen.workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
+from saanphaen.workflows.organization.staff_import.register_snapshot import KnownPerson, RegisterSnapshot
 
 # The answer that confirms that the person has returned.
 HAS_RETURNED: Final = "again"

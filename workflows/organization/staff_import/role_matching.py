@@ -7,12 +7,18 @@ from collections.abc import Mapping
 from functools import lru_cache
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.imports.readers.values.position_levels import without_level
-from workflows.organization.geography import lead_province_of
-from workflows.organization.roles import ADMIN, ROLES, UnitKind, split_group
-from workflows.organization.structure.abbreviations import expand_abbreviations
-from workflows.organization.structure.office_names import STRATEGY, ParsedOffice, office_name_key, read_office, tidy
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.values.position_levels import without_level
+from saanphaen.workflows.organization.geography import lead_province_of
+from saanphaen.workflows.organization.roles import ADMIN, ROLES, UnitKind, split_group
+from saanphaen.workflows.organization.structure.abbreviations import expand_abbreviations
+from saanphaen.workflows.organization.structure.office_names import (
+    STRATEGY,
+    ParsedOffice,
+    office_name_key,
+    read_office,
+    tidy,
+)
 
 NON_IMPORTABLE_ROLES: Final = frozenset({split_group(ADMIN)[0], "auditor"})
 """Roles that an import never grants, because their holders may see or change everything."""

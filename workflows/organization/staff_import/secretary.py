@@ -9,11 +9,11 @@ import datetime as dt
 from collections.abc import Collection, Mapping, Sequence
 from typing import Final
 
-from workflows.organization.roles import group
-from workflows.organization.staff_import.people_matching import ListedPerson
-from workflows.organization.staff_import.proposed_term import AppointmentChangeKind, ProposedTerm
-from workflows.organization.staff_import.questions import LEAVE_VACANT, QuestionKind, StaffImportQuestion
-from workflows.organization.staff_import.register_snapshot import RegisterSnapshot
+from saanphaen.workflows.organization.roles import group
+from saanphaen.workflows.organization.staff_import.people_matching import ListedPerson
+from saanphaen.workflows.organization.staff_import.proposed_term import AppointmentChangeKind, ProposedTerm
+from saanphaen.workflows.organization.staff_import.questions import LEAVE_VACANT, QuestionKind, StaffImportQuestion
+from saanphaen.workflows.organization.staff_import.register_snapshot import RegisterSnapshot
 
 SECRETARY: Final = "secretary"
 """The key of the question."""

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-from workflows.organization.staff_import.questions import QuestionKind, StaffImportQuestion
-from workflows.organization.staff_import.register_snapshot import KnownPerson
+from saanphaen.workflows.organization.staff_import.questions import QuestionKind, StaffImportQuestion
+from saanphaen.workflows.organization.staff_import.register_snapshot import KnownPerson
 
 KEEP: Final = "keep"
 """The prefix of the answer that keeps the register's value. That value follows the prefix."""

@@ -13,19 +13,23 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise
 from typing import Final
 
-from workflows.core.calendar import moment_of
-from workflows.organization.positions.dates import last_day
-from workflows.organization.roles import role_of, split_group
-from workflows.organization.staff_import.departure_remarks import last_day_in, remark_of
-from workflows.organization.staff_import.people_matching import ListedPerson
-from workflows.organization.staff_import.proposed_term import AppointmentChangeKind, ProposedTerm, ProposedTerms
-from workflows.organization.staff_import.questions import SKIP_LINES, QuestionKind, StaffImportQuestion
-from workflows.organization.staff_import.reader import StaffLine
-from workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
-from workflows.organization.staff_import.register_snapshot import KnownTerm, RegisterSnapshot
-from workflows.organization.staff_import.returning_staff import ask_for_returns
-from workflows.organization.staff_import.spellings import POSITION_PREFIX, ask_spelling, keeps_register
-from workflows.organization.structure.office_names import tidy
+from saanphaen.workflows.core.calendar import moment_of
+from saanphaen.workflows.organization.positions.dates import last_day
+from saanphaen.workflows.organization.roles import role_of, split_group
+from saanphaen.workflows.organization.staff_import.departure_remarks import last_day_in, remark_of
+from saanphaen.workflows.organization.staff_import.people_matching import ListedPerson
+from saanphaen.workflows.organization.staff_import.proposed_term import (
+    AppointmentChangeKind,
+    ProposedTerm,
+    ProposedTerms,
+)
+from saanphaen.workflows.organization.staff_import.questions import SKIP_LINES, QuestionKind, StaffImportQuestion
+from saanphaen.workflows.organization.staff_import.reader import StaffLine
+from saanphaen.workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
+from saanphaen.workflows.organization.staff_import.register_snapshot import KnownTerm, RegisterSnapshot
+from saanphaen.workflows.organization.staff_import.returning_staff import ask_for_returns
+from saanphaen.workflows.organization.staff_import.spellings import POSITION_PREFIX, ask_spelling, keeps_register
+from saanphaen.workflows.organization.structure.office_names import tidy
 
 # The answer that each person holds a position until the next one starts.
 IN_TURN: Final = "in_turn"

@@ -11,10 +11,10 @@ from weakref import WeakKeyDictionary
 from sqlalchemy import Engine, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.organization.models import ActingOrder, PositionAppointment
+from saanphaen.workflows.organization.models import ActingOrder, PositionAppointment
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine, UnitOfWork
+    from saanphaen.engine import ProcessEngine, UnitOfWork
 
 
 @dataclass(frozen=True, slots=True)

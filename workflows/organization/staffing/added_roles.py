@@ -9,14 +9,14 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from engine import Actor, NotAuthorized
-from workflows.core.errors import N_, DomainError
-from workflows.organization.authority import administers
-from workflows.organization.models import Position, RoleName
-from workflows.organization.positions.role_names import require_unused_role_name, role_names
-from workflows.organization.roles import ADDED_LEVELS, ADDED_PREFIX, UnitKind, group
-from workflows.organization.safeguards.last_administrator import lock_administration
-from workflows.organization.units import invalidate_name_caches, units_of_kind
+from saanphaen.engine import Actor, NotAuthorized
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.organization.authority import administers
+from saanphaen.workflows.organization.models import Position, RoleName
+from saanphaen.workflows.organization.positions.role_names import require_unused_role_name, role_names
+from saanphaen.workflows.organization.roles import ADDED_LEVELS, ADDED_PREFIX, UnitKind, group
+from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
+from saanphaen.workflows.organization.units import invalidate_name_caches, units_of_kind
 
 MAX_ROLE_NAME: Final = 120
 

@@ -15,14 +15,14 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
-from workflows.organization.approvals.unit_staff import StaffConcern
-from workflows.organization.directory.staff import people_named
-from workflows.organization.directory.vacancies import filter_vacant_positions
-from workflows.organization.errors import AddressDiffers, OrderRefused
-from workflows.organization.models import PositionAppointment, covers
-from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
-from workflows.organization.positions.appointments import (
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
+from saanphaen.workflows.organization.approvals.unit_staff import StaffConcern
+from saanphaen.workflows.organization.directory.staff import people_named
+from saanphaen.workflows.organization.directory.vacancies import filter_vacant_positions
+from saanphaen.workflows.organization.errors import AddressDiffers, OrderRefused
+from saanphaen.workflows.organization.models import PositionAppointment, covers
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
+from saanphaen.workflows.organization.positions.appointments import (
     appoint,
     end_appointment,
     get_appointment,
@@ -30,18 +30,18 @@ from workflows.organization.positions.appointments import (
     normalize_email,
     register_person,
 )
-from workflows.organization.positions.dates import end_of_day, start_of_day
-from workflows.organization.positions.start_times import earliest_start_on
-from workflows.organization.positions.successions import appoint_successor
-from workflows.organization.roles import role_of, split_group
-from workflows.organization.safeguards.barred_signers import find_barred_signers
-from workflows.organization.staffing.notices import STAFF_NOTIFIER
-from workflows.organization.staffing.people import shared_email_differences, validate_email
-from workflows.organization.staffing.preview import StaffingCommand, register_differences, staff_label
-from workflows.organization.staffing.rules import StaffingRules
+from saanphaen.workflows.organization.positions.dates import end_of_day, start_of_day
+from saanphaen.workflows.organization.positions.start_times import earliest_start_on
+from saanphaen.workflows.organization.positions.successions import appoint_successor
+from saanphaen.workflows.organization.roles import role_of, split_group
+from saanphaen.workflows.organization.safeguards.barred_signers import find_barred_signers
+from saanphaen.workflows.organization.staffing.notices import STAFF_NOTIFIER
+from saanphaen.workflows.organization.staffing.people import shared_email_differences, validate_email
+from saanphaen.workflows.organization.staffing.preview import StaffingCommand, register_differences, staff_label
+from saanphaen.workflows.organization.staffing.rules import StaffingRules
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 @dataclass(frozen=True, slots=True)

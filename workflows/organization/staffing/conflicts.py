@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import ClassVar, TypeAlias
 
-from workflows.core.errors import CHANGED_MEANWHILE, DomainError
+from saanphaen.workflows.core.errors import CHANGED_MEANWHILE, DomainError
 
 ChangedBy: TypeAlias = Callable[[str], str | None]
 """Returns who last changed a field."""

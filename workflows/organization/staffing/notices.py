@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING, Final, NamedTuple, Protocol
 
 from sqlalchemy.orm import Session
 
-from workflows.core.hooks import Hook
-from workflows.organization.delegation.dependent_terms import NotifyOfNewEnd
-from workflows.organization.models import Absence, ActingOrder, Person, PositionAppointment
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.organization.delegation.dependent_terms import NotifyOfNewEnd
+from saanphaen.workflows.organization.models import Absence, ActingOrder, Person, PositionAppointment
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 class _OrderIssued(Protocol):

@@ -16,33 +16,33 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from workflows.core.calendar import day_of
-from workflows.core.thai import tidy
-from workflows.core.typed_values.email_addresses import is_email_address
-from workflows.organization.approvals.change_queries import approver_of_running_change
-from workflows.organization.approvals.commands import require_valid
-from workflows.organization.approvals.differences import ApprovalDifference, text
-from workflows.organization.directory.shared_emails import others_with_email
-from workflows.organization.models import Person, PositionAppointment
-from workflows.organization.positions.appointments import (
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.core.typed_values.email_addresses import is_email_address
+from saanphaen.workflows.organization.approvals.change_queries import approver_of_running_change
+from saanphaen.workflows.organization.approvals.commands import require_valid
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, text
+from saanphaen.workflows.organization.directory.shared_emails import others_with_email
+from saanphaen.workflows.organization.models import Person, PositionAppointment
+from saanphaen.workflows.organization.positions.appointments import (
     correct_person,
     get_person,
     normalize_email,
     record_departure,
 )
-from workflows.organization.positions.corrections import last_corrected_by
-from workflows.organization.positions.dates import end_of_day, last_day
-from workflows.organization.positions.reversals import (
+from saanphaen.workflows.organization.positions.corrections import last_corrected_by
+from saanphaen.workflows.organization.positions.dates import end_of_day, last_day
+from saanphaen.workflows.organization.positions.reversals import (
     undo_departure,
 )
-from workflows.organization.staffing.accounts import AccountUpdates, update_accounts
-from workflows.organization.staffing.conflicts import ChangedMeanwhile, edited_fields, ensure_values_unchanged
-from workflows.organization.staffing.notices import STAFF_NOTIFIER
-from workflows.organization.staffing.preview import Result, StaffingCommand, register_differences, staff_label
-from workflows.organization.staffing.rules import StaffingRules, unexpired_appointments
+from saanphaen.workflows.organization.staffing.accounts import AccountUpdates, update_accounts
+from saanphaen.workflows.organization.staffing.conflicts import ChangedMeanwhile, edited_fields, ensure_values_unchanged
+from saanphaen.workflows.organization.staffing.notices import STAFF_NOTIFIER
+from saanphaen.workflows.organization.staffing.preview import Result, StaffingCommand, register_differences, staff_label
+from saanphaen.workflows.organization.staffing.rules import StaffingRules, unexpired_appointments
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def person_fields(person: Person) -> dict[str, object]:

@@ -16,22 +16,22 @@ from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import instance_state
 from typing_extensions import override
 
-from workflows.core.calendar import day_of
-from workflows.organization.approvals.commands import ChangeCommand
-from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, dry_run, text
-from workflows.organization.approvals.unit_staff import invited_by_unit, needs_known_identity
-from workflows.organization.delegation.dependent_terms import update_dependent_terms
-from workflows.organization.models import Absence, ActingOrder, Person, PositionAppointment, Unit, overlaps
-from workflows.organization.positions.acting_orders import displayed_acting_kind
-from workflows.organization.positions.dates import last_day
-from workflows.organization.roles import split_group
-from workflows.organization.safeguards.account_status import units_manage_staff
-from workflows.organization.safeguards.last_administrator import check_administrator_remains
-from workflows.organization.staffing.accounts import connected_accounts, without_terms
-from workflows.organization.staffing.notices import STAFF_NOTIFIER
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.organization.approvals.commands import ChangeCommand
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue, dry_run, text
+from saanphaen.workflows.organization.approvals.unit_staff import invited_by_unit, needs_known_identity
+from saanphaen.workflows.organization.delegation.dependent_terms import update_dependent_terms
+from saanphaen.workflows.organization.models import Absence, ActingOrder, Person, PositionAppointment, Unit, overlaps
+from saanphaen.workflows.organization.positions.acting_orders import displayed_acting_kind
+from saanphaen.workflows.organization.positions.dates import last_day
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.safeguards.account_status import units_manage_staff
+from saanphaen.workflows.organization.safeguards.last_administrator import check_administrator_remains
+from saanphaen.workflows.organization.staffing.accounts import connected_accounts, without_terms
+from saanphaen.workflows.organization.staffing.notices import STAFF_NOTIFIER
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 Result = TypeVar("Result")
 Term: TypeAlias = PositionAppointment | ActingOrder | Absence

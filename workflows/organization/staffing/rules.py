@@ -17,39 +17,39 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from engine import Actor, NotAuthorized
-from workflows.organization.approvals.unit_staff import (
+from saanphaen.engine import Actor, NotAuthorized
+from saanphaen.workflows.organization.approvals.unit_staff import (
     PROTECTED_ROLES,
     headed_unit,
     left_to_administrators,
     managing_unit,
     may_have_set_up,
 )
-from workflows.organization.authority import (
+from saanphaen.workflows.organization.authority import (
     Authority,
     administers,
     appoints_outside_own_unit,
     delegates_outside_own_authority,
     reaches_own_rank,
 )
-from workflows.organization.bodies import DecisionBody
-from workflows.organization.directory.staff import terms_of_person
-from workflows.organization.geography import NATION
-from workflows.organization.models import ActingOrder, Person, PositionAppointment, overlaps
-from workflows.organization.positions.appointments import get_person
-from workflows.organization.positions.capacities import Directory, capacities_of, split_capacity
-from workflows.organization.positions.reversals import (
+from saanphaen.workflows.organization.bodies import DecisionBody
+from saanphaen.workflows.organization.directory.staff import terms_of_person
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.models import ActingOrder, Person, PositionAppointment, overlaps
+from saanphaen.workflows.organization.positions.appointments import get_person
+from saanphaen.workflows.organization.positions.capacities import Directory, capacities_of, split_capacity
+from saanphaen.workflows.organization.positions.reversals import (
     terms_ended_by_appointment,
     terms_ended_by_departure,
     transfer_destinations,
 )
-from workflows.organization.roles import ADMINISTRATOR, split_group
-from workflows.organization.safeguards.account_status import units_manage_staff
-from workflows.organization.staffing.accounts import account_users
+from saanphaen.workflows.organization.roles import ADMINISTRATOR, split_group
+from saanphaen.workflows.organization.safeguards.account_status import units_manage_staff
+from saanphaen.workflows.organization.staffing.accounts import account_users
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
-    from workflows.organization.staff_import.preview import StaffImportProposal
+    from saanphaen.engine import UnitOfWork
+    from saanphaen.workflows.organization.staff_import.preview import StaffImportProposal
 
 POLICY: Final = Authority(Directory())
 # The roles that sign, decide or administer. Access to their holders' accounts is always sensitive.
@@ -242,8 +242,8 @@ class StaffingRules:
 
     def import_actions(self, proposal: StaffImportProposal) -> list[str]:
         """Return every action that any row of a staff import counts as."""
-        from workflows.organization.staff_import.people_matching import differing_fields
-        from workflows.organization.staff_import.proposed_term import AppointmentChangeKind
+        from saanphaen.workflows.organization.staff_import.people_matching import differing_fields
+        from saanphaen.workflows.organization.staff_import.proposed_term import AppointmentChangeKind
 
         new_terms = [term for term in proposal.terms if term.new_appointment_start(self._now)]
         ended = [

@@ -9,14 +9,18 @@ from typing import TYPE_CHECKING, ClassVar
 
 from typing_extensions import override
 
-from workflows.core.calendar import day_of, moment_of
-from workflows.organization.approvals.commands import ChangeCommand, require_valid
-from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, day
-from workflows.organization.positions.role_names import role_names
-from workflows.organization.positions.substitute_rules import Substitutes, change_substitute_rule, substitutes_at
+from saanphaen.workflows.core.calendar import day_of, moment_of
+from saanphaen.workflows.organization.approvals.commands import ChangeCommand, require_valid
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue, day
+from saanphaen.workflows.organization.positions.role_names import role_names
+from saanphaen.workflows.organization.positions.substitute_rules import (
+    Substitutes,
+    change_substitute_rule,
+    substitutes_at,
+)
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 @dataclass(frozen=True, slots=True)

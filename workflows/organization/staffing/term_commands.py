@@ -15,22 +15,22 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from workflows.core.calendar import day_of
-from workflows.core.database.entry_notes.commands import note_withdrawal
-from workflows.core.errors import DomainError
-from workflows.organization.approvals.change_queries import approver_of_running_change
-from workflows.organization.approvals.unit_staff import StaffConcern
-from workflows.organization.errors import PeriodRefused, StaffingRefused, UnknownRecord
-from workflows.organization.models import ActingOrder, Position, PositionAppointment, overlaps
-from workflows.organization.positions.acting_orders import withdraw_order
-from workflows.organization.positions.appointments import (
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.approvals.change_queries import approver_of_running_change
+from saanphaen.workflows.organization.approvals.unit_staff import StaffConcern
+from saanphaen.workflows.organization.errors import PeriodRefused, StaffingRefused, UnknownRecord
+from saanphaen.workflows.organization.models import ActingOrder, Position, PositionAppointment, overlaps
+from saanphaen.workflows.organization.positions.acting_orders import withdraw_order
+from saanphaen.workflows.organization.positions.appointments import (
     end_appointment,
     get_appointment,
     get_person,
 )
-from workflows.organization.positions.corrections import last_corrected_by
-from workflows.organization.positions.dates import end_of_day, last_day, start_of_day
-from workflows.organization.positions.reversals import (
+from saanphaen.workflows.organization.positions.corrections import last_corrected_by
+from saanphaen.workflows.organization.positions.dates import end_of_day, last_day, start_of_day
+from saanphaen.workflows.organization.positions.reversals import (
     correct_appointment,
     direct_predecessor,
     displaced_predecessor,
@@ -40,18 +40,18 @@ from workflows.organization.positions.reversals import (
     undo_appointment_end,
     why_not_resume,
 )
-from workflows.organization.positions.start_times import earliest_start_on
-from workflows.organization.positions.successions import transfer_person
-from workflows.organization.staffing.appointments import AppointmentResult
-from workflows.organization.staffing.conflicts import ChangedMeanwhile, edited_fields
-from workflows.organization.staffing.notices import STAFF_NOTIFIER
-from workflows.organization.staffing.preview import Result, StaffingCommand
-from workflows.organization.staffing.rules import StaffingRules, unexpired_appointments
-from workflows.organization.structure.offices import close_office
-from workflows.organization.units import get_unit
+from saanphaen.workflows.organization.positions.start_times import earliest_start_on
+from saanphaen.workflows.organization.positions.successions import transfer_person
+from saanphaen.workflows.organization.staffing.appointments import AppointmentResult
+from saanphaen.workflows.organization.staffing.conflicts import ChangedMeanwhile, edited_fields
+from saanphaen.workflows.organization.staffing.notices import STAFF_NOTIFIER
+from saanphaen.workflows.organization.staffing.preview import Result, StaffingCommand
+from saanphaen.workflows.organization.staffing.rules import StaffingRules, unexpired_appointments
+from saanphaen.workflows.organization.structure.offices import close_office
+from saanphaen.workflows.organization.units import get_unit
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 APPOINTMENT_ENTRY: Final = "appointment"
 TERM_END_ENTRY: Final = "term_end"
 

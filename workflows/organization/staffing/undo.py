@@ -13,9 +13,9 @@ from typing import TYPE_CHECKING, Any, ClassVar
 from sqlalchemy import select
 from typing_extensions import override
 
-from engine import SYSTEM
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.undo import (
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.undo import (
     UNDO_REASON,
     Dependency,
     NothingToUndo,
@@ -24,27 +24,31 @@ from workflows.imports.undo import (
     WrittenRow,
     require_unused,
 )
-from workflows.organization.approvals.differences import ApprovalDifference
-from workflows.organization.approvals.models import ChangeRequest
-from workflows.organization.approvals.undo import UndoImport, load_undo_record
-from workflows.organization.errors import OfficeRefused, PositionTaken
-from workflows.organization.models import Absence, ActingOrder, Person, PositionAppointment, Unit
-from workflows.organization.positions.appointments import ProposedAppointment, check_position_free, get_person
-from workflows.organization.positions.corrections import apply_corrections
-from workflows.organization.positions.endings import end_term
-from workflows.organization.positions.term_history import TermChangeKind, logging_term_change, record_import_operator
-from workflows.organization.roles import split_group
-from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
-from workflows.organization.staffing.accounts import connected_accounts, update_accounts
-from workflows.organization.staffing.preview import RegisterRow, Term, register_differences
-from workflows.organization.staffing.rules import StaffingRules
-from workflows.organization.staffing.undo_dependencies import staff_dependencies
-from workflows.organization.staffing.undo_record import written_rows
-from workflows.organization.structure.office_listener import announce_offices
-from workflows.organization.units import get_unit
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference
+from saanphaen.workflows.organization.approvals.models import ChangeRequest
+from saanphaen.workflows.organization.approvals.undo import UndoImport, load_undo_record
+from saanphaen.workflows.organization.errors import OfficeRefused, PositionTaken
+from saanphaen.workflows.organization.models import Absence, ActingOrder, Person, PositionAppointment, Unit
+from saanphaen.workflows.organization.positions.appointments import ProposedAppointment, check_position_free, get_person
+from saanphaen.workflows.organization.positions.corrections import apply_corrections
+from saanphaen.workflows.organization.positions.endings import end_term
+from saanphaen.workflows.organization.positions.term_history import (
+    TermChangeKind,
+    logging_term_change,
+    record_import_operator,
+)
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from saanphaen.workflows.organization.staffing.accounts import connected_accounts, update_accounts
+from saanphaen.workflows.organization.staffing.preview import RegisterRow, Term, register_differences
+from saanphaen.workflows.organization.staffing.rules import StaffingRules
+from saanphaen.workflows.organization.staffing.undo_dependencies import staff_dependencies
+from saanphaen.workflows.organization.staffing.undo_record import written_rows
+from saanphaen.workflows.organization.structure.office_listener import announce_offices
+from saanphaen.workflows.organization.units import get_unit
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 @dataclass(frozen=True, slots=True)

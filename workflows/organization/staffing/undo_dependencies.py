@@ -12,23 +12,23 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import ColumnElement, func, literal, select
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Base, EngineTables, TaskFilter, TaskState
-from workflows.core.hooks import Hook
-from workflows.imports.models import StoredImport
-from workflows.imports.undo import (
+from saanphaen.engine import SYSTEM, Base, EngineTables, TaskFilter, TaskState
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.imports.undo import (
     Dependency,
     StaffRecord,
     Use,
     WrittenRow,
 )
-from workflows.organization.delegation.absences import tasks_assigned_to
-from workflows.organization.models import Absence, ActingOrder, Person, Position, PositionAppointment, Unit
-from workflows.organization.staffing.accounts import account_users
-from workflows.organization.staffing.preview import RegisterRow, Term
-from workflows.organization.staffing.undo_record import row_digest
+from saanphaen.workflows.organization.delegation.absences import tasks_assigned_to
+from saanphaen.workflows.organization.models import Absence, ActingOrder, Person, Position, PositionAppointment, Unit
+from saanphaen.workflows.organization.staffing.accounts import account_users
+from saanphaen.workflows.organization.staffing.preview import RegisterRow, Term
+from saanphaen.workflows.organization.staffing.undo_record import row_digest
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 OFFICES_IN_PLANS: Final = Hook[Callable[[Session, str], Iterable[str]]]("offices in plans")
 """Takes a province, and returns the codes of the units that its plans and the plans of clusters name."""

@@ -12,22 +12,22 @@ from sqlalchemy import event, select, update
 from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import get_history
 
-from workflows.core.database.running_command import running_request
-from workflows.imports.codec import dump
-from workflows.imports.models import ImportKind, ImportState, StoredImport
-from workflows.imports.undo import (
+from saanphaen.workflows.core.database.running_command import running_request
+from saanphaen.workflows.imports.codec import dump
+from saanphaen.workflows.imports.models import ImportKind, ImportState, StoredImport
+from saanphaen.workflows.imports.undo import (
     StaffRecord,
     WrittenRow,
 )
-from workflows.organization.delegation.dependent_terms import update_dependent_terms
-from workflows.organization.models import Absence, ActingOrder, Person, PositionAppointment, Unit
-from workflows.organization.staffing.accounts import account_users
-from workflows.organization.staffing.notices import STAFF_NOTIFIER
-from workflows.organization.staffing.preview import RegisterRow
-from workflows.organization.structure.undone_imports import undone_people
+from saanphaen.workflows.organization.delegation.dependent_terms import update_dependent_terms
+from saanphaen.workflows.organization.models import Absence, ActingOrder, Person, PositionAppointment, Unit
+from saanphaen.workflows.organization.staffing.accounts import account_users
+from saanphaen.workflows.organization.staffing.notices import STAFF_NOTIFIER
+from saanphaen.workflows.organization.staffing.preview import RegisterRow
+from saanphaen.workflows.organization.structure.undone_imports import undone_people
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _COMPARED_COLUMNS: Final[Mapping[type[RegisterRow], tuple[str, ...]]] = {
     Unit: ("name_th", "name_en", "sector", "owes_data", "closed_at"),

@@ -9,11 +9,11 @@ from typing import Final
 from sqlalchemy import ColumnElement, func, select, true
 from sqlalchemy.orm import Session
 
-from engine import Actor
-from workflows.core.calendar import day_of
-from workflows.core.database.read_cache import once_per_reading
-from workflows.core.errors import DomainError
-from workflows.organization.geography import (
+from saanphaen.engine import Actor
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.geography import (
     NATION,
     areas_or_nation,
     clusters,
@@ -21,9 +21,9 @@ from workflows.organization.geography import (
     provinces,
     provinces_overlapping,
 )
-from workflows.organization.models import Adoption, Position, PositionAppointment, ScopeChange, covers
-from workflows.organization.positions.capacities import filter_filled_positions
-from workflows.organization.roles import ADDED_PREFIX, ADMINISTRATOR, group
+from saanphaen.workflows.organization.models import Adoption, Position, PositionAppointment, ScopeChange, covers
+from saanphaen.workflows.organization.positions.capacities import filter_filled_positions
+from saanphaen.workflows.organization.roles import ADDED_PREFIX, ADMINISTRATOR, group
 
 _SERVED: Final = select(ScopeChange.serves).where(ScopeChange.id == select(func.max(ScopeChange.id)).scalar_subquery())
 

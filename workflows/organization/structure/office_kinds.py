@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping
 from typing import Final
 
-from workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.roles import UnitKind
 
 _BEGINNINGS: Final[Mapping[UnitKind, tuple[str, ...]]] = {
     UnitKind.LOCAL: ("องค์การบริหารส่วน", "เทศบาล", "เมืองพัทยา"),

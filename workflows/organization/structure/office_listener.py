@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Final
 
-from workflows.core.hooks import Hook
-from workflows.organization.geography import province_of
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.organization.geography import province_of
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 OFFICE_LISTENER: Final = Hook[Callable[["UnitOfWork", str], None]]("office listener")
 

@@ -9,12 +9,12 @@ from dataclasses import dataclass
 from functools import lru_cache
 from typing import Final
 
-from engine import fold
-from workflows.core.thai import canonical
-from workflows.organization.geography import clusters, provinces
-from workflows.organization.roles import UnitKind
-from workflows.organization.structure.abbreviations import expand_abbreviations
-from workflows.organization.structure.office_kinds import infer_office_kind
+from saanphaen.engine import fold
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.organization.geography import clusters, provinces
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.abbreviations import expand_abbreviations
+from saanphaen.workflows.organization.structure.office_kinds import infer_office_kind
 
 STRATEGY: Final = "ยุทธศาสตร์"
 """The word that identifies the group of a provincial office that writes the plan."""

@@ -9,19 +9,19 @@ from typing import Final
 from sqlalchemy import or_, select
 from sqlalchemy.orm import Session, aliased
 
-from engine import Actor
-from workflows.core.thai import tidy
-from workflows.organization import geography
-from workflows.organization.errors import OfficeExists, OfficeRefused, PeriodRefused, UnknownUnit
-from workflows.organization.models import ActingOrder, Position, PositionAppointment, RegisterCorrection, Unit
-from workflows.organization.positions.corrections import apply_corrections
-from workflows.organization.positions.endings import end_term
-from workflows.organization.roles import IN_PROVINCES, UnitKind
-from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
-from workflows.organization.structure.districts import districts_of
-from workflows.organization.structure.office_names import unique_office_key
-from workflows.organization.structure.undone_imports import is_undone_office
-from workflows.organization.units import add_unit, get_unit, invalidate_name_caches, units_below
+from saanphaen.engine import Actor
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.organization import geography
+from saanphaen.workflows.organization.errors import OfficeExists, OfficeRefused, PeriodRefused, UnknownUnit
+from saanphaen.workflows.organization.models import ActingOrder, Position, PositionAppointment, RegisterCorrection, Unit
+from saanphaen.workflows.organization.positions.corrections import apply_corrections
+from saanphaen.workflows.organization.positions.endings import end_term
+from saanphaen.workflows.organization.roles import IN_PROVINCES, UnitKind
+from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from saanphaen.workflows.organization.structure.districts import districts_of
+from saanphaen.workflows.organization.structure.office_names import unique_office_key
+from saanphaen.workflows.organization.structure.undone_imports import is_undone_office
+from saanphaen.workflows.organization.units import add_unit, get_unit, invalidate_name_caches, units_below
 
 SECTORS: Final[Mapping[UnitKind, str]] = {
     UnitKind.AGENCY: "regional",

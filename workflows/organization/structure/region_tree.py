@@ -9,8 +9,8 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.organization.models import ClusterMembership, Unit, covers
-from workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.models import ClusterMembership, Unit, covers
+from saanphaen.workflows.organization.roles import UnitKind
 
 _GROUPED: Final = (UnitKind.REGION, UnitKind.CLUSTER, UnitKind.PROVINCE)
 

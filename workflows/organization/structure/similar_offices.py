@@ -8,9 +8,9 @@ from difflib import SequenceMatcher
 from functools import lru_cache
 from typing import Final
 
-from workflows.imports.readers.values.areas import AreaLookup
-from workflows.organization.structure.abbreviations import expand_abbreviations
-from workflows.organization.structure.office_names import office_name_key, tidy
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup
+from saanphaen.workflows.organization.structure.abbreviations import expand_abbreviations
+from saanphaen.workflows.organization.structure.office_names import office_name_key, tidy
 
 _HEADS: Final = (
     ("^(?:นาย)?อำเภอ ?", "ที่ว่าการอำเภอ"),

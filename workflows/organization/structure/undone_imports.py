@@ -7,9 +7,9 @@ from collections.abc import Sequence
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
-from workflows.imports.undo import UNDO_REASON
-from workflows.organization.geography import NATION
-from workflows.organization.models import Person, Position, PositionAppointment, RegisterCorrection, Unit
+from saanphaen.workflows.imports.undo import UNDO_REASON
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.models import Person, Position, PositionAppointment, RegisterCorrection, Unit
 
 
 def is_undone_term() -> ColumnElement[bool]:

@@ -9,9 +9,9 @@ from functools import cache, lru_cache
 from pathlib import Path
 from typing import Final
 
-from workflows.core.fiscal_years import to_common_year
-from workflows.organization.geography import clusters, provinces, regions
-from workflows.organization.roles import ROLES
+from saanphaen.workflows.core.fiscal_years import to_common_year
+from saanphaen.workflows.organization.geography import clusters, provinces, regions
+from saanphaen.workflows.organization.roles import ROLES
 
 _THAI: Final = re.compile("[\u0e01-\u0e2e]")
 _PLACEHOLDER: Final = re.compile(r"\\\{(([a-z]+)\d?)\\\}")

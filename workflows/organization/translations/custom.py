@@ -11,14 +11,14 @@ from weakref import WeakKeyDictionary
 from sqlalchemy import Engine, select
 from sqlalchemy.orm import Session
 
-from engine import Actor, NotAuthorized
-from workflows.core.errors import N_, DomainError
-from workflows.organization.authority import may_perform
-from workflows.organization.positions.role_names import role_names
-from workflows.organization.roles import is_custom_role
-from workflows.organization.translations.catalogue import Catalogue, source_key
-from workflows.organization.translations.models import Translation
-from workflows.organization.units import invalidate_name_caches, shared_unit_name_cache
+from saanphaen.engine import Actor, NotAuthorized
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.organization.authority import may_perform
+from saanphaen.workflows.organization.positions.role_names import role_names
+from saanphaen.workflows.organization.roles import is_custom_role
+from saanphaen.workflows.organization.translations.catalogue import Catalogue, source_key
+from saanphaen.workflows.organization.translations.models import Translation
+from saanphaen.workflows.organization.units import invalidate_name_caches, shared_unit_name_cache
 
 MAX_LENGTH: Final = 4000
 _EXPRESSION: Final = re.compile(r"\{\{(.+?)\}\}", re.DOTALL)

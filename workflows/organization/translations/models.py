@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from sqlalchemy.orm import Mapped
 
-from engine import Base
-from workflows.core.database.columns import Key, Moment, Txt
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import Key, Moment, Txt
 
 
 class Translation(Base):

@@ -9,7 +9,7 @@ from typing import Final
 
 from lxml import etree
 
-from workflows.organization.translations.catalogue import has_thai
+from saanphaen.workflows.organization.translations.catalogue import has_thai
 
 _BPMN: Final = "{http://www.omg.org/spec/BPMN/20100524/MODEL}"
 _SAANPHAEN: Final = "{https://saanphaen.org/schema/1.0}"

@@ -12,11 +12,11 @@ from collections.abc import Collection
 from dataclasses import dataclass
 from typing import Final
 
-from engine import UnitOfWork
-from workflows.core.errors import ensure_possible
-from workflows.core.jobs.queue import QueueRunner
-from workflows.participation.committees.errors import InvalidEntry, NotWaiting, PageOutdated
-from workflows.participation.committees.models import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.core.errors import ensure_possible
+from saanphaen.workflows.core.jobs.queue import QueueRunner
+from saanphaen.workflows.participation.committees.errors import InvalidEntry, NotWaiting, PageOutdated
+from saanphaen.workflows.participation.committees.models import (
     OPEN_STAGES,
     AgendaItem,
     AgendaSection,
@@ -24,16 +24,20 @@ from workflows.participation.committees.models import (
     MeetingStage,
     digest,
 )
-from workflows.participation.committees.pending_items import (
+from saanphaen.workflows.participation.committees.pending_items import (
     FREE_ITEM_PREFIX,
     PendingItem,
     list_pending_items,
     pending_item_version,
     pending_items_of,
 )
-from workflows.participation.committees.permissions import get_agenda_item, writable_meeting
-from workflows.participation.committees.possible_actions import why_not_add_item, why_not_rearrange, why_not_remove_item
-from workflows.participation.committees.seats import MAX_LINE_LENGTH
+from saanphaen.workflows.participation.committees.permissions import get_agenda_item, writable_meeting
+from saanphaen.workflows.participation.committees.possible_actions import (
+    why_not_add_item,
+    why_not_rearrange,
+    why_not_remove_item,
+)
+from saanphaen.workflows.participation.committees.seats import MAX_LINE_LENGTH
 
 MAX_TEXT: Final = 20_000
 PACK_RETENTION: Final = dt.timedelta(days=365)

@@ -5,9 +5,9 @@ from __future__ import annotations
 from sqlalchemy import Subquery, func, literal, select, union_all
 from sqlalchemy.orm import Session
 
-from workflows.participation.committees.models import Meeting
-from workflows.participation.opinions.rounds import Round
-from workflows.plans.models import Consultation, Document
+from saanphaen.workflows.participation.committees.models import Meeting
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.plans.models import Consultation, Document
 
 
 def count_meetings(session: Session, unit: str) -> int:

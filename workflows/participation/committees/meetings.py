@@ -14,33 +14,38 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork
-from workflows.core.calendar import day_of, read_calendar
-from workflows.core.database.entry_notes.commands import note_withdrawal
-from workflows.core.errors import ensure_possible
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.organization.bodies import DecisionBody
-from workflows.organization.geography import areas_or_nation
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.participation.committees.agenda import order_pack, validate_text
-from workflows.participation.committees.errors import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.core.calendar import day_of, read_calendar
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.core.errors import ensure_possible
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.organization.bodies import DecisionBody
+from saanphaen.workflows.organization.geography import areas_or_nation
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.participation.committees.agenda import order_pack, validate_text
+from saanphaen.workflows.participation.committees.errors import (
     InvalidClosingTime,
     InvalidNumber,
     InvalidSeats,
     PostponementUnexplained,
 )
-from workflows.participation.committees.minutes_signer import minutes_signer_position
-from workflows.participation.committees.models import OPEN_STAGES, Committee, Meeting, MeetingStage
-from workflows.participation.committees.permissions import secretary_position, writable_meeting
-from workflows.participation.committees.possible_actions import why_not_rearrange, why_not_schedule
-from workflows.participation.committees.process import CALL, HOLD, MEETING, lock_meeting_at_step
-from workflows.participation.committees.quorum_and_votes import Presence
-from workflows.participation.committees.seats import MAX_LINE_LENGTH, committee_name, copy_seats, refresh_holders
-from workflows.participation.stakeholders.permissions import access_of
-from workflows.plans.models import Decision, Document
-from workflows.plans.rules.meeting_numbers import meeting_number
-from workflows.processes.contracts import Action
+from saanphaen.workflows.participation.committees.minutes_signer import minutes_signer_position
+from saanphaen.workflows.participation.committees.models import OPEN_STAGES, Committee, Meeting, MeetingStage
+from saanphaen.workflows.participation.committees.permissions import secretary_position, writable_meeting
+from saanphaen.workflows.participation.committees.possible_actions import why_not_rearrange, why_not_schedule
+from saanphaen.workflows.participation.committees.process import CALL, HOLD, MEETING, lock_meeting_at_step
+from saanphaen.workflows.participation.committees.quorum_and_votes import Presence
+from saanphaen.workflows.participation.committees.seats import (
+    MAX_LINE_LENGTH,
+    committee_name,
+    copy_seats,
+    refresh_holders,
+)
+from saanphaen.workflows.participation.stakeholders.permissions import access_of
+from saanphaen.workflows.plans.models import Decision, Document
+from saanphaen.workflows.plans.rules.meeting_numbers import meeting_number
+from saanphaen.workflows.processes.contracts import Action
 
 _DAYS_FOR_MINUTES: Final = 10  # working days
 # A serial number and a Buddhist year, such as 3/2570, optionally after the word for "special".

@@ -10,14 +10,14 @@ from dataclasses import dataclass, field
 
 from sqlalchemy.orm import Session
 
-from workflows.core.database.payloads import load_payload
-from workflows.core.fiscal_years import fiscal_year
-from workflows.participation.committees.models import Meeting
-from workflows.plans.documents.form_versions import style_in_force
-from workflows.plans.documents.official_letters.facts import code_on_letters
-from workflows.plans.documents.rendering.style import Digits, DocumentStyle
-from workflows.plans.editions.lifecycle import find_document, find_edition
-from workflows.plans.handover.shown_content import parse_shown_editions
+from saanphaen.workflows.core.database.payloads import load_payload
+from saanphaen.workflows.core.fiscal_years import fiscal_year
+from saanphaen.workflows.participation.committees.models import Meeting
+from saanphaen.workflows.plans.documents.form_versions import style_in_force
+from saanphaen.workflows.plans.documents.official_letters.facts import code_on_letters
+from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle
+from saanphaen.workflows.plans.editions.lifecycle import find_document, find_edition
+from saanphaen.workflows.plans.handover.shown_content import parse_shown_editions
 
 
 @dataclass(frozen=True, slots=True)

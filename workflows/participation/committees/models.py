@@ -9,11 +9,11 @@ from enum import IntEnum, StrEnum
 from sqlalchemy import ForeignKey, LargeBinary
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
-from engine import Base
-from workflows.core.database.columns import Day, Key, Moment, Ref, Time, Txt
-from workflows.core.database.payloads import dump_payload, load_payload
-from workflows.organization.models import Unit
-from workflows.participation.committees.quorum_and_votes import Quorum, Rules, Votes, count_quorum
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import Day, Key, Moment, Ref, Time, Txt
+from saanphaen.workflows.core.database.payloads import dump_payload, load_payload
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.participation.committees.quorum_and_votes import Quorum, Rules, Votes, count_quorum
 
 
 class MeetingStage(StrEnum):

@@ -13,31 +13,31 @@ from typing import Any, Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Task, TaskFilter, UnitOfWork
-from workflows.budget.evaluation.models import Evaluation
-from workflows.budget.evaluation.queries import evaluation_figures, evaluation_notes
-from workflows.budget.evaluation.scopes import EvaluationScope
-from workflows.budget.ledger import follow_up
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.project_changes import contract as changes
-from workflows.budget.project_changes.decisions import CHANGE
-from workflows.budget.project_changes.models import ProjectChange
-from workflows.budget.project_changes.queries import change_decisions_by_step
-from workflows.budget.project_changes.values import ProjectChangeStep, ProjectDifference
-from workflows.core.calendar import day_of
-from workflows.core.money import format_thai_baht
-from workflows.imports.readers.values.areas import thai_area_name
-from workflows.organization.assignees import COMMITTEE_MEETING
-from workflows.organization.roles import split_group
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.participation.committees.models import OPEN_STAGES, AgendaItem, AgendaSection, Meeting, digest
-from workflows.participation.committees.permissions import secretary_position
-from workflows.participation.partnerships import process as partnerships
-from workflows.participation.partnerships.queries import day_text, describe_terms
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.handover.shown_content import editions_shown_by_task, serialise_shown_editions
-from workflows.processes.bindings.binding import action_of
-from workflows.processes.contracts import Action, Contract
+from saanphaen.engine import Task, TaskFilter, UnitOfWork
+from saanphaen.workflows.budget.evaluation.models import Evaluation
+from saanphaen.workflows.budget.evaluation.queries import evaluation_figures, evaluation_notes
+from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope
+from saanphaen.workflows.budget.ledger import follow_up
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.project_changes import contract as changes
+from saanphaen.workflows.budget.project_changes.decisions import CHANGE
+from saanphaen.workflows.budget.project_changes.models import ProjectChange
+from saanphaen.workflows.budget.project_changes.queries import change_decisions_by_step
+from saanphaen.workflows.budget.project_changes.values import ProjectChangeStep, ProjectDifference
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.money import format_thai_baht
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.organization.assignees import COMMITTEE_MEETING
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.participation.committees.models import OPEN_STAGES, AgendaItem, AgendaSection, Meeting, digest
+from saanphaen.workflows.participation.committees.permissions import secretary_position
+from saanphaen.workflows.participation.partnerships import process as partnerships
+from saanphaen.workflows.participation.partnerships.queries import day_text, describe_terms
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.handover.shown_content import editions_shown_by_task, serialise_shown_editions
+from saanphaen.workflows.processes.bindings.binding import action_of
+from saanphaen.workflows.processes.contracts import Action, Contract
 
 # The key prefix of a free item, which is typed into the agenda and has no task.
 FREE_ITEM_PREFIX: Final = "free:"

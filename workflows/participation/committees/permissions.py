@@ -8,13 +8,13 @@ from __future__ import annotations
 
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork
-from workflows.core.database.ids import is_valid_id
-from workflows.organization.geography import clusters
-from workflows.organization.roles import group, split_group
-from workflows.participation.committees.errors import MeetingNotFound, WrongStage
-from workflows.participation.committees.models import AgendaItem, Committee, Meeting, MeetingStage, Pack
-from workflows.participation.stakeholders.permissions import ParticipationAccess, access_of
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.core.database.ids import is_valid_id
+from saanphaen.workflows.organization.geography import clusters
+from saanphaen.workflows.organization.roles import group, split_group
+from saanphaen.workflows.participation.committees.errors import MeetingNotFound, WrongStage
+from saanphaen.workflows.participation.committees.models import AgendaItem, Committee, Meeting, MeetingStage, Pack
+from saanphaen.workflows.participation.stakeholders.permissions import ParticipationAccess, access_of
 
 
 def secretary_position(unit: str) -> str:

@@ -9,10 +9,10 @@ from __future__ import annotations
 import datetime as dt
 from typing import Final
 
-from workflows.core.errors import DomainError
-from workflows.participation.committees import errors
-from workflows.participation.committees.models import OPEN_STAGES, AgendaItem, Meeting, MeetingStage
-from workflows.participation.committees.pending_items import FREE_ITEM_PREFIX
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.participation.committees import errors
+from saanphaen.workflows.participation.committees.models import OPEN_STAGES, AgendaItem, Meeting, MeetingStage
+from saanphaen.workflows.participation.committees.pending_items import FREE_ITEM_PREFIX
 
 MAX_ITEMS: Final = 100
 

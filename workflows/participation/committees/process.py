@@ -14,24 +14,24 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session, aliased
 
-import engine
-from engine import InstanceState, UnitOfWork
-from workflows.core.calendar import day_of
-from workflows.core.database.handler_context import ActorContext
-from workflows.core.database.payloads import dump_payload
-from workflows.core.errors import DomainError, ensure_possible
-from workflows.core.form_values import text
-from workflows.organization.assignees import COMMITTEE_MEETING
-from workflows.participation.committees.agenda import validate_text
-from workflows.participation.committees.errors import WrongStage
-from workflows.participation.committees.minutes_format import current_format
-from workflows.participation.committees.models import OPEN_STAGES, AgendaItem, Meeting, MeetingStage, digest
-from workflows.participation.committees.permissions import lock_meeting, writable_meeting
-from workflows.participation.committees.possible_actions import why_not_issue_notice, why_not_submit_minutes
-from workflows.participation.committees.seats import refresh_holders
-from workflows.processes.bindings.binding import ActionEffects, Binding
-from workflows.processes.contracts import Action, Contract, Ground, Reason, Required
-from workflows.processes.final_steps import Dependent, built_on
+from saanphaen import engine
+from saanphaen.engine import InstanceState, UnitOfWork
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.core.database.payloads import dump_payload
+from saanphaen.workflows.core.errors import DomainError, ensure_possible
+from saanphaen.workflows.core.form_values import text
+from saanphaen.workflows.organization.assignees import COMMITTEE_MEETING
+from saanphaen.workflows.participation.committees.agenda import validate_text
+from saanphaen.workflows.participation.committees.errors import WrongStage
+from saanphaen.workflows.participation.committees.minutes_format import current_format
+from saanphaen.workflows.participation.committees.models import OPEN_STAGES, AgendaItem, Meeting, MeetingStage, digest
+from saanphaen.workflows.participation.committees.permissions import lock_meeting, writable_meeting
+from saanphaen.workflows.participation.committees.possible_actions import why_not_issue_notice, why_not_submit_minutes
+from saanphaen.workflows.participation.committees.seats import refresh_holders
+from saanphaen.workflows.processes.bindings.binding import ActionEffects, Binding
+from saanphaen.workflows.processes.contracts import Action, Contract, Ground, Reason, Required
+from saanphaen.workflows.processes.final_steps import Dependent, built_on
 
 CALL: Final = Action("meeting.call", "call_meeting")
 HOLD: Final = Action("meeting.hold", "record_committee_meeting")

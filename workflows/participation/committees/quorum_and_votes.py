@@ -6,7 +6,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from enum import StrEnum
 
-from workflows.participation.committees.errors import NobodyInFavour, NotCarried, VotesDiffer
+from saanphaen.workflows.participation.committees.errors import NobodyInFavour, NotCarried, VotesDiffer
 
 
 class Share(StrEnum):

@@ -8,22 +8,27 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, replace
 
-from engine import Task, TaskNotActive, UnitOfWork, attest
-from workflows.core.calendar import day_of
-from workflows.core.database.payloads import dump_payload
-from workflows.core.errors import ensure_possible
-from workflows.core.form_values import text
-from workflows.participation.committees import errors
-from workflows.participation.committees.agenda import validate_text
-from workflows.participation.committees.models import AgendaItem, Meeting, Resolution
-from workflows.participation.committees.pending_items import DEFER, PendingItem, pending_item_version, pending_items_of
-from workflows.participation.committees.permissions import get_agenda_item, secretary_position
-from workflows.participation.committees.possible_actions import why_not_record_attendance, why_not_resolve
-from workflows.participation.committees.process import HOLD, lock_meeting_at_step
-from workflows.participation.committees.quorum_and_votes import Presence, Votes, check_votes, count_quorum
-from workflows.participation.committees.seats import MAX_LINE_LENGTH, refresh_holders
-from workflows.plans.editions.integrity import ensure_screened_edition_intact
-from workflows.plans.handover.shown_content import ensure_shown_editions_unchanged, parse_shown_editions
+from saanphaen.engine import Task, TaskNotActive, UnitOfWork, attest
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.payloads import dump_payload
+from saanphaen.workflows.core.errors import ensure_possible
+from saanphaen.workflows.core.form_values import text
+from saanphaen.workflows.participation.committees import errors
+from saanphaen.workflows.participation.committees.agenda import validate_text
+from saanphaen.workflows.participation.committees.models import AgendaItem, Meeting, Resolution
+from saanphaen.workflows.participation.committees.pending_items import (
+    DEFER,
+    PendingItem,
+    pending_item_version,
+    pending_items_of,
+)
+from saanphaen.workflows.participation.committees.permissions import get_agenda_item, secretary_position
+from saanphaen.workflows.participation.committees.possible_actions import why_not_record_attendance, why_not_resolve
+from saanphaen.workflows.participation.committees.process import HOLD, lock_meeting_at_step
+from saanphaen.workflows.participation.committees.quorum_and_votes import Presence, Votes, check_votes, count_quorum
+from saanphaen.workflows.participation.committees.seats import MAX_LINE_LENGTH, refresh_holders
+from saanphaen.workflows.plans.editions.integrity import ensure_screened_edition_intact
+from saanphaen.workflows.plans.handover.shown_content import ensure_shown_editions_unchanged, parse_shown_editions
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,18 +13,18 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of
-from workflows.core.database.command_context import Context
-from workflows.core.database.payloads import dump_payload
-from workflows.core.thai import tidy
-from workflows.imports.readers.formats.quoting import RecordSplitter
-from workflows.organization.geography import clusters
-from workflows.organization.models import Unit
-from workflows.participation.committees.errors import InvalidEntry, InvalidSeats
-from workflows.participation.committees.models import OPEN_STAGES, Committee, Meeting, Member, Seat
-from workflows.participation.committees.quorum_and_votes import Presence, Rules
-from workflows.participation.committees.seat_holders import held_seats
-from workflows.participation.stakeholders.permissions import access_of
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.core.database.payloads import dump_payload
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.imports.readers.formats.quoting import RecordSplitter
+from saanphaen.workflows.organization.geography import clusters
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.participation.committees.errors import InvalidEntry, InvalidSeats
+from saanphaen.workflows.participation.committees.models import OPEN_STAGES, Committee, Meeting, Member, Seat
+from saanphaen.workflows.participation.committees.quorum_and_votes import Presence, Rules
+from saanphaen.workflows.participation.committees.seat_holders import held_seats
+from saanphaen.workflows.participation.stakeholders.permissions import access_of
 
 MIN_SEATS: Final = 3
 MAX_SEATS: Final = 200

@@ -7,21 +7,21 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from workflows.core.calendar import day_of
-from workflows.participation.opinions.rounds import Round
-from workflows.plans.documents.official_letters.context import format_date_with_weekday, format_meeting_time
-from workflows.plans.documents.official_letters.printing import build_letter_order, letters_of_task
-from workflows.plans.documents.print_data import render_with_fallback
-from workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, Forms, Imprint
-from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.documents.rendering.letter_layout import Letter, LetterBlock, build_letter
-from workflows.plans.documents.rendering.line_breaks import mark_word_boundaries
-from workflows.plans.documents.rendering.pdf import as_pdf_copies, letter_blocks, qr_code
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.queries.letters import find_invitation_signing_task, invitation_of
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.plans.documents.official_letters.context import format_date_with_weekday, format_meeting_time
+from saanphaen.workflows.plans.documents.official_letters.printing import build_letter_order, letters_of_task
+from saanphaen.workflows.plans.documents.print_data import render_with_fallback
+from saanphaen.workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, Forms, Imprint
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind
+from saanphaen.workflows.plans.documents.rendering.letter_layout import Letter, LetterBlock, build_letter
+from saanphaen.workflows.plans.documents.rendering.line_breaks import mark_word_boundaries
+from saanphaen.workflows.plans.documents.rendering.pdf import as_pdf_copies, letter_blocks, qr_code
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.queries.letters import find_invitation_signing_task, invitation_of
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 # The label of the addressee's line ("To").
 _TO: Final = "เรียน"

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from workflows.plans.content.objects.masking import mask_content
-from workflows.plans.content.objects.rows import file_of_items
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.documents.print_data import Manuscript
+from saanphaen.workflows.plans.content.objects.masking import mask_content
+from saanphaen.workflows.plans.content.objects.rows import file_of_items
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.documents.print_data import Manuscript
 
 
 def masked_manuscript(manuscript: Manuscript, content: Content) -> Manuscript:

@@ -12,16 +12,16 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.participation.opinions.answers.changed_lines import ChangedLine
-from workflows.participation.opinions.answers.effect_status import EffectState, EffectStatus
-from workflows.participation.opinions.answers.report import AnswerRow, answer_rows
-from workflows.participation.opinions.process.unanswered_check import tally_opinions
-from workflows.participation.opinions.public_queries import early_closings, skipped_consultation_steps
-from workflows.participation.opinions.rounds import Round
-from workflows.plans.documents.official_letters.context import OUTCOME_LABELS, format_date_or_blank
-from workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, SMALL_TEXT_SCALE, Cell, Sheet, Table
-from workflows.plans.models import Consultation, Document, Edition
-from workflows.plans.states import EffectKind, PlanLevel
+from saanphaen.workflows.participation.opinions.answers.changed_lines import ChangedLine
+from saanphaen.workflows.participation.opinions.answers.effect_status import EffectState, EffectStatus
+from saanphaen.workflows.participation.opinions.answers.report import AnswerRow, answer_rows
+from saanphaen.workflows.participation.opinions.process.unanswered_check import tally_opinions
+from saanphaen.workflows.participation.opinions.public_queries import early_closings, skipped_consultation_steps
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.plans.documents.official_letters.context import OUTCOME_LABELS, format_date_or_blank
+from saanphaen.workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, SMALL_TEXT_SCALE, Cell, Sheet, Table
+from saanphaen.workflows.plans.models import Consultation, Document, Edition
+from saanphaen.workflows.plans.states import EffectKind, PlanLevel
 
 TITLE: Final = "สรุปความเห็นและผลการพิจารณา"
 CLOSED_EARLY: Final = "ปิดรับความเห็นก่อนกำหนด"

@@ -19,27 +19,27 @@ from sqlalchemy import ColumnElement, func, select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from workflows.core.files.store import FileStore
-from workflows.core.jobs import unqueued
-from workflows.core.jobs.leases import Lease, LeasedRunner
-from workflows.data.releases.models import Release
-from workflows.organization.geography import cluster_of, provinces_overlapping
-from workflows.participation.documents.masked_manuscript import masked_manuscript
-from workflows.participation.opinions.public_queries import public_content
-from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.publication.editions import approved_edition, public_edition_files
-from workflows.plans.content.publication.rule import private_pictures_of
-from workflows.plans.documents.book_jobs import ask_for_book, book_manuscript
-from workflows.plans.documents.forms import BookFormat
-from workflows.plans.documents.models import PublicBook
-from workflows.plans.documents.print_data import Manuscript
-from workflows.plans.documents.rendering.turns import printing_turn
-from workflows.plans.models import Decision, Document, PlanFile, Withholding
-from workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
-from workflows.plans.states import DocumentState, FileRole
+from saanphaen.workflows.core.files.store import FileStore
+from saanphaen.workflows.core.jobs import unqueued
+from saanphaen.workflows.core.jobs.leases import Lease, LeasedRunner
+from saanphaen.workflows.data.releases.models import Release
+from saanphaen.workflows.organization.geography import cluster_of, provinces_overlapping
+from saanphaen.workflows.participation.documents.masked_manuscript import masked_manuscript
+from saanphaen.workflows.participation.opinions.public_queries import public_content
+from saanphaen.workflows.plans.content.objects.kinds import Section
+from saanphaen.workflows.plans.content.publication.editions import approved_edition, public_edition_files
+from saanphaen.workflows.plans.content.publication.rule import private_pictures_of
+from saanphaen.workflows.plans.documents.book_jobs import ask_for_book, book_manuscript
+from saanphaen.workflows.plans.documents.forms import BookFormat
+from saanphaen.workflows.plans.documents.models import PublicBook
+from saanphaen.workflows.plans.documents.print_data import Manuscript
+from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
+from saanphaen.workflows.plans.models import Decision, Document, PlanFile, Withholding
+from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
+from saanphaen.workflows.plans.states import DocumentState, FileRole
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 _CHECK_EVERY: Final = dt.timedelta(seconds=30)
 _RETRY_AFTER: Final = dt.timedelta(hours=1)

@@ -6,12 +6,12 @@ import datetime as dt
 from collections.abc import Sequence
 from pathlib import Path
 
-from workflows.participation.surveys.models import Survey
-from workflows.participation.surveys.questions import SurveyQuestion
-from workflows.participation.surveys.results import SurveyResults
-from workflows.plans.documents.rendering.line_breaks import mark_word_boundaries
-from workflows.plans.documents.rendering.pdf import qr_code, render_builtin_template
-from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable
+from saanphaen.workflows.participation.surveys.models import Survey
+from saanphaen.workflows.participation.surveys.questions import SurveyQuestion
+from saanphaen.workflows.participation.surveys.results import SurveyResults
+from saanphaen.workflows.plans.documents.rendering.line_breaks import mark_word_boundaries
+from saanphaen.workflows.plans.documents.rendering.pdf import qr_code, render_builtin_template
+from saanphaen.workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable
 
 
 def printed_form(survey: Survey, questions: Sequence[SurveyQuestion], day: dt.date) -> bytes:

@@ -14,10 +14,10 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from sqlalchemy import delete
 
-from workflows.core.thai import canonical
-from workflows.participation.invitations.errors import InvalidNumbers
-from workflows.participation.invitations.models import InvitationReply, WalkIn
-from workflows.participation.invitations.queries import (
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.participation.invitations.errors import InvalidNumbers
+from saanphaen.workflows.participation.invitations.models import InvitationReply, WalkIn
+from saanphaen.workflows.participation.invitations.queries import (
     InviteeRecords,
     find_by_code,
     get_invitee,
@@ -25,12 +25,16 @@ from workflows.participation.invitations.queries import (
     list_walk_ins,
     name_key,
 )
-from workflows.participation.invitations.rules import lock_meeting_for_staff, validate_choice, validate_uninvited_name
-from workflows.participation.opinions.rounds import Round
-from workflows.plans.states import Presence, Sector
+from saanphaen.workflows.participation.invitations.rules import (
+    lock_meeting_for_staff,
+    validate_choice,
+    validate_uninvited_name,
+)
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.plans.states import Presence, Sector
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 class CheckInResult(StrEnum):

@@ -9,17 +9,17 @@ from typing import NamedTuple
 from sqlalchemy import ColumnElement, Select, Update, select, update
 from sqlalchemy.orm import Session
 
-from workflows.core.typed_values.email_addresses import split_addresses, with_ascii_domain
-from workflows.participation.invitations.models import InviteeContact, Participation, PersonalLink, WalkIn
-from workflows.participation.invitations.queries import (
+from saanphaen.workflows.core.typed_values.email_addresses import split_addresses, with_ascii_domain
+from saanphaen.workflows.participation.invitations.models import InviteeContact, Participation, PersonalLink, WalkIn
+from saanphaen.workflows.participation.invitations.queries import (
     InviteeRecords,
     get_invitee,
     is_meeting_open,
     link_extension_ended,
 )
-from workflows.participation.opinions.rounds import round_of
-from workflows.plans.models import Consultation, Document, Invitation
-from workflows.plans.states import FINAL_STATES
+from saanphaen.workflows.participation.opinions.rounds import round_of
+from saanphaen.workflows.plans.models import Consultation, Document, Invitation
+from saanphaen.workflows.plans.states import FINAL_STATES
 
 
 class DueInvitation(NamedTuple):

@@ -12,15 +12,15 @@ from typing import TYPE_CHECKING
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of, end_of
-from workflows.core.jobs import uncertain_attempts
-from workflows.core.typed_values.email_addresses import split_addresses
-from workflows.imports.readers.values.emails import read_typed_addresses
-from workflows.participation.invitations import links
-from workflows.participation.invitations.contacts import email_key
-from workflows.participation.invitations.errors import InvalidEmail
-from workflows.participation.invitations.models import InviteeContact, Participation
-from workflows.participation.invitations.queries import (
+from saanphaen.workflows.core.calendar import day_of, end_of
+from saanphaen.workflows.core.jobs import uncertain_attempts
+from saanphaen.workflows.core.typed_values.email_addresses import split_addresses
+from saanphaen.workflows.imports.readers.values.emails import read_typed_addresses
+from saanphaen.workflows.participation.invitations import links
+from saanphaen.workflows.participation.invitations.contacts import email_key
+from saanphaen.workflows.participation.invitations.errors import InvalidEmail
+from saanphaen.workflows.participation.invitations.models import InviteeContact, Participation
+from saanphaen.workflows.participation.invitations.queries import (
     CONSULTATION_LINK_PURPOSE,
     VALID_AFTER_MEETING,
     get_invitee,
@@ -28,21 +28,21 @@ from workflows.participation.invitations.queries import (
     list_walk_ins,
     name_key,
 )
-from workflows.participation.invitations.rules import (
+from saanphaen.workflows.participation.invitations.rules import (
     MAX_NAME_LENGTH,
     get_or_create_contact,
     lock_meeting_for_staff,
     validate_choice,
     validate_uninvited_name,
 )
-from workflows.participation.opinions.rounds import Round
-from workflows.participation.stakeholders.permissions import access_of
-from workflows.participation.stakeholders.queries import invitation_addresses
-from workflows.plans.models import Invitation
-from workflows.plans.states import Presence, Sector
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.participation.stakeholders.permissions import access_of
+from saanphaen.workflows.participation.stakeholders.queries import invitation_addresses
+from saanphaen.workflows.plans.models import Invitation
+from saanphaen.workflows.plans.states import Presence, Sector
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def issue_links(session: Session, round_: Round, now: dt.datetime) -> None:

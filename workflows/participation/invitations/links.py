@@ -17,8 +17,8 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.thai import to_arabic_digits
-from workflows.participation.invitations.models import PersonalLink
+from saanphaen.workflows.core.thai import to_arabic_digits
+from saanphaen.workflows.participation.invitations.models import PersonalLink
 
 _ID_DIGITS = 8
 _MAC_DIGITS = 24

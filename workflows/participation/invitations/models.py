@@ -8,10 +8,10 @@ from enum import StrEnum
 from sqlalchemy import ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base
-from workflows.core.database.columns import Key, Moment, Ref, Txt
-from workflows.core.typed_values.email_addresses import is_email_address, split_addresses
-from workflows.plans.models import Consultation, Invitation
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import Key, Moment, Ref, Txt
+from saanphaen.workflows.core.typed_values.email_addresses import is_email_address, split_addresses
+from saanphaen.workflows.plans.models import Consultation, Invitation
 
 
 class InvitationReply(StrEnum):

@@ -10,15 +10,15 @@ from typing import Final, NamedTuple
 from sqlalchemy import ColumnElement, SQLColumnExpression, exists, func, literal, or_, select
 from sqlalchemy.orm import Session
 
-from engine import NotFound
-from workflows.core.calendar import day_of
-from workflows.core.thai import canonical
-from workflows.organization.structure.abbreviations import expand_abbreviations
-from workflows.participation.invitations.links import find_link
-from workflows.participation.invitations.models import InviteeContact, Participation, PersonalLink, WalkIn
-from workflows.participation.opinions.rounds import Round
-from workflows.plans.models import Attendance, Consultation, Document, Invitation
-from workflows.plans.states import FINAL_STATES, Presence
+from saanphaen.engine import NotFound
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.organization.structure.abbreviations import expand_abbreviations
+from saanphaen.workflows.participation.invitations.links import find_link
+from saanphaen.workflows.participation.invitations.models import InviteeContact, Participation, PersonalLink, WalkIn
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.plans.models import Attendance, Consultation, Document, Invitation
+from saanphaen.workflows.plans.states import FINAL_STATES, Presence
 
 CONSULTATION_LINK_PURPOSE: Final = "consultation"
 VALID_AFTER_MEETING: Final = dt.timedelta(days=14)

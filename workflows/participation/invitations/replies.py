@@ -9,25 +9,30 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.imports.readers.values.opinion_hashes import digest_of
-from workflows.participation.invitations.errors import TooManyComments
-from workflows.participation.invitations.models import InvitationReply
-from workflows.participation.invitations.queries import InviteeRecords, find_by_code, get_invitee, is_link_valid
-from workflows.participation.invitations.rules import (
+from saanphaen.workflows.imports.readers.values.opinion_hashes import digest_of
+from saanphaen.workflows.participation.invitations.errors import TooManyComments
+from saanphaen.workflows.participation.invitations.models import InvitationReply
+from saanphaen.workflows.participation.invitations.queries import (
+    InviteeRecords,
+    find_by_code,
+    get_invitee,
+    is_link_valid,
+)
+from saanphaen.workflows.participation.invitations.rules import (
     get_or_create_contact,
     lock_meeting_for_staff,
     lock_open_meeting,
     validate_choice,
     validate_name,
 )
-from workflows.participation.opinions.register import NewOpinion, add_opinions
-from workflows.participation.opinions.rounds import Round, round_of
-from workflows.plans.consultation.consultations import BEFORE
-from workflows.plans.models import Opinion
-from workflows.plans.states import OpinionChannel
+from saanphaen.workflows.participation.opinions.register import NewOpinion, add_opinions
+from saanphaen.workflows.participation.opinions.rounds import Round, round_of
+from saanphaen.workflows.plans.consultation.consultations import BEFORE
+from saanphaen.workflows.plans.models import Opinion
+from saanphaen.workflows.plans.states import OpinionChannel
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 MAX_COMMENTS: Final = 50
 

@@ -9,12 +9,12 @@ from typing import NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.participation.invitations.queries import list_invitees, list_walk_ins, name_key, presences
-from workflows.participation.opinions.rounds import Round
-from workflows.participation.stakeholders.coverage import previous_consultation
-from workflows.plans.models import Attendance, Opinion
-from workflows.plans.models.opinion import IS_COUNTED
-from workflows.plans.states import Presence, Sector
+from saanphaen.workflows.participation.invitations.queries import list_invitees, list_walk_ins, name_key, presences
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.participation.stakeholders.coverage import previous_consultation
+from saanphaen.workflows.plans.models import Attendance, Opinion
+from saanphaen.workflows.plans.models.opinion import IS_COUNTED
+from saanphaen.workflows.plans.states import Presence, Sector
 
 
 class SectorCounts(NamedTuple):

@@ -7,16 +7,16 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.thai import tidy
-from workflows.participation.invitations.errors import AlreadyInvited, InvalidEntry, MeetingClosed
-from workflows.participation.invitations.models import InviteeContact
-from workflows.participation.invitations.queries import InviteeRecords, is_meeting_open, name_key
-from workflows.participation.opinions.rounds import Round, lock_round
-from workflows.participation.stakeholders.permissions import access_of
-from workflows.plans.consultation.consultations import invitations_of
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.participation.invitations.errors import AlreadyInvited, InvalidEntry, MeetingClosed
+from saanphaen.workflows.participation.invitations.models import InviteeContact
+from saanphaen.workflows.participation.invitations.queries import InviteeRecords, is_meeting_open, name_key
+from saanphaen.workflows.participation.opinions.rounds import Round, lock_round
+from saanphaen.workflows.participation.stakeholders.permissions import access_of
+from saanphaen.workflows.plans.consultation.consultations import invitations_of
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 MAX_NAME_LENGTH: Final = 300
 

@@ -13,20 +13,20 @@ from typing import TYPE_CHECKING, Final
 
 from typing_extensions import override
 
-from workflows.core.calendar import day_of
-from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
-from workflows.organization.approvals.models import ApprovalRequest
-from workflows.participation.opinions.early_closing import ClosingOrder, check_order, shorten_comment_period
-from workflows.participation.opinions.rounds import Round, get_round
-from workflows.plans.models import PaperRecordKind
-from workflows.plans.paper_records import recording
-from workflows.plans.paper_records.errors import WetSignaturesOff
-from workflows.plans.paper_records.recording import LETTER_DATE_FIELD, Letter
-from workflows.plans.paper_records.wet_signatures import secretary_of, wet_signatures_allowed
-from workflows.plans.tracking.deputy_notifications import notify_paper_order
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.participation.opinions.early_closing import ClosingOrder, check_order, shorten_comment_period
+from saanphaen.workflows.participation.opinions.rounds import Round, get_round
+from saanphaen.workflows.plans.models import PaperRecordKind
+from saanphaen.workflows.plans.paper_records import recording
+from saanphaen.workflows.plans.paper_records.errors import WetSignaturesOff
+from saanphaen.workflows.plans.paper_records.recording import LETTER_DATE_FIELD, Letter
+from saanphaen.workflows.plans.paper_records.wet_signatures import secretary_of, wet_signatures_allowed
+from saanphaen.workflows.plans.tracking.deputy_notifications import notify_paper_order
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _TITLE: Final = "ลงนามคำสั่งย่นระยะเวลารับความเห็น"
 

@@ -9,10 +9,10 @@ import datetime as dt
 
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of, end_of
-from workflows.participation.opinions.errors import WindowOpen
-from workflows.participation.opinions.register import carry_over_late_opinions
-from workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.core.calendar import day_of, end_of
+from saanphaen.workflows.participation.opinions.errors import WindowOpen
+from saanphaen.workflows.participation.opinions.register import carry_over_late_opinions
+from saanphaen.workflows.participation.opinions.rounds import Round
 
 
 def open_comment_period(session: Session, round_: Round, last_day: dt.date | None, *, now: dt.datetime) -> None:

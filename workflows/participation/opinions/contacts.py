@@ -16,11 +16,11 @@ from typing import Final, NamedTuple
 from sqlalchemy import ColumnElement, Select, case, delete, exists, func, literal, select, tuple_, update
 from sqlalchemy.orm import Session
 
-from workflows.participation.opinions.models import Contact
-from workflows.participation.opinions.rounds import Round, lock_round, round_of
-from workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS
-from workflows.plans.models import IS_ADMITTED, Consultation, Document, Opinion
-from workflows.plans.states import FINAL_STATES, OpinionState
+from saanphaen.workflows.participation.opinions.models import Contact
+from saanphaen.workflows.participation.opinions.rounds import Round, lock_round, round_of
+from saanphaen.workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS
+from saanphaen.workflows.plans.models import IS_ADMITTED, Consultation, Document, Opinion
+from saanphaen.workflows.plans.states import FINAL_STATES, OpinionState
 
 MAX_OPINIONS_PER_EMAIL: Final = 50
 _MAX_WAIT: Final = dt.timedelta(days=730)  # for a round that never comes, or never ends

@@ -13,22 +13,22 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Actor, ConcurrentUpdate, NotAuthorized
-from workflows.core.calendar import day_of, end_of
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.core.thai import tidy
-from workflows.organization.positions.capacities import Directory
-from workflows.organization.roles import group
-from workflows.participation.opinions.comment_period import open_until
-from workflows.participation.opinions.errors import ClosingDateRefused, ClosingOrderIncomplete, WindowClosed
-from workflows.participation.opinions.models import Shortening
-from workflows.participation.opinions.rounds import Round, lock_round
-from workflows.plans.editions.lifecycle import signer_of
-from workflows.plans.models import Document, PaperRecord, PaperRecordKind
-from workflows.plans.rules.paper_source import paper_audit_details
+from saanphaen.engine import Actor, ConcurrentUpdate, NotAuthorized
+from saanphaen.workflows.core.calendar import day_of, end_of
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.organization.positions.capacities import Directory
+from saanphaen.workflows.organization.roles import group
+from saanphaen.workflows.participation.opinions.comment_period import open_until
+from saanphaen.workflows.participation.opinions.errors import ClosingDateRefused, ClosingOrderIncomplete, WindowClosed
+from saanphaen.workflows.participation.opinions.models import Shortening
+from saanphaen.workflows.participation.opinions.rounds import Round, lock_round
+from saanphaen.workflows.plans.editions.lifecycle import signer_of
+from saanphaen.workflows.plans.models import Document, PaperRecord, PaperRecordKind
+from saanphaen.workflows.plans.rules.paper_source import paper_audit_details
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 SHORTENED: Final = "comment_period_shortened"
 MAX_NUMBER_LENGTH: Final = 80

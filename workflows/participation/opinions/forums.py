@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
-from workflows.participation.opinions.models import ForumNotes
-from workflows.participation.opinions.rounds import Round, lock_round_for_editing
+from saanphaen.workflows.participation.opinions.models import ForumNotes
+from saanphaen.workflows.participation.opinions.rounds import Round, lock_round_for_editing
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 FIELDS: Final = ("for_whom", "joining", "assistance", "other_ways")
 MAX_NOTE_LENGTH: Final = 500

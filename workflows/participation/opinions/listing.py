@@ -14,13 +14,13 @@ from typing import Any, Final, NamedTuple
 from sqlalchemy import ColumnElement, bindparam, exists, false, func, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.core.personal_data.masking import Profile
-from workflows.core.thai import canonical
-from workflows.participation.opinions.masking import masked_row
-from workflows.participation.opinions.models import OpinionHistoryEntry
-from workflows.participation.opinions.rounds import Round
-from workflows.plans.models import IS_ADMITTED, IS_COUNTED, Opinion, OpinionGroup
-from workflows.plans.states import OpinionState
+from saanphaen.workflows.core.personal_data.masking import Profile
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.participation.opinions.masking import masked_row
+from saanphaen.workflows.participation.opinions.models import OpinionHistoryEntry
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.plans.models import IS_ADMITTED, IS_COUNTED, Opinion, OpinionGroup
+from saanphaen.workflows.plans.states import OpinionState
 
 NONE: Final = "-"
 """The filter value that selects opinions in which the field is empty."""

@@ -14,12 +14,12 @@ from typing import Final, TypeVar
 
 from sqlalchemy.orm import Session
 
-from workflows.core.personal_data.masking import PUBLIC, STAFF
-from workflows.participation.opinions.models import OpinionHistoryEntry
-from workflows.participation.opinions.rounds import Round
-from workflows.plans.access.partner_masking import compile_name_pattern, names_on_record
-from workflows.plans.editions.lifecycle import planner_group_of
-from workflows.plans.models import Opinion, OpinionGroup
+from saanphaen.workflows.core.personal_data.masking import PUBLIC, STAFF
+from saanphaen.workflows.participation.opinions.models import OpinionHistoryEntry
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.plans.access.partner_masking import compile_name_pattern, names_on_record
+from saanphaen.workflows.plans.editions.lifecycle import planner_group_of
+from saanphaen.workflows.plans.models import Opinion, OpinionGroup
 
 _Row = TypeVar("_Row", Opinion, OpinionGroup, OpinionHistoryEntry)
 _FREE_TEXT: Final = frozenset(

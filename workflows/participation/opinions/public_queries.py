@@ -14,37 +14,41 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from sqlalchemy import ColumnElement, func, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of
-from workflows.core.database.entry_notes.models import EntryNote
-from workflows.core.fiscal_years import fiscal_year
-from workflows.core.personal_data.masking import PUBLIC, PUBLIC_VENUE
-from workflows.imports.readers.values.areas import thai_area_name
-from workflows.organization.models import Unit
-from workflows.organization.structure.installation_scope import is_external, served_units
-from workflows.organization.units import cluster_at, cluster_members_at
-from workflows.participation.opinions.early_closing import shortenings_of
-from workflows.participation.opinions.forums import forum_notes_of
-from workflows.participation.opinions.online_access import has_online_access_details
-from workflows.participation.opinions.public_stages import PublicStage, StageProgress, stage_progress_of
-from workflows.participation.opinions.rounds import Round, get_round
-from workflows.plans.content.baselines.public import without_unreleased_baselines
-from workflows.plans.content.diff.block_text import block_lines
-from workflows.plans.content.objects.kinds import Body, Section
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.values import Place
-from workflows.plans.content.publication.editions import approved_edition, find_public_content, public_edition_files
-from workflows.plans.content.publication.rule import Book, books_of, released_books
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import IS_ADMITTED, Consultation, Cycle, Document, Opinion
-from workflows.plans.queries.letters import invitation_of
-from workflows.plans.queries.skipped_decisions import CONSULT_STEP, skips_for_keys
-from workflows.plans.rules.correction_notes import corrected_original_of_signature, corrections_for
-from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import FINAL_STATES, DocumentState, FileRole, PlanLevel
-from workflows.plans.tracking.skipped_reviews import finished_with_skips
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.entry_notes.models import EntryNote
+from saanphaen.workflows.core.fiscal_years import fiscal_year
+from saanphaen.workflows.core.personal_data.masking import PUBLIC, PUBLIC_VENUE
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.structure.installation_scope import is_external, served_units
+from saanphaen.workflows.organization.units import cluster_at, cluster_members_at
+from saanphaen.workflows.participation.opinions.early_closing import shortenings_of
+from saanphaen.workflows.participation.opinions.forums import forum_notes_of
+from saanphaen.workflows.participation.opinions.online_access import has_online_access_details
+from saanphaen.workflows.participation.opinions.public_stages import PublicStage, StageProgress, stage_progress_of
+from saanphaen.workflows.participation.opinions.rounds import Round, get_round
+from saanphaen.workflows.plans.content.baselines.public import without_unreleased_baselines
+from saanphaen.workflows.plans.content.diff.block_text import block_lines
+from saanphaen.workflows.plans.content.objects.kinds import Body, Section
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.objects.values import Place
+from saanphaen.workflows.plans.content.publication.editions import (
+    approved_edition,
+    find_public_content,
+    public_edition_files,
+)
+from saanphaen.workflows.plans.content.publication.rule import Book, books_of, released_books
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import IS_ADMITTED, Consultation, Cycle, Document, Opinion
+from saanphaen.workflows.plans.queries.letters import invitation_of
+from saanphaen.workflows.plans.queries.skipped_decisions import CONSULT_STEP, skips_for_keys
+from saanphaen.workflows.plans.rules.correction_notes import corrected_original_of_signature, corrections_for
+from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
+from saanphaen.workflows.plans.states import FINAL_STATES, DocumentState, FileRole, PlanLevel
+from saanphaen.workflows.plans.tracking.skipped_reviews import finished_with_skips
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _MAX_LISTED: Final = 100  # applies to a unit's plans and to a plan's rounds
 _RELEASED: Final = IS_ADMITTED & (Opinion.public_text != "")

@@ -14,13 +14,13 @@ from typing import Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of
-from workflows.organization.bodies import SIGNERS, DecisionOutcome
-from workflows.plans.models import Consultation, Cycle, Decision, Document, PlanStep
-from workflows.plans.queries.provenance import Provenance, provenance_for_plans
-from workflows.plans.schedule.cycles import find_cycle_due
-from workflows.plans.states import NATIONAL_BODIES, DocumentState, PlanLevel, StepState
-from workflows.plans.tracking.skipped_reviews import CONSULTATION_SKIPPED, skipped_decisions
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.organization.bodies import SIGNERS, DecisionOutcome
+from saanphaen.workflows.plans.models import Consultation, Cycle, Decision, Document, PlanStep
+from saanphaen.workflows.plans.queries.provenance import Provenance, provenance_for_plans
+from saanphaen.workflows.plans.schedule.cycles import find_cycle_due
+from saanphaen.workflows.plans.states import NATIONAL_BODIES, DocumentState, PlanLevel, StepState
+from saanphaen.workflows.plans.tracking.skipped_reviews import CONSULTATION_SKIPPED, skipped_decisions
 
 
 class PublicStage(IntEnum):

@@ -10,11 +10,11 @@ from typing import Final
 from sqlalchemy import case, select, update
 from sqlalchemy.orm import Session
 
-from workflows.imports.readers.values.opinion_hashes import digest_of
-from workflows.participation.opinions.errors import OpinionRefused, RoundNotOpen
-from workflows.participation.opinions.rounds import Round, lock_round
-from workflows.plans.models import Consultation, Document, Opinion
-from workflows.plans.states import OpinionChannel, OpinionState
+from saanphaen.workflows.imports.readers.values.opinion_hashes import digest_of
+from saanphaen.workflows.participation.opinions.errors import OpinionRefused, RoundNotOpen
+from saanphaen.workflows.participation.opinions.rounds import Round, lock_round
+from saanphaen.workflows.plans.models import Consultation, Document, Opinion
+from saanphaen.workflows.plans.states import OpinionChannel, OpinionState
 
 MAX_OPINION_LENGTH: Final = 5000
 

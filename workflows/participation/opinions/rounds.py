@@ -9,19 +9,19 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
-from engine import Task
-from workflows.core.database.read_cache import is_reading
-from workflows.core.personal_data.masking import STAFF, Profile
-from workflows.participation.opinions.errors import AnswersFinal
-from workflows.participation.opinions.models import OpinionHistoryEntry
-from workflows.plans.content.storage.working_copy import POLICY
-from workflows.plans.editions.lifecycle import find_document, planner_group_of
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Consultation, Document
-from workflows.plans.records import consultations
+from saanphaen.engine import Task
+from saanphaen.workflows.core.database.read_cache import is_reading
+from saanphaen.workflows.core.personal_data.masking import STAFF, Profile
+from saanphaen.workflows.participation.opinions.errors import AnswersFinal
+from saanphaen.workflows.participation.opinions.models import OpinionHistoryEntry
+from saanphaen.workflows.plans.content.storage.working_copy import POLICY
+from saanphaen.workflows.plans.editions.lifecycle import find_document, planner_group_of
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import Consultation, Document
+from saanphaen.workflows.plans.records import consultations
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _ROUNDS: Final = select(Consultation, Document).join(Document, Document.id == Consultation.document_id)
 _ROUNDS_OF_PLAN: Final = _ROUNDS.where(Document.plan_key == bindparam("plan"))

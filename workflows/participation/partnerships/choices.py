@@ -10,16 +10,16 @@ from typing import Final, NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.ledger.states import ProjectState
-from workflows.organization.geography import cluster_of, provinces
-from workflows.organization.models import Unit
-from workflows.organization.permissions import OWNER_ROLES
-from workflows.participation.opinions import public_queries
-from workflows.plans.content.objects.issue_numbers import item_label
-from workflows.plans.content.objects.kinds import Issue, Project
-from workflows.plans.content.publication.editions import approved_edition, find_public_content
-from workflows.plans.content.queries import load_working_copy
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.budget.ledger.states import ProjectState
+from saanphaen.workflows.organization.geography import cluster_of, provinces
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.permissions import OWNER_ROLES
+from saanphaen.workflows.participation.opinions import public_queries
+from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
+from saanphaen.workflows.plans.content.objects.kinds import Issue, Project
+from saanphaen.workflows.plans.content.publication.editions import approved_edition, find_public_content
+from saanphaen.workflows.plans.content.queries import load_working_copy
 
 _RECENT: Final = 3  # the number of recent plans and budget years to search
 

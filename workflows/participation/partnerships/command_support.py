@@ -5,16 +5,16 @@ from __future__ import annotations
 import datetime as dt
 from dataclasses import asdict, dataclass
 
-from engine import UnitOfWork
-from workflows.budget.ledger.command_support import checked_text
-from workflows.core.calendar import day_of
-from workflows.core.database.command_context import Context
-from workflows.organization.approvals.commands import Attachment
-from workflows.participation.partnerships.errors import ProofMissing
-from workflows.participation.partnerships.models import Partnership, PartnershipEvent, ProofFile
-from workflows.participation.partnerships.permissions import access_of
-from workflows.participation.partnerships.queries import readable_partnership
-from workflows.plans.paper_records.errors import DateInFuture
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.budget.ledger.command_support import checked_text
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.organization.approvals.commands import Attachment
+from saanphaen.workflows.participation.partnerships.errors import ProofMissing
+from saanphaen.workflows.participation.partnerships.models import Partnership, PartnershipEvent, ProofFile
+from saanphaen.workflows.participation.partnerships.permissions import access_of
+from saanphaen.workflows.participation.partnerships.queries import readable_partnership
+from saanphaen.workflows.plans.paper_records.errors import DateInFuture
 
 
 @dataclass(frozen=True, slots=True)

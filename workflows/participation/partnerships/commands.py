@@ -10,22 +10,27 @@ from typing import Final
 
 from sqlalchemy import select
 
-from engine import SYSTEM, NotAuthorized, UnitOfWork
-from workflows.budget.ledger.command_support import checked_text
-from workflows.core.database.entry_notes.commands import note_withdrawal
-from workflows.core.errors import DomainError
-from workflows.organization.models import Unit
-from workflows.organization.permissions import PlanningOfficeAccess
-from workflows.participation.partnerships import offers, tasks
-from workflows.participation.partnerships.command_support import Proof, lock_partnership, record_event, store_proof
-from workflows.participation.partnerships.errors import HasDeliveries, PartnershipChanged
-from workflows.participation.partnerships.models import Partnership
-from workflows.participation.partnerships.permissions import access_of
-from workflows.participation.partnerships.process import AGREEMENT, CLOSE, REVISE, SETTLE, SIGN
-from workflows.participation.partnerships.queries import day_text, describe_terms
-from workflows.participation.partnerships.states import SIGNED_STATES, UNSIGNED_STATES, State
-from workflows.participation.partnerships.terms import AgreementTerms, write_terms
-from workflows.plans.paper_records.errors import DateOutOfOrder
+from saanphaen.engine import SYSTEM, NotAuthorized, UnitOfWork
+from saanphaen.workflows.budget.ledger.command_support import checked_text
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.permissions import PlanningOfficeAccess
+from saanphaen.workflows.participation.partnerships import offers, tasks
+from saanphaen.workflows.participation.partnerships.command_support import (
+    Proof,
+    lock_partnership,
+    record_event,
+    store_proof,
+)
+from saanphaen.workflows.participation.partnerships.errors import HasDeliveries, PartnershipChanged
+from saanphaen.workflows.participation.partnerships.models import Partnership
+from saanphaen.workflows.participation.partnerships.permissions import access_of
+from saanphaen.workflows.participation.partnerships.process import AGREEMENT, CLOSE, REVISE, SETTLE, SIGN
+from saanphaen.workflows.participation.partnerships.queries import day_text, describe_terms
+from saanphaen.workflows.participation.partnerships.states import SIGNED_STATES, UNSIGNED_STATES, State
+from saanphaen.workflows.participation.partnerships.terms import AgreementTerms, write_terms
+from saanphaen.workflows.plans.paper_records.errors import DateOutOfOrder
 
 AGREEMENT_ENTRY: Final = "partnership"
 

@@ -7,19 +7,24 @@ from __future__ import annotations
 
 from typing import Final
 
-from engine import NotAuthorized, UnitOfWork
-from workflows.budget.ledger.command_support import checked_text
-from workflows.core.database.entry_notes.commands import note_withdrawal
-from workflows.core.money import format_thai_baht
-from workflows.organization.permissions import PlanningOfficeAccess
-from workflows.participation.partnerships.command_support import Proof, lock_partnership, record_event, store_proof
-from workflows.participation.partnerships.errors import PartnershipChanged, PartnershipNotFound
-from workflows.participation.partnerships.models import Commitment, PartnerDelivery, Partnership
-from workflows.participation.partnerships.permissions import access_of
-from workflows.participation.partnerships.queries import day_text, may_deliver
-from workflows.participation.partnerships.states import State
-from workflows.participation.partnerships.tasks import update_tasks
-from workflows.participation.partnerships.terms import check_value, recalculate_delivered
+from saanphaen.engine import NotAuthorized, UnitOfWork
+from saanphaen.workflows.budget.ledger.command_support import checked_text
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.core.money import format_thai_baht
+from saanphaen.workflows.organization.permissions import PlanningOfficeAccess
+from saanphaen.workflows.participation.partnerships.command_support import (
+    Proof,
+    lock_partnership,
+    record_event,
+    store_proof,
+)
+from saanphaen.workflows.participation.partnerships.errors import PartnershipChanged, PartnershipNotFound
+from saanphaen.workflows.participation.partnerships.models import Commitment, PartnerDelivery, Partnership
+from saanphaen.workflows.participation.partnerships.permissions import access_of
+from saanphaen.workflows.participation.partnerships.queries import day_text, may_deliver
+from saanphaen.workflows.participation.partnerships.states import State
+from saanphaen.workflows.participation.partnerships.tasks import update_tasks
+from saanphaen.workflows.participation.partnerships.terms import check_value, recalculate_delivered
 
 DELIVERY_ENTRY: Final = "partner_delivery"
 

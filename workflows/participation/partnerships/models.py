@@ -8,11 +8,11 @@ import hashlib
 from sqlalchemy import ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
-from engine import Base
-from workflows.budget.ledger.models import Amount
-from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
-from workflows.organization.models import Unit
-from workflows.participation.partnerships.states import SIGNED_STATES, State
+from saanphaen.engine import Base
+from saanphaen.workflows.budget.ledger.models import Amount
+from saanphaen.workflows.core.database.columns import Day, Key, Moment, Ref, Txt
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.participation.partnerships.states import SIGNED_STATES, State
 
 
 class Partnership(Base):

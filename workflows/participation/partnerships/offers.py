@@ -11,20 +11,20 @@ from typing import Final
 from sqlalchemy import ColumnElement, func, select, update
 from sqlalchemy.orm import Session
 
-import engine
-from engine import UnitOfWork
-from workflows.core.database.handler_context import ActorContext
-from workflows.core.database.ids import MAX_ID, is_valid_id
-from workflows.organization.assignees import SUPPORT_OFFER
-from workflows.organization.models import Unit
-from workflows.organization.permissions import PlanningOfficeAccess
-from workflows.participation.opinions.intake import rate_limits
-from workflows.participation.partnerships.errors import PartnershipChanged, PartnershipNotFound, TooManyOffers
-from workflows.participation.partnerships.models import Offer
-from workflows.participation.partnerships.permissions import access_of
-from workflows.participation.partnerships.states import OfferState
-from workflows.processes.bindings.binding import ActionEffects, Binding
-from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
+from saanphaen import engine
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.core.database.ids import MAX_ID, is_valid_id
+from saanphaen.workflows.organization.assignees import SUPPORT_OFFER
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.permissions import PlanningOfficeAccess
+from saanphaen.workflows.participation.opinions.intake import rate_limits
+from saanphaen.workflows.participation.partnerships.errors import PartnershipChanged, PartnershipNotFound, TooManyOffers
+from saanphaen.workflows.participation.partnerships.models import Offer
+from saanphaen.workflows.participation.partnerships.permissions import access_of
+from saanphaen.workflows.participation.partnerships.states import OfferState
+from saanphaen.workflows.processes.bindings.binding import ActionEffects, Binding
+from saanphaen.workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
 
 MAX_TASKS: Final = 20
 MAX_HELD: Final = 1000

@@ -5,8 +5,8 @@ The staff of a unit and of the units above it can read its partnerships. Its pla
 
 from __future__ import annotations
 
-from workflows.core.database.command_context import Context
-from workflows.organization.permissions import PlanningOfficeAccess
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.organization.permissions import PlanningOfficeAccess
 
 
 def access_of(uow: Context) -> PlanningOfficeAccess:

@@ -13,21 +13,21 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-import engine
-from engine import InstanceState, UnitOfWork
-from workflows.budget.ledger.command_support import checked_text
-from workflows.core.calendar import day_of
-from workflows.core.database.handler_context import ActorContext
-from workflows.core.form_values import day, text
-from workflows.organization.assignees import PARTNERSHIP
-from workflows.participation.partnerships.command_support import record_event
-from workflows.participation.partnerships.errors import InvalidTerms, PartnershipChanged, RecordMissing
-from workflows.participation.partnerships.models import Partnership, PartnershipEvent
-from workflows.participation.partnerships.queries import day_text
-from workflows.participation.partnerships.states import UNSIGNED_STATES, State
-from workflows.plans.paper_records.errors import DateInFuture
-from workflows.processes.bindings.binding import ActionEffects, Binding
-from workflows.processes.contracts import Action, Contract, FixedRole, Ground, Reason, Required
+from saanphaen import engine
+from saanphaen.engine import InstanceState, UnitOfWork
+from saanphaen.workflows.budget.ledger.command_support import checked_text
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.core.form_values import day, text
+from saanphaen.workflows.organization.assignees import PARTNERSHIP
+from saanphaen.workflows.participation.partnerships.command_support import record_event
+from saanphaen.workflows.participation.partnerships.errors import InvalidTerms, PartnershipChanged, RecordMissing
+from saanphaen.workflows.participation.partnerships.models import Partnership, PartnershipEvent
+from saanphaen.workflows.participation.partnerships.queries import day_text
+from saanphaen.workflows.participation.partnerships.states import UNSIGNED_STATES, State
+from saanphaen.workflows.plans.paper_records.errors import DateInFuture
+from saanphaen.workflows.processes.bindings.binding import ActionEffects, Binding
+from saanphaen.workflows.processes.contracts import Action, Contract, FixedRole, Ground, Reason, Required
 
 DECIDE: Final = Action(
     "partnership.decide",

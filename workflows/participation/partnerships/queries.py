@@ -13,14 +13,14 @@ from typing import NamedTuple
 from sqlalchemy import ColumnElement, Select, case, extract, func, select
 from sqlalchemy.orm import Session, contains_eager
 
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.core.database.ids import is_valid_id
-from workflows.core.fiscal_years import FIRST_FISCAL_MONTH, buddhist_year, to_buddhist_year
-from workflows.core.money import format_thai_baht
-from workflows.organization.permissions import PlanningOfficeAccess
-from workflows.participation.partnerships.errors import PartnershipNotFound
-from workflows.participation.partnerships.models import Commitment, Partnership, PartnershipEvent, ProofFile
-from workflows.participation.partnerships.states import SIGNED_STATES, State
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.core.database.ids import is_valid_id
+from saanphaen.workflows.core.fiscal_years import FIRST_FISCAL_MONTH, buddhist_year, to_buddhist_year
+from saanphaen.workflows.core.money import format_thai_baht
+from saanphaen.workflows.organization.permissions import PlanningOfficeAccess
+from saanphaen.workflows.participation.partnerships.errors import PartnershipNotFound
+from saanphaen.workflows.participation.partnerships.models import Commitment, Partnership, PartnershipEvent, ProofFile
+from saanphaen.workflows.participation.partnerships.states import SIGNED_STATES, State
 
 
 class CommitmentTotal(NamedTuple):

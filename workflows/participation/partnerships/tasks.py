@@ -8,22 +8,22 @@ from __future__ import annotations
 
 from typing import Final
 
-import engine
-from engine import UnitOfWork
-from workflows.core.database.handler_context import ActorContext
-from workflows.organization.assignees import PARTNER_COMMITMENT
-from workflows.organization.permissions import OWNER_ROLES
-from workflows.organization.positions.capacities import holders_of
-from workflows.organization.roles import group
-from workflows.organization.safeguards.last_administrator import can_sign_in
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.organization.units import get_unit
-from workflows.participation.partnerships.errors import RecordMissing
-from workflows.participation.partnerships.models import Commitment, Partnership
-from workflows.participation.partnerships.process import AGREEMENT, SETTLE, announce_settlement
-from workflows.participation.partnerships.states import State
-from workflows.processes.bindings.binding import ActionEffects, Binding, stop_instance
-from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
+from saanphaen import engine
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.organization.assignees import PARTNER_COMMITMENT
+from saanphaen.workflows.organization.permissions import OWNER_ROLES
+from saanphaen.workflows.organization.positions.capacities import holders_of
+from saanphaen.workflows.organization.roles import group
+from saanphaen.workflows.organization.safeguards.last_administrator import can_sign_in
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.organization.units import get_unit
+from saanphaen.workflows.participation.partnerships.errors import RecordMissing
+from saanphaen.workflows.participation.partnerships.models import Commitment, Partnership
+from saanphaen.workflows.participation.partnerships.process import AGREEMENT, SETTLE, announce_settlement
+from saanphaen.workflows.participation.partnerships.states import State
+from saanphaen.workflows.processes.bindings.binding import ActionEffects, Binding, stop_instance
+from saanphaen.workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
 
 FOLLOW: Final = Action("commitment.follow", "follow_commitment")
 TASK_OBSOLETE_REASON: Final = "ข้อตกลงความร่วมมือสิ้นสุดหรือมีการแก้ไข"

@@ -11,17 +11,22 @@ from collections.abc import Mapping, Sequence
 from dataclasses import astuple, dataclass, field
 from typing import Final
 
-from engine import UnitOfWork
-from workflows.budget.ledger.command_support import checked_text
-from workflows.core.database.text_columns import write_texts
-from workflows.core.errors import DomainError
-from workflows.core.money import MAX_SATANG
-from workflows.organization.models import Unit
-from workflows.participation.partnerships.choices import commitment_targets, follow_up_offices
-from workflows.participation.partnerships.errors import HasDeliveries, InvalidAmount, InvalidTerms, MoreThanPromised
-from workflows.participation.partnerships.models import Commitment, Partnership
-from workflows.participation.partnerships.states import AgreementKind
-from workflows.participation.stakeholders.commands import find_or_add
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.budget.ledger.command_support import checked_text
+from saanphaen.workflows.core.database.text_columns import write_texts
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.money import MAX_SATANG
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.participation.partnerships.choices import commitment_targets, follow_up_offices
+from saanphaen.workflows.participation.partnerships.errors import (
+    HasDeliveries,
+    InvalidAmount,
+    InvalidTerms,
+    MoreThanPromised,
+)
+from saanphaen.workflows.participation.partnerships.models import Commitment, Partnership
+from saanphaen.workflows.participation.partnerships.states import AgreementKind
+from saanphaen.workflows.participation.stakeholders.commands import find_or_add
 
 MAX_COMMITMENTS: Final = 50
 

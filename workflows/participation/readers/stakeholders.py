@@ -11,27 +11,34 @@ from dataclasses import dataclass, replace
 from decimal import Decimal
 from typing import Final
 
-from workflows.core.personal_data.numbers import PersonalNumberKind, find_numbers, to_keyboard_characters
-from workflows.core.spreadsheets import unescape
-from workflows.core.thai import canonical, tidy
-from workflows.imports.readers.cells.editing import values_at, with_values
-from workflows.imports.readers.errors import no_table
-from workflows.imports.readers.figures import RowCells, RowReader, unused_row
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.interpretation.choices import CellRef, Choices
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
-from workflows.imports.readers.masking import mask_cells
-from workflows.imports.readers.owners.selection import OwnerSelection, with_members
-from workflows.imports.readers.pipeline.counts import check_running_numbers, stated_count
-from workflows.imports.readers.pipeline.driver import Reading, interpret
-from workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
-from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, Value, column_to_letters, format_cell_value
-from workflows.imports.readers.tables import FieldOf, SheetTable, find_tables, table_below
-from workflows.imports.readers.values.areas import is_province
-from workflows.imports.readers.values.emails import find_addresses, has_unreadable_address
-from workflows.imports.readers.values.name_titles import split_title
-from workflows.participation.readers.opinions.vocabulary import SECTORS
+from saanphaen.workflows.core.personal_data.numbers import PersonalNumberKind, find_numbers, to_keyboard_characters
+from saanphaen.workflows.core.spreadsheets import unescape
+from saanphaen.workflows.core.thai import canonical, tidy
+from saanphaen.workflows.imports.readers.cells.editing import values_at, with_values
+from saanphaen.workflows.imports.readers.errors import no_table
+from saanphaen.workflows.imports.readers.figures import RowCells, RowReader, unused_row
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import CellRef, Choices
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
+from saanphaen.workflows.imports.readers.masking import mask_cells
+from saanphaen.workflows.imports.readers.owners.selection import OwnerSelection, with_members
+from saanphaen.workflows.imports.readers.pipeline.counts import check_running_numbers, stated_count
+from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret
+from saanphaen.workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
+from saanphaen.workflows.imports.readers.sheets import (
+    OpenedFile,
+    Sheet,
+    SheetRow,
+    Value,
+    column_to_letters,
+    format_cell_value,
+)
+from saanphaen.workflows.imports.readers.tables import FieldOf, SheetTable, find_tables, table_below
+from saanphaen.workflows.imports.readers.values.areas import is_province
+from saanphaen.workflows.imports.readers.values.emails import find_addresses, has_unreadable_address
+from saanphaen.workflows.imports.readers.values.name_titles import split_title
+from saanphaen.workflows.participation.readers.opinions.vocabulary import SECTORS
 
 _ORGANISATION_WORD: Final = (
     "(?:หน่วยงาน|องค์กร|ส่วนราชการ|อปท|องค์กรปกครองส่วนท้องถิ่น|ภาคี|ผู้มีส่วนได้(?:ส่วน)?เสีย|ผู้รับเชิญ|สังกัด"

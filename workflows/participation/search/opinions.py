@@ -15,21 +15,21 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from sqlalchemy import ColumnElement, Row, Select, bindparam, select
 from sqlalchemy.orm import Session
 
-from workflows.core.personal_data.masking import PUBLIC, STAFF
-from workflows.core.search.models import SearchEntry
-from workflows.core.search.queries import ReadableEntries, find_entries, find_readable
-from workflows.core.search.sources import Changes, IndexableEntry, IndexSource
-from workflows.core.search.terms import SearchTerms, Translate, normalised
-from workflows.organization.directory.search_scope import unit_keywords
-from workflows.plans.access.edition_access import SPEAKER_NAME_READERS, Reader, reads_held_opinions
-from workflows.plans.access.partner_masking import compile_name_pattern, names_on_record
-from workflows.plans.models import Consultation, Document, Opinion, OpinionGroup
-from workflows.plans.queries.consultation_opinions import FROM_TASKS
-from workflows.plans.search.scope import VisiblePlan
-from workflows.plans.states import OpinionState
+from saanphaen.workflows.core.personal_data.masking import PUBLIC, STAFF
+from saanphaen.workflows.core.search.models import SearchEntry
+from saanphaen.workflows.core.search.queries import ReadableEntries, find_entries, find_readable
+from saanphaen.workflows.core.search.sources import Changes, IndexableEntry, IndexSource
+from saanphaen.workflows.core.search.terms import SearchTerms, Translate, normalised
+from saanphaen.workflows.organization.directory.search_scope import unit_keywords
+from saanphaen.workflows.plans.access.edition_access import SPEAKER_NAME_READERS, Reader, reads_held_opinions
+from saanphaen.workflows.plans.access.partner_masking import compile_name_pattern, names_on_record
+from saanphaen.workflows.plans.models import Consultation, Document, Opinion, OpinionGroup
+from saanphaen.workflows.plans.queries.consultation_opinions import FROM_TASKS
+from saanphaen.workflows.plans.search.scope import VisiblePlan
+from saanphaen.workflows.plans.states import OpinionState
 
 if TYPE_CHECKING:
-    from engine import Actor, UnitOfWork
+    from saanphaen.engine import Actor, UnitOfWork
 
 _BATCH_SIZE: Final = 100
 _MAX_MASKED: Final = 2_000  # matches that one search checks against a partner's masking

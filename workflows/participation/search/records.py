@@ -8,17 +8,17 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 from sqlalchemy.orm import selectinload
 
-from workflows.core.search.keywords import date_keywords
-from workflows.core.search.sources import Changes, IndexableEntry, IndexSource
-from workflows.organization.directory.search_scope import unit_keywords
-from workflows.organization.geography import clusters
-from workflows.organization.units import unit_names
-from workflows.participation.committees.models import Meeting
-from workflows.participation.partnerships.models import Partnership
-from workflows.plans.models import Consultation, Document
+from saanphaen.workflows.core.search.keywords import date_keywords
+from saanphaen.workflows.core.search.sources import Changes, IndexableEntry, IndexSource
+from saanphaen.workflows.organization.directory.search_scope import unit_keywords
+from saanphaen.workflows.organization.geography import clusters
+from saanphaen.workflows.organization.units import unit_names
+from saanphaen.workflows.participation.committees.models import Meeting
+from saanphaen.workflows.participation.partnerships.models import Partnership
+from saanphaen.workflows.plans.models import Consultation, Document
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _CONSULTATION_NAMES: Final = "การประชุมรับฟังความคิดเห็น การรับฟังความคิดเห็น consultative hearing"
 

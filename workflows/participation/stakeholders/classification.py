@@ -6,15 +6,15 @@ import re
 from functools import cache
 from typing import Final
 
-from workflows.core.thai import tidy
-from workflows.imports.readers.values.areas import AreaLookup
-from workflows.organization.geography import provinces
-from workflows.organization.roles import UnitKind
-from workflows.organization.structure.abbreviations import expand_abbreviations
-from workflows.organization.structure.districts import districts_of
-from workflows.organization.structure.office_names import read_office
-from workflows.organization.structure.offices import SECTORS
-from workflows.participation.readers.opinions.vocabulary import SECTORS as SECTOR_WORDS
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup
+from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.abbreviations import expand_abbreviations
+from saanphaen.workflows.organization.structure.districts import districts_of
+from saanphaen.workflows.organization.structure.office_names import read_office
+from saanphaen.workflows.organization.structure.offices import SECTORS
+from saanphaen.workflows.participation.readers.opinions.vocabulary import SECTORS as SECTOR_WORDS
 
 KINDS: Final = {
     "women": "สตรี|แม่บ้าน|ผู้หญิง|women",

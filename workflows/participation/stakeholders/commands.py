@@ -12,22 +12,22 @@ from collections.abc import Mapping, Sequence
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import NotFound, UnitOfWork
-from workflows.core.database.command_context import Context
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.core.thai import tidy
-from workflows.organization.models import Position, PositionAppointment, Unit
-from workflows.organization.structure.office_listener import announce_offices
-from workflows.organization.structure.offices import correct_office
-from workflows.participation.stakeholders.classification import sector_of
-from workflows.participation.stakeholders.errors import (
+from saanphaen.engine import NotFound, UnitOfWork
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.organization.models import Position, PositionAppointment, Unit
+from saanphaen.workflows.organization.structure.office_listener import announce_offices
+from saanphaen.workflows.organization.structure.offices import correct_office
+from saanphaen.workflows.participation.stakeholders.classification import sector_of
+from saanphaen.workflows.participation.stakeholders.errors import (
     InvalidStakeholder,
     OfficeManaged,
     StakeholderExists,
 )
-from workflows.participation.stakeholders.permissions import access_of
-from workflows.participation.stakeholders.queries import Stakeholder, provinces_of, stakeholders_by_code
-from workflows.participation.stakeholders.register import CONTACT_FIELDS, StakeholderRegister, validate
+from saanphaen.workflows.participation.stakeholders.permissions import access_of
+from saanphaen.workflows.participation.stakeholders.queries import Stakeholder, provinces_of, stakeholders_by_code
+from saanphaen.workflows.participation.stakeholders.register import CONTACT_FIELDS, StakeholderRegister, validate
 
 
 def find_or_add(uow: UnitOfWork, unit: str, name: str, *, sector: str = "", **details: str) -> Stakeholder:

@@ -16,21 +16,21 @@ from typing import Final, NamedTuple
 from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
-from workflows.core.database.read_cache import once_per_reading
-from workflows.organization.models import RegisterCorrection
-from workflows.organization.structure.office_names import office_name_key, read_office
-from workflows.participation.stakeholders.classification import (
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.organization.models import RegisterCorrection
+from saanphaen.workflows.organization.structure.office_names import office_name_key, read_office
+from saanphaen.workflows.participation.stakeholders.classification import (
     KINDS,
     PUBLIC_SECTORS,
     district_in,
     district_names,
     kind_in,
 )
-from workflows.participation.stakeholders.queries import Stakeholder, list_stakeholders, provinces_of
-from workflows.participation.stakeholders.quotas import quotas_of
-from workflows.plans.models import Consultation, Cycle, Document
-from workflows.plans.records import INVITATIONS, ROUNDS, UNIT_PLANS
-from workflows.plans.states import Sector, uninvited
+from saanphaen.workflows.participation.stakeholders.queries import Stakeholder, list_stakeholders, provinces_of
+from saanphaen.workflows.participation.stakeholders.quotas import quotas_of
+from saanphaen.workflows.plans.models import Consultation, Cycle, Document
+from saanphaen.workflows.plans.records import INVITATIONS, ROUNDS, UNIT_PLANS
+from saanphaen.workflows.plans.states import Sector, uninvited
 
 _RENAMED: Final = select(RegisterCorrection.unit, RegisterCorrection.before).where(
     RegisterCorrection.what == "name_th", RegisterCorrection.unit.in_(bindparam("units"))

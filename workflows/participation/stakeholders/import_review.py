@@ -13,17 +13,17 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.organization.geography import provinces
-from workflows.organization.roles import UnitKind
-from workflows.organization.structure.office_names import office_name_key, read_office
-from workflows.organization.structure.similar_offices import similar_offices, without_head_title
-from workflows.participation.readers.opinions.vocabulary import SECTORS
-from workflows.participation.readers.stakeholders import StakeholderLine
-from workflows.participation.stakeholders import classification
-from workflows.participation.stakeholders.errors import InvalidStakeholder
-from workflows.participation.stakeholders.queries import Stakeholder
-from workflows.participation.stakeholders.register import StakeholderRegister, validate
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.office_names import office_name_key, read_office
+from saanphaen.workflows.organization.structure.similar_offices import similar_offices, without_head_title
+from saanphaen.workflows.participation.readers.opinions.vocabulary import SECTORS
+from saanphaen.workflows.participation.readers.stakeholders import StakeholderLine
+from saanphaen.workflows.participation.stakeholders import classification
+from saanphaen.workflows.participation.stakeholders.errors import InvalidStakeholder
+from saanphaen.workflows.participation.stakeholders.queries import Stakeholder
+from saanphaen.workflows.participation.stakeholders.register import StakeholderRegister, validate
 
 # "own_office" is a row that names the provincial office itself. "not_editable" would change a province's entry.
 REJECTED: Final = ("invalid", "ambiguous", "closed", "own_office", "not_editable", "outside_cluster")

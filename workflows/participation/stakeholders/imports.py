@@ -11,22 +11,26 @@ from typing import Final
 
 from typing_extensions import override
 
-from engine import UnitOfWork
-from workflows.imports.codec import build, dump, parse
-from workflows.imports.errors import PreviewOutdated
-from workflows.imports.models import StoredImport
-from workflows.imports.readers.findings import ReaderFinding
-from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.sheets import OpenedFile
-from workflows.imports.reading import TableReader
-from workflows.imports.store import ParsedFile, mark_applied, require_ready
-from workflows.organization.structure.office_listener import announce_offices
-from workflows.participation.readers.stakeholders import StakeholderLine, mask_except_phones, read_stakeholders
-from workflows.participation.stakeholders.commands import entry_version
-from workflows.participation.stakeholders.import_review import REJECTED, StakeholderImportReview
-from workflows.participation.stakeholders.permissions import access_of
-from workflows.participation.stakeholders.queries import provinces_of
-from workflows.participation.stakeholders.register import StakeholderRegister, validate
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.imports.codec import build, dump, parse
+from saanphaen.workflows.imports.errors import PreviewOutdated
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.imports.readers.findings import ReaderFinding
+from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+from saanphaen.workflows.imports.readers.sheets import OpenedFile
+from saanphaen.workflows.imports.reading import TableReader
+from saanphaen.workflows.imports.store import ParsedFile, mark_applied, require_ready
+from saanphaen.workflows.organization.structure.office_listener import announce_offices
+from saanphaen.workflows.participation.readers.stakeholders import (
+    StakeholderLine,
+    mask_except_phones,
+    read_stakeholders,
+)
+from saanphaen.workflows.participation.stakeholders.commands import entry_version
+from saanphaen.workflows.participation.stakeholders.import_review import REJECTED, StakeholderImportReview
+from saanphaen.workflows.participation.stakeholders.permissions import access_of
+from saanphaen.workflows.participation.stakeholders.queries import provinces_of
+from saanphaen.workflows.participation.stakeholders.register import StakeholderRegister, validate
 
 MAX_ROWS: Final = 1_000
 

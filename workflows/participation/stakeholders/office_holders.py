@@ -9,11 +9,11 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.organization.geography import clusters
-from workflows.organization.positions.capacities import holders_of_any
-from workflows.organization.positions.titles import position_titles
-from workflows.organization.roles import IN_PROVINCES, ROLES, group, split_group
-from workflows.participation.stakeholders.queries import list_stakeholders, provinces_of
+from saanphaen.workflows.organization.geography import clusters
+from saanphaen.workflows.organization.positions.capacities import holders_of_any
+from saanphaen.workflows.organization.positions.titles import position_titles
+from saanphaen.workflows.organization.roles import IN_PROVINCES, ROLES, group, split_group
+from saanphaen.workflows.participation.stakeholders.queries import list_stakeholders, provinces_of
 
 REPRESENTATIVE: Final = "ผู้แทน"
 _PROVINCE_ROLES: Final = ("governor", "deputy_governor", "province_office_head", "province_committee")

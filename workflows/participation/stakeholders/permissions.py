@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import Final
 
-from engine import Actor, NotAuthorized, NotFound
-from workflows.core.database.command_context import Context
-from workflows.organization.geography import clusters, provinces
-from workflows.organization.permissions import Access
-from workflows.organization.roles import group
+from saanphaen.engine import Actor, NotAuthorized, NotFound
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.organization.geography import clusters, provinces
+from saanphaen.workflows.organization.permissions import Access
+from saanphaen.workflows.organization.roles import group
 
 WRITER_ROLES: Final = frozenset({"province_strategy", "province_committee", "cluster_office", "cluster_committee"})
 

@@ -10,13 +10,13 @@ from typing import Final
 from sqlalchemy import ColumnElement, bindparam, select
 from sqlalchemy.orm import Session
 
-from workflows.organization.geography import provinces
-from workflows.organization.models import Person, Position, PositionAppointment, Unit, covers
-from workflows.organization.permissions import OWNER_ROLES
-from workflows.organization.units import cluster_members_at
-from workflows.participation.stakeholders.classification import PUBLIC_SECTORS, district_in, kind_in
-from workflows.participation.stakeholders.models import Profile
-from workflows.plans.states import Sector
+from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.organization.models import Person, Position, PositionAppointment, Unit, covers
+from saanphaen.workflows.organization.permissions import OWNER_ROLES
+from saanphaen.workflows.organization.units import cluster_members_at
+from saanphaen.workflows.participation.stakeholders.classification import PUBLIC_SECTORS, district_in, kind_in
+from saanphaen.workflows.participation.stakeholders.models import Profile
+from saanphaen.workflows.plans.states import Sector
 
 _MAX_STAFF_ADDRESSES: Final = 5
 

@@ -11,12 +11,12 @@ from typing import Final
 from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
-from workflows.core.database.command_context import Context
-from workflows.organization.models import Unit
-from workflows.participation.stakeholders.classification import KINDS
-from workflows.participation.stakeholders.errors import InvalidStakeholder
-from workflows.participation.stakeholders.models import InviteeQuota
-from workflows.participation.stakeholders.permissions import access_of
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.participation.stakeholders.classification import KINDS
+from saanphaen.workflows.participation.stakeholders.errors import InvalidStakeholder
+from saanphaen.workflows.participation.stakeholders.models import InviteeQuota
+from saanphaen.workflows.participation.stakeholders.permissions import access_of
 
 MAX_QUOTA: Final = 999
 DEFAULTS: Final = {

@@ -13,25 +13,25 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.database.command_context import Context
-from workflows.core.typed_values.email_addresses import is_email_address
-from workflows.organization.models import Unit
-from workflows.organization.positions.corrections import apply_corrections
-from workflows.organization.structure.office_names import office_name_key, read_office
-from workflows.organization.structure.offices import office_code
-from workflows.organization.structure.undone_imports import is_undone_office
-from workflows.organization.units import add_unit
-from workflows.participation.stakeholders.classification import (
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.core.typed_values.email_addresses import is_email_address
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.positions.corrections import apply_corrections
+from saanphaen.workflows.organization.structure.office_names import office_name_key, read_office
+from saanphaen.workflows.organization.structure.offices import office_code
+from saanphaen.workflows.organization.structure.undone_imports import is_undone_office
+from saanphaen.workflows.organization.units import add_unit
+from saanphaen.workflows.participation.stakeholders.classification import (
     KINDS,
     district_in,
     district_named,
     district_names,
     unit_kind,
 )
-from workflows.participation.stakeholders.errors import InvalidStakeholder, InvalidStakeholderEmail
-from workflows.participation.stakeholders.models import Profile
-from workflows.participation.stakeholders.queries import Stakeholder, build_stakeholder
-from workflows.plans.states import Sector
+from saanphaen.workflows.participation.stakeholders.errors import InvalidStakeholder, InvalidStakeholderEmail
+from saanphaen.workflows.participation.stakeholders.models import Profile
+from saanphaen.workflows.participation.stakeholders.queries import Stakeholder, build_stakeholder
+from saanphaen.workflows.plans.states import Sector
 
 CONTACT_FIELDS: Final = ("contact", "phone", "email")
 PROFILE_FIELDS: Final = ("kind", "district", *CONTACT_FIELDS)

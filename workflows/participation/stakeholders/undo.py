@@ -13,22 +13,22 @@ from typing import ClassVar
 from sqlalchemy import delete, select
 from typing_extensions import override
 
-from engine import Base, UnitOfWork
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
-from workflows.organization.approvals.differences import ApprovalDifference, text
-from workflows.organization.approvals.undo import UndoImport, load_undo_record, undo_label_cell
-from workflows.organization.geography import cluster_of
-from workflows.organization.models import ActingOrder, Position, PositionAppointment, Unit
-from workflows.organization.positions.corrections import apply_corrections
-from workflows.organization.staffing.undo_dependencies import used_offices
-from workflows.organization.structure.office_listener import announce_offices
-from workflows.organization.structure.undone_imports import is_undone_term
-from workflows.participation.stakeholders.commands import entry_version
-from workflows.participation.stakeholders.imports import ListRecord, locked_registers
-from workflows.participation.stakeholders.models import Profile
-from workflows.participation.stakeholders.queries import stakeholders_by_code
-from workflows.plans.models import Consultation, Document, Invitation
+from saanphaen.engine import Base, UnitOfWork
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, text
+from saanphaen.workflows.organization.approvals.undo import UndoImport, load_undo_record, undo_label_cell
+from saanphaen.workflows.organization.geography import cluster_of
+from saanphaen.workflows.organization.models import ActingOrder, Position, PositionAppointment, Unit
+from saanphaen.workflows.organization.positions.corrections import apply_corrections
+from saanphaen.workflows.organization.staffing.undo_dependencies import used_offices
+from saanphaen.workflows.organization.structure.office_listener import announce_offices
+from saanphaen.workflows.organization.structure.undone_imports import is_undone_term
+from saanphaen.workflows.participation.stakeholders.commands import entry_version
+from saanphaen.workflows.participation.stakeholders.imports import ListRecord, locked_registers
+from saanphaen.workflows.participation.stakeholders.models import Profile
+from saanphaen.workflows.participation.stakeholders.queries import stakeholders_by_code
+from saanphaen.workflows.plans.models import Consultation, Document, Invitation
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,13 +7,13 @@ from functools import partial
 
 from sqlalchemy import select
 
-from engine import HandlerContext, TaskHandler
-from workflows.core.form_values import text
-from workflows.participation.surveys.commands import set_closing_time
-from workflows.participation.surveys.models import Survey, SurveyReply
-from workflows.participation.surveys.plan_input import plan_for_needs
-from workflows.participation.surveys.queries import surveys_of
-from workflows.plans.editions.lifecycle import get_document
+from saanphaen.engine import HandlerContext, TaskHandler
+from saanphaen.workflows.core.form_values import text
+from saanphaen.workflows.participation.surveys.commands import set_closing_time
+from saanphaen.workflows.participation.surveys.models import Survey, SurveyReply
+from saanphaen.workflows.participation.surveys.plan_input import plan_for_needs
+from saanphaen.workflows.participation.surveys.queries import surveys_of
+from saanphaen.workflows.plans.editions.lifecycle import get_document
 
 
 def with_survey_closing(handlers: Mapping[str, TaskHandler]) -> dict[str, TaskHandler]:

@@ -10,15 +10,15 @@ from typing import Final
 from sqlalchemy import delete, select, update
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork
-from workflows.core.calendar import day_of, end_of
-from workflows.core.database.text_columns import write_texts
-from workflows.core.fiscal_years import buddhist_year
-from workflows.core.thai import tidy
-from workflows.imports.codec import dump
-from workflows.participation.invitations.models import PersonalLink
-from workflows.participation.stakeholders.permissions import access_of
-from workflows.participation.surveys.errors import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.core.calendar import day_of, end_of
+from saanphaen.workflows.core.database.text_columns import write_texts
+from saanphaen.workflows.core.fiscal_years import buddhist_year
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.imports.codec import dump
+from saanphaen.workflows.participation.invitations.models import PersonalLink
+from saanphaen.workflows.participation.stakeholders.permissions import access_of
+from saanphaen.workflows.participation.surveys.errors import (
     AlreadyAnswered,
     LastDayPassed,
     OptionsReworded,
@@ -26,9 +26,9 @@ from workflows.participation.surveys.errors import (
     SurveyChanged,
     SurveyNotFound,
 )
-from workflows.participation.surveys.models import Survey, SurveyInvitee, SurveyReply
-from workflows.participation.surveys.queries import get_question, get_survey
-from workflows.participation.surveys.questions import (
+from saanphaen.workflows.participation.surveys.models import Survey, SurveyInvitee, SurveyReply
+from saanphaen.workflows.participation.surveys.queries import get_question, get_survey
+from saanphaen.workflows.participation.surveys.questions import (
     DEFAULT_INTRODUCTION,
     DEFAULT_QUESTIONS,
     DEFAULT_TITLE,

@@ -11,14 +11,14 @@ from typing import Final
 from sqlalchemy import Select, select
 from sqlalchemy.orm import Session, contains_eager, joinedload
 
-from engine import UnitOfWork
-from workflows.organization.models import Unit
-from workflows.participation.invitations import links
-from workflows.participation.stakeholders.queries import list_stakeholders
-from workflows.participation.surveys.commands import lock_survey
-from workflows.participation.surveys.errors import SurveyClosed, SurveyNotFound
-from workflows.participation.surveys.models import Survey, SurveyInvitee
-from workflows.participation.surveys.replies import NewReply, store_replies
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.participation.invitations import links
+from saanphaen.workflows.participation.stakeholders.queries import list_stakeholders
+from saanphaen.workflows.participation.surveys.commands import lock_survey
+from saanphaen.workflows.participation.surveys.errors import SurveyClosed, SurveyNotFound
+from saanphaen.workflows.participation.surveys.models import Survey, SurveyInvitee
+from saanphaen.workflows.participation.surveys.replies import NewReply, store_replies
 
 _PURPOSE: Final = "survey"
 

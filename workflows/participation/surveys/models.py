@@ -7,13 +7,13 @@ import datetime as dt
 from sqlalchemy import ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
-from engine import Base
-from workflows.core.calendar import day_of
-from workflows.core.database.columns import Key, Moment, Ref, Txt
-from workflows.imports.codec import build, parse
-from workflows.organization.models import Unit
-from workflows.participation.invitations.models import PersonalLink
-from workflows.participation.surveys.questions import SurveyQuestion
+from saanphaen.engine import Base
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.columns import Key, Moment, Ref, Txt
+from saanphaen.workflows.imports.codec import build, parse
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.participation.invitations.models import PersonalLink
+from saanphaen.workflows.participation.surveys.questions import SurveyQuestion
 
 
 class Survey(Base):

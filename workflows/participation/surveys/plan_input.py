@@ -16,22 +16,22 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork
-from workflows.core.personal_data.masking import PUBLIC
-from workflows.core.thai import shortened, tidy
-from workflows.participation.surveys.commands import lock_survey
-from workflows.participation.surveys.errors import NoDraftPlan, SurveyNotFound
-from workflows.participation.surveys.models import Survey
-from workflows.participation.surveys.queries import districts_of, get_question, written_answers
-from workflows.participation.surveys.questions import OTHER, digest
-from workflows.participation.surveys.results import SurveyResults, Tally
-from workflows.plans.content.objects.kinds import Need
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import NeedSource, Place
-from workflows.plans.content.storage.working_copy import derive_uid, edit_working_copy
-from workflows.plans.models import Document
-from workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
-from workflows.plans.states import FINAL_STATES
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.core.personal_data.masking import PUBLIC
+from saanphaen.workflows.core.thai import shortened, tidy
+from saanphaen.workflows.participation.surveys.commands import lock_survey
+from saanphaen.workflows.participation.surveys.errors import NoDraftPlan, SurveyNotFound
+from saanphaen.workflows.participation.surveys.models import Survey
+from saanphaen.workflows.participation.surveys.queries import districts_of, get_question, written_answers
+from saanphaen.workflows.participation.surveys.questions import OTHER, digest
+from saanphaen.workflows.participation.surveys.results import SurveyResults, Tally
+from saanphaen.workflows.plans.content.objects.kinds import Need
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import NeedSource, Place
+from saanphaen.workflows.plans.content.storage.working_copy import derive_uid, edit_working_copy
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
+from saanphaen.workflows.plans.states import FINAL_STATES
 
 _AUDIENCES: Final = {False: "ผู้ตอบทั่วไป", True: "ผู้ได้รับเชิญ"}
 _SUMMARY_QUESTIONS: Final = 36  # with shortened labels, they fit the task's field

@@ -14,13 +14,13 @@ from typing import Final
 from sqlalchemy import ColumnElement, Select, func, select
 from sqlalchemy.orm import Session
 
-from workflows.core.database.ids import is_valid_id
-from workflows.organization.geography import cluster_of, provinces
-from workflows.participation.surveys.errors import SurveyNotFound
-from workflows.participation.surveys.models import Survey, SurveyReply, WrittenAnswer
-from workflows.participation.surveys.questions import SurveyQuestion
-from workflows.plans.models import Document, PlanStep
-from workflows.plans.states import StepState
+from saanphaen.workflows.core.database.ids import is_valid_id
+from saanphaen.workflows.organization.geography import cluster_of, provinces
+from saanphaen.workflows.participation.surveys.errors import SurveyNotFound
+from saanphaen.workflows.participation.surveys.models import Survey, SurveyReply, WrittenAnswer
+from saanphaen.workflows.participation.surveys.questions import SurveyQuestion
+from saanphaen.workflows.plans.models import Document, PlanStep
+from saanphaen.workflows.plans.states import StepState
 
 _MAX_LISTED: Final = 20
 _MAX_CURRENT: Final = 10

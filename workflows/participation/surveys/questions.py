@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final, NamedTuple
 
-from workflows.participation.surveys.errors import QuestionCount, QuestionInvalid
+from saanphaen.workflows.participation.surveys.errors import QuestionCount, QuestionInvalid
 
 MAX_QUESTIONS: Final = 100
 MAX_OPTIONS: Final = 60

@@ -13,13 +13,13 @@ from typing import Final
 
 from sqlalchemy import ColumnElement, delete, func, insert, select, update
 
-from engine import UnitOfWork
-from workflows.core.personal_data.masking import PUBLIC
-from workflows.participation.opinions.intake import rate_limits
-from workflows.participation.surveys.commands import lock_survey
-from workflows.participation.surveys.errors import HeldRepliesChanged, SurveyClosed
-from workflows.participation.surveys.models import Survey, SurveyReply, WrittenAnswer
-from workflows.participation.surveys.questions import Answer
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.core.personal_data.masking import PUBLIC
+from saanphaen.workflows.participation.opinions.intake import rate_limits
+from saanphaen.workflows.participation.surveys.commands import lock_survey
+from saanphaen.workflows.participation.surveys.errors import HeldRepliesChanged, SurveyClosed
+from saanphaen.workflows.participation.surveys.models import Survey, SurveyReply, WrittenAnswer
+from saanphaen.workflows.participation.surveys.questions import Answer
 
 TEXT_RETENTION: Final = dt.timedelta(days=5 * 365)
 """Written answers are deleted after one plan period. The counts stay."""

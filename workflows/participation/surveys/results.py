@@ -17,9 +17,9 @@ from typing import NamedTuple
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.participation.surveys.models import Survey, SurveyReply
-from workflows.participation.surveys.queries import is_counted_reply
-from workflows.participation.surveys.questions import OTHER, QuestionKind, SurveyQuestion
+from saanphaen.workflows.participation.surveys.models import Survey, SurveyReply
+from saanphaen.workflows.participation.surveys.queries import is_counted_reply
+from saanphaen.workflows.participation.surveys.questions import OTHER, QuestionKind, SurveyQuestion
 
 Sizes = Mapping[tuple[str, str], int]
 """The number of answers by district and sector. An empty code means "not stated"."""

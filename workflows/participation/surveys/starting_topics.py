@@ -13,15 +13,15 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.text_matching import TopicMatcher
-from workflows.participation.opinions.answers.group_commands import proposed_topic
-from workflows.participation.opinions.rounds import Round
-from workflows.participation.surveys.queries import current_surveys
-from workflows.participation.surveys.questions import QuestionKind
-from workflows.plans.content.objects.issue_numbers import numbered_issues
-from workflows.plans.content.objects.kinds import Guideline
-from workflows.plans.content.publication.editions import find_public_content
-from workflows.plans.models import OpinionGroup
+from saanphaen.workflows.core.text_matching import TopicMatcher
+from saanphaen.workflows.participation.opinions.answers.group_commands import proposed_topic
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.participation.surveys.queries import current_surveys
+from saanphaen.workflows.participation.surveys.questions import QuestionKind
+from saanphaen.workflows.plans.content.objects.issue_numbers import numbered_issues
+from saanphaen.workflows.plans.content.objects.kinds import Guideline
+from saanphaen.workflows.plans.content.publication.editions import find_public_content
+from saanphaen.workflows.plans.models import OpinionGroup
 
 _MAX_TOPICS: Final = 100
 _ABOUT_NEEDS: Final = re.compile("ปัญหา|ต้องการ|แก้ไข|พัฒนา|ส่งเสริม|เรื่อง|ประเด็น|ด้านใด")

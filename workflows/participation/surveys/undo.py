@@ -9,16 +9,16 @@ from typing import ClassVar
 from sqlalchemy import select
 from typing_extensions import override
 
-from engine import UnitOfWork
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.undo import Dependency, NothingToUndo
-from workflows.organization.approvals.differences import ApprovalDifference, text
-from workflows.organization.approvals.undo import UndoImport, load_undo_record, undo_label_cell
-from workflows.participation.stakeholders.permissions import access_of
-from workflows.participation.surveys.commands import delete_survey, has_replies, lock_survey
-from workflows.participation.surveys.imports.applying import ReplyRecord
-from workflows.participation.surveys.models import SurveyReply
-from workflows.participation.surveys.replies import delete_replies
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.undo import Dependency, NothingToUndo
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, text
+from saanphaen.workflows.organization.approvals.undo import UndoImport, load_undo_record, undo_label_cell
+from saanphaen.workflows.participation.stakeholders.permissions import access_of
+from saanphaen.workflows.participation.surveys.commands import delete_survey, has_replies, lock_survey
+from saanphaen.workflows.participation.surveys.imports.applying import ReplyRecord
+from saanphaen.workflows.participation.surveys.models import SurveyReply
+from saanphaen.workflows.participation.surveys.replies import delete_replies
 
 
 @dataclass(frozen=True, slots=True)

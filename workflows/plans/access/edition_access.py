@@ -11,10 +11,10 @@ from dataclasses import dataclass
 from enum import Enum
 from typing import TYPE_CHECKING, Final, Protocol
 
-from workflows.organization.roles import UnitKind, find_role, split_group
-from workflows.plans.models import Document, PlanFile
-from workflows.plans.records import EDITIONS, consultations
-from workflows.plans.states import PERSONAL_DATA_FILE_ROLES, WITHHOLDABLE, EditionState
+from saanphaen.workflows.organization.roles import UnitKind, find_role, split_group
+from saanphaen.workflows.plans.models import Document, PlanFile
+from saanphaen.workflows.plans.records import EDITIONS, consultations
+from saanphaen.workflows.plans.states import PERSONAL_DATA_FILE_ROLES, WITHHOLDABLE, EditionState
 
 if TYPE_CHECKING:
     import datetime as dt

@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, Final
 
-from workflows.core.personal_data.masking import STAFF
-from workflows.organization.assignees import ANSWERS_OF_AN_OFFICE
-from workflows.plans.editions.required_files import GIVE_OPINION_STEP
+from saanphaen.workflows.core.personal_data.masking import STAFF
+from saanphaen.workflows.organization.assignees import ANSWERS_OF_AN_OFFICE
+from saanphaen.workflows.plans.editions.required_files import GIVE_OPINION_STEP
 
 # The IDs of the processes that collect opinions. `GIVE_OPINION_STEP` is the process and step in which an office gives
 # one.

@@ -13,15 +13,15 @@ from typing import Any, Final, TypeVar, cast
 from sqlalchemy import select, union
 from sqlalchemy.orm import Session
 
-from workflows.core.database.read_cache import once_per_reading
-from workflows.core.personal_data.masking import PLAN_TEXT
-from workflows.core.personal_data.patterns import NO_PERSON, WORD_ENDS
-from workflows.core.thai import tidy
-from workflows.imports.readers.values.name_titles import FORMS_OF_ADDRESS, split_title
-from workflows.organization.models import Person
-from workflows.plans.editions.required_files import GIVE_OPINION_STEP
-from workflows.plans.models import Attendance, Consultation, Invitation, Opinion, PlanStep
-from workflows.plans.states import StepState
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.core.personal_data.masking import PLAN_TEXT
+from saanphaen.workflows.core.personal_data.patterns import NO_PERSON, WORD_ENDS
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.imports.readers.values.name_titles import FORMS_OF_ADDRESS, split_title
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.plans.editions.required_files import GIVE_OPINION_STEP
+from saanphaen.workflows.plans.models import Attendance, Consultation, Invitation, Opinion, PlanStep
+from saanphaen.workflows.plans.states import StepState
 
 _MIN_UNTITLED_NAME_LENGTH: Final = 4  # shorter names also occur inside other words
 _MAX_NAMES: Final = 5000

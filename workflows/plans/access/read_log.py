@@ -11,9 +11,9 @@ from typing import ClassVar, Final, TypeAlias
 from sqlalchemy import exists, select
 from sqlalchemy.orm import Session
 
-from engine import Actor
-from workflows.organization.approvals.models import ApprovalFile
-from workflows.plans.models import Document, Edition, FileRead, PaperRecord, PlanFile, ReturnFile
+from saanphaen.engine import Actor
+from saanphaen.workflows.organization.approvals.models import ApprovalFile
+from saanphaen.workflows.plans.models import Document, Edition, FileRead, PaperRecord, PlanFile, ReturnFile
 
 READING_WINDOW: Final = dt.timedelta(hours=1)
 """Further parts that a PDF viewer requests within this time count as the same read."""

@@ -23,11 +23,11 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import Session, aliased
 
-from engine import Withheld
-from workflows.core.database.read_cache import is_reading, once_per_key
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Invitation
-from workflows.plans.states import PlanLevel
+from saanphaen.engine import Withheld
+from saanphaen.workflows.core.database.read_cache import is_reading, once_per_key
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Invitation
+from saanphaen.workflows.plans.states import PlanLevel
 
 NATION = "TH"
 _HOME: Final = bindparam("home", type_=Text())

@@ -12,13 +12,13 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.plans.editions.files import get_file
-from workflows.plans.errors import PlanNotFound, ReasonRequired
-from workflows.plans.models import Document, PlanFile, Withholding
-from workflows.plans.states import WITHHOLDABLE
+from saanphaen.workflows.plans.editions.files import get_file
+from saanphaen.workflows.plans.errors import PlanNotFound, ReasonRequired
+from saanphaen.workflows.plans.models import Document, PlanFile, Withholding
+from saanphaen.workflows.plans.states import WITHHOLDABLE
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _MAX_WITHHOLDINGS: Final = 500
 

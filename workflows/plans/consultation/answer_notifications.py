@@ -8,13 +8,13 @@ from collections import Counter
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.notifications.muting import withdraw
-from workflows.organization.positions.capacities import holders_of_any
-from workflows.plans.access.partner_masking import PartnerMask, load_partner_mask
-from workflows.plans.consultation.consultations import invitations_of, office_positions_by_name
-from workflows.plans.models import Consultation, Document, Opinion
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.notifications.muting import withdraw
+from saanphaen.workflows.organization.positions.capacities import holders_of_any
+from saanphaen.workflows.plans.access.partner_masking import PartnerMask, load_partner_mask
+from saanphaen.workflows.plans.consultation.consultations import invitations_of, office_positions_by_name
+from saanphaen.workflows.plans.models import Consultation, Document, Opinion
 
 
 def notify_opinions_answered(

@@ -13,10 +13,10 @@ from typing import Final
 from sqlalchemy import delete, func, select, update
 from sqlalchemy.orm import Session
 
-from workflows.core.form_values import code, day, mapping, rows, text
-from workflows.organization.roles import group
-from workflows.plans.errors import ReasonRequired
-from workflows.plans.models import (
+from saanphaen.workflows.core.form_values import code, day, mapping, rows, text
+from saanphaen.workflows.organization.roles import group
+from saanphaen.workflows.plans.errors import ReasonRequired
+from saanphaen.workflows.plans.models import (
     HAS_OPINIONS,
     IS_ADMITTED,
     Attendance,
@@ -26,7 +26,7 @@ from workflows.plans.models import (
     Opinion,
     OpinionGroup,
 )
-from workflows.plans.states import Disposition, Presence, Sector
+from saanphaen.workflows.plans.states import Disposition, Presence, Sector
 
 MEETING = "meeting"
 """The channel of opinions that were given at the meeting."""

@@ -8,12 +8,12 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.organization.models import Unit
-from workflows.organization.positions.capacities import filter_filled_positions
-from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind, group
-from workflows.organization.units import cluster_members_at, get_unit, units_below
-from workflows.plans.consultation.parties import Party
-from workflows.plans.states import Sector
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.positions.capacities import filter_filled_positions
+from saanphaen.workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind, group
+from saanphaen.workflows.organization.units import cluster_members_at, get_unit, units_below
+from saanphaen.workflows.plans.consultation.parties import Party
+from saanphaen.workflows.plans.states import Sector
 
 _ROLE_BY_UNIT_KIND: Final = {
     kind: next(role.code for role in ROLES.values() if role.level is kind) for kind in IN_PROVINCES

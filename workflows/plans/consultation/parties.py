@@ -9,7 +9,7 @@ from typing import Protocol
 
 from sqlalchemy.orm import Session
 
-from workflows.plans.states import Sector
+from saanphaen.workflows.plans.states import Sector
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,9 +8,9 @@ from typing import Final, Protocol
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS, find_consulted_edition
-from workflows.plans.models import Consultation, Edition, Opinion, PlanFile
-from workflows.plans.states import FileRole
+from saanphaen.workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS, find_consulted_edition
+from saanphaen.workflows.plans.models import Consultation, Edition, Opinion, PlanFile
+from saanphaen.workflows.plans.states import FileRole
 
 _DRAFT_ROLES: Final = frozenset({FileRole.PLAN, FileRole.FORMS, FileRole.CONTENT})
 """The files that make up the draft. Minutes, lists and attachments also start an edition, but amend nothing."""

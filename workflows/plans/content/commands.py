@@ -13,18 +13,18 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Generic, TypeVar, cast
 
-from workflows.core.errors import N_, DomainError
-from workflows.plans.content.errors import ContentHasParts, ContentRefused
-from workflows.plans.content.linking.planned_projects import PROPOSAL_LINKER
-from workflows.plans.content.objects.codec import validated_body
-from workflows.plans.content.objects.kinds import BODIES, Body
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy_or_share, new_uid
-from workflows.plans.editions.lifecycle import last_edition
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.plans.content.errors import ContentHasParts, ContentRefused
+from saanphaen.workflows.plans.content.linking.planned_projects import PROPOSAL_LINKER
+from saanphaen.workflows.plans.content.objects.codec import validated_body
+from saanphaen.workflows.plans.content.objects.kinds import BODIES, Body
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy_or_share, new_uid
+from saanphaen.workflows.plans.editions.lifecycle import last_edition
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 B = TypeVar("B", bound=Body)
 

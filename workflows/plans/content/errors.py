@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from engine import NotAuthorized
-from workflows.core.errors import N_, DomainError
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.core.errors import N_, DomainError
 
 
 class PartHandedIn(NotAuthorized):

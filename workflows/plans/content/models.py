@@ -10,10 +10,10 @@ from sqlalchemy import ColumnElement, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 from typing_extensions import override
 
-from engine import Base
-from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
-from workflows.core.database.running_command import FromRequest
-from workflows.core.jobs.models import LeasedRow
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import Day, Key, Moment, Ref, Txt
+from saanphaen.workflows.core.database.running_command import FromRequest
+from saanphaen.workflows.core.jobs.models import LeasedRow
 
 
 class ContentObject(Base):

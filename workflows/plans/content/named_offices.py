@@ -8,10 +8,10 @@ from collections.abc import Iterator
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM
-from workflows.organization.geography import clusters
-from workflows.plans.content.models import ContentChange, ContentObject
-from workflows.plans.models import Document
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.organization.geography import clusters
+from saanphaen.workflows.plans.content.models import ContentChange, ContentObject
+from saanphaen.workflows.plans.models import Document
 
 
 def offices_in_plans(session: Session, province: str) -> Iterator[str]:

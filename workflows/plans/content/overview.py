@@ -13,19 +13,19 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from engine import Cache
-from workflows.plans.content.diff.substance import is_plan_level
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.objects.funders import FunderTotals, totals_by_funder
-from workflows.plans.content.objects.issue_numbers import numbered_issues
-from workflows.plans.content.objects.kinds import Indicator, Project, Target
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.values import Horizon, YearValue
-from workflows.plans.content.projects.budget_totals import unread_amounts
-from workflows.plans.content.projects.project_issues import issues_of
-from workflows.plans.content.storage.sealing import read_content_bytes
-from workflows.plans.models import PlanFile
+from saanphaen.engine import Cache
+from saanphaen.workflows.plans.content.diff.substance import is_plan_level
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.objects.funders import FunderTotals, totals_by_funder
+from saanphaen.workflows.plans.content.objects.issue_numbers import numbered_issues
+from saanphaen.workflows.plans.content.objects.kinds import Indicator, Project, Target
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.objects.values import Horizon, YearValue
+from saanphaen.workflows.plans.content.projects.budget_totals import unread_amounts
+from saanphaen.workflows.plans.content.projects.project_issues import issues_of
+from saanphaen.workflows.plans.content.storage.sealing import read_content_bytes
+from saanphaen.workflows.plans.models import PlanFile
 
 MAX_INDICATORS: Final = 5
 

@@ -12,24 +12,29 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import ColumnElement, bindparam, select
 from sqlalchemy.orm import Session
 
-from engine import Actor, NotAuthorized
-from workflows.plans.content.models import ContentChange, ContentObject
-from workflows.plans.content.objects.kinds import Body
-from workflows.plans.content.objects.rows import content_from_file, item_from_row, load_content_rows, load_plan_frame
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.ownership.assigned_parts import assigned_parts
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.change_log import has_action
-from workflows.plans.content.storage.sealing import find_content_file, read_content_bytes
-from workflows.plans.content.storage.working_copy import POLICY, ChangeAction
-from workflows.plans.editions.lifecycle import get_document, get_edition, last_edition
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.signing.authorship import is_own_work
-from workflows.plans.states import EditionState
+from saanphaen.engine import Actor, NotAuthorized
+from saanphaen.workflows.plans.content.models import ContentChange, ContentObject
+from saanphaen.workflows.plans.content.objects.kinds import Body
+from saanphaen.workflows.plans.content.objects.rows import (
+    content_from_file,
+    item_from_row,
+    load_content_rows,
+    load_plan_frame,
+)
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.ownership.assigned_parts import assigned_parts
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.change_log import has_action
+from saanphaen.workflows.plans.content.storage.sealing import find_content_file, read_content_bytes
+from saanphaen.workflows.plans.content.storage.working_copy import POLICY, ChangeAction
+from saanphaen.workflows.plans.editions.lifecycle import get_document, get_edition, last_edition
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import Document, Edition, PlanFile
+from saanphaen.workflows.plans.signing.authorship import is_own_work
+from saanphaen.workflows.plans.states import EditionState
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _RECENT_CHANGES_LIMIT: Final = 20
 

@@ -14,17 +14,17 @@ from typing import Final
 from sqlalchemy import bindparam, func, select
 from sqlalchemy.orm import Session
 
-from engine import Actor, Task
-from workflows.core.files.errors import FileRefused
-from workflows.core.files.kinds import KIND_OF_TYPE
-from workflows.core.files.names import clean_name
-from workflows.core.files.store import StoredFile
-from workflows.organization.positions.capacities import split_capacity
-from workflows.organization.roles import group, split_group
-from workflows.plans.access.edition_access import Reader, classify_reader
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import DataReturn, Document, ReturnFile
+from saanphaen.engine import Actor, Task
+from saanphaen.workflows.core.files.errors import FileRefused
+from saanphaen.workflows.core.files.kinds import KIND_OF_TYPE
+from saanphaen.workflows.core.files.names import clean_name
+from saanphaen.workflows.core.files.store import StoredFile
+from saanphaen.workflows.organization.positions.capacities import split_capacity
+from saanphaen.workflows.organization.roles import group, split_group
+from saanphaen.workflows.plans.access.edition_access import Reader, classify_reader
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import DataReturn, Document, ReturnFile
 
 RETURN_DATA_STEP: Final = ("provincial-plan", "return_data")
 MAX_FILES: Final = 20

@@ -14,15 +14,15 @@ from decimal import Decimal
 from enum import StrEnum
 from typing import Final, NamedTuple
 
-from workflows.core.thai import canonical
-from workflows.core.typed_values.numbers import parse_figure
-from workflows.data.models import number_text
-from workflows.data.observations import Observation
-from workflows.data.periods import is_fiscal
-from workflows.data.states import Missing, Status
-from workflows.imports.readers.values.amounts import is_blank_cell
-from workflows.imports.readers.values.dates import read_date_cell
-from workflows.plans.data_requests.grid import GridRow
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.core.typed_values.numbers import parse_figure
+from saanphaen.workflows.data.models import number_text
+from saanphaen.workflows.data.observations import Observation
+from saanphaen.workflows.data.periods import is_fiscal
+from saanphaen.workflows.data.states import Missing, Status
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
+from saanphaen.workflows.imports.readers.values.dates import read_date_cell
+from saanphaen.workflows.plans.data_requests.grid import GridRow
 
 MAX_LENGTH: Final = 100
 _MAX_WAIT: Final = dt.timedelta(days=5 * 366)

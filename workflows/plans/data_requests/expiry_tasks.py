@@ -13,23 +13,23 @@ from sqlalchemy import case, delete, select, update
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import Prepared
-from workflows.core.calendar import BANGKOK, day_of
-from workflows.core.jobs.scheduled import TimedDuty
-from workflows.data.expiry import is_expired
-from workflows.data.measures import owner_position
-from workflows.data.models import Measure
-from workflows.organization.assignees import DATA_UPDATE
-from workflows.organization.positions.capacities import filter_filled_positions
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.plans.data_requests.answers import CellAnswer
-from workflows.plans.data_requests.grid import MAX_ROWS, find_measures_outside_area, set_measures
-from workflows.plans.data_requests.models import DataRequest, ExpiryState
-from workflows.processes.bindings.binding import Binding
-from workflows.processes.contracts import Action, Ground, Reason, single_task_contract
+from saanphaen.engine import Prepared
+from saanphaen.workflows.core.calendar import BANGKOK, day_of
+from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.data.expiry import is_expired
+from saanphaen.workflows.data.measures import owner_position
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.organization.assignees import DATA_UPDATE
+from saanphaen.workflows.organization.positions.capacities import filter_filled_positions
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.plans.data_requests.answers import CellAnswer
+from saanphaen.workflows.plans.data_requests.grid import MAX_ROWS, find_measures_outside_area, set_measures
+from saanphaen.workflows.plans.data_requests.models import DataRequest, ExpiryState
+from saanphaen.workflows.processes.bindings.binding import Binding
+from saanphaen.workflows.processes.contracts import Action, Ground, Reason, single_task_contract
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 DELAY_AFTER_NO_ANSWER: Final = dt.timedelta(days=30)
 DELAY_AFTER_NO_DATA: Final = dt.timedelta(days=180)

@@ -14,23 +14,23 @@ from typing import Final
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
-from engine import Actor, make_final
-from workflows.core.form_values import as_day, mapping, text
-from workflows.organization.geography import provinces
-from workflows.organization.structure.installation_scope import adopted_on, is_external, served_at
-from workflows.organization.units import cluster_members_at
-from workflows.plans.editions.lifecycle import find_document, get_edition
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.handover.seal_on_send import last_submitted_number
-from workflows.plans.models import ClusterInput, Cycle, CycleUnit, DataReturn, Document, PaperRecord, PlanStep
-from workflows.plans.schedule.cycles import find_cycle_due, units_of
-from workflows.plans.states import FINAL_STATES, DocumentState, InputState
-from workflows.plans.tracking.decision_notifications import (
+from saanphaen.engine import Actor, make_final
+from saanphaen.workflows.core.form_values import as_day, mapping, text
+from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.organization.structure.installation_scope import adopted_on, is_external, served_at
+from saanphaen.workflows.organization.units import cluster_members_at
+from saanphaen.workflows.plans.editions.lifecycle import find_document, get_edition
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_number
+from saanphaen.workflows.plans.models import ClusterInput, Cycle, CycleUnit, DataReturn, Document, PaperRecord, PlanStep
+from saanphaen.workflows.plans.schedule.cycles import find_cycle_due, units_of
+from saanphaen.workflows.plans.states import FINAL_STATES, DocumentState, InputState
+from saanphaen.workflows.plans.tracking.decision_notifications import (
     notify_input_result,
     notify_inputs_closed,
     withdraw_inputs_closed,
 )
-from workflows.processes.final_steps import Dependent, FinalReason, built_on
+from saanphaen.workflows.processes.final_steps import Dependent, FinalReason, built_on
 
 ACCEPT: Final = "accept"
 """The task outcome that accepts a late input into the current edition."""

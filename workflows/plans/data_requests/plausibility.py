@@ -15,11 +15,11 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.data.models import SeriesValue, is_current
-from workflows.data.observations import Changes, RecordingOutcome
-from workflows.data.periods import PeriodKind, last_day, period_containing
-from workflows.plans.data_requests.answers import AnswerNote, GridReply, NoteKind
-from workflows.plans.data_requests.grid import GridRow
+from saanphaen.workflows.data.models import SeriesValue, is_current
+from saanphaen.workflows.data.observations import Changes, RecordingOutcome
+from saanphaen.workflows.data.periods import PeriodKind, last_day, period_containing
+from saanphaen.workflows.plans.data_requests.answers import AnswerNote, GridReply, NoteKind
+from saanphaen.workflows.plans.data_requests.grid import GridRow
 
 _PERCENT: Final = re.compile(r"ร้อยละ|เปอร์เซ็นต์|%|per ?cent", re.IGNORECASE)
 _HUNDRED: Final = 100

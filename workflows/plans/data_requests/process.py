@@ -17,19 +17,19 @@ from typing import Final
 from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
-import engine
-from workflows.core.calendar import day_of
-from workflows.core.database.handler_context import ActorContext
-from workflows.core.form_values import mapping, text
-from workflows.core.numbers import without_exponent
-from workflows.data import recording
-from workflows.data.models import Measure
-from workflows.data.observations import Changes, ObservationOrigin, RecordingOutcome
-from workflows.data.states import Channel
-from workflows.organization.roles import split_group
-from workflows.organization.units import get_unit
-from workflows.plans.data_requests import expiry_tasks, selection
-from workflows.plans.data_requests.answers import (
+from saanphaen import engine
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.core.form_values import mapping, text
+from saanphaen.workflows.core.numbers import without_exponent
+from saanphaen.workflows.data import recording
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.data.observations import Changes, ObservationOrigin, RecordingOutcome
+from saanphaen.workflows.data.states import Channel
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.units import get_unit
+from saanphaen.workflows.plans.data_requests import expiry_tasks, selection
+from saanphaen.workflows.plans.data_requests.answers import (
     AnswerNote,
     CellAnswer,
     GridReply,
@@ -37,16 +37,16 @@ from workflows.plans.data_requests.answers import (
     observations_of,
     read_reply,
 )
-from workflows.plans.data_requests.errors import InvalidAnswer, UnconfirmedAnswer
-from workflows.plans.data_requests.grid import GridRow, load_grid
-from workflows.plans.data_requests.models import DataRequest
-from workflows.plans.data_requests.plausibility import unusual_answers
-from workflows.plans.data_requests.queries import request_of_task
-from workflows.plans.models import Document
-from workflows.plans.rules.paper_source import paper_record_of_task
-from workflows.plans.rules.process_contracts import PROVINCIAL_PLAN, REQUEST_DATA, RETURN_DATA
-from workflows.processes.bindings.binding import ActionEffects, Binding
-from workflows.processes.final_steps import FinalReason
+from saanphaen.workflows.plans.data_requests.errors import InvalidAnswer, UnconfirmedAnswer
+from saanphaen.workflows.plans.data_requests.grid import GridRow, load_grid
+from saanphaen.workflows.plans.data_requests.models import DataRequest
+from saanphaen.workflows.plans.data_requests.plausibility import unusual_answers
+from saanphaen.workflows.plans.data_requests.queries import request_of_task
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.rules.paper_source import paper_record_of_task
+from saanphaen.workflows.plans.rules.process_contracts import PROVINCIAL_PLAN, REQUEST_DATA, RETURN_DATA
+from saanphaen.workflows.processes.bindings.binding import ActionEffects, Binding
+from saanphaen.workflows.processes.final_steps import FinalReason
 
 VARIABLE: Final = "figures"
 """The task variable with the answers.

@@ -9,14 +9,14 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.database.ids import is_valid_id
-from workflows.data.decisions import disagreements
-from workflows.data.models import Batch, Series, SeriesValue, is_current
-from workflows.data.permissions import DataAccess
-from workflows.data.states import Channel, VersionKind
-from workflows.organization.models import Unit
-from workflows.plans.data_requests.grid import GridRow
-from workflows.plans.data_requests.models import DataRequest
+from saanphaen.workflows.core.database.ids import is_valid_id
+from saanphaen.workflows.data.decisions import disagreements
+from saanphaen.workflows.data.models import Batch, Series, SeriesValue, is_current
+from saanphaen.workflows.data.permissions import DataAccess
+from saanphaen.workflows.data.states import Channel, VersionKind
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.plans.data_requests.grid import GridRow
+from saanphaen.workflows.plans.data_requests.models import DataRequest
 
 PAGE_SIZE: Final = 50
 _MAX_OFFICES: Final = 2_000

@@ -6,12 +6,12 @@ from typing import Final
 
 from sqlalchemy import select, update
 
-from engine import Task, TaskFilter, TaskFollowed, TaskState, UnitOfWork
-from workflows.plans.data_requests.agency_files import find_data_return
-from workflows.plans.editions.required_files import GIVE_OPINION_STEP
-from workflows.plans.models import PlanStep
-from workflows.plans.states import StepState
-from workflows.processes.final_steps import FinalReason
+from saanphaen.engine import Task, TaskFilter, TaskFollowed, TaskState, UnitOfWork
+from saanphaen.workflows.plans.data_requests.agency_files import find_data_return
+from saanphaen.workflows.plans.editions.required_files import GIVE_OPINION_STEP
+from saanphaen.workflows.plans.models import PlanStep
+from saanphaen.workflows.plans.states import StepState
+from saanphaen.workflows.processes.final_steps import FinalReason
 
 _MAX_OPEN_TASKS: Final = 500
 

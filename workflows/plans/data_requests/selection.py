@@ -10,14 +10,14 @@ from typing import Final, NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of
-from workflows.data.models import Measure
-from workflows.organization.models import Unit
-from workflows.plans.consultation.organization_parties import KnownParties
-from workflows.plans.data_requests.errors import InvalidSelection
-from workflows.plans.data_requests.grid import find_measures_outside_area, set_measures
-from workflows.plans.data_requests.models import DataRequest
-from workflows.plans.models import Document
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.plans.consultation.organization_parties import KnownParties
+from saanphaen.workflows.plans.data_requests.errors import InvalidSelection
+from saanphaen.workflows.plans.data_requests.grid import find_measures_outside_area, set_measures
+from saanphaen.workflows.plans.data_requests.models import DataRequest
+from saanphaen.workflows.plans.models import Document
 
 VARIABLE: Final = "requested_measures"
 """The task variable that maps the ids of measures to the codes of offices."""

@@ -13,12 +13,19 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Final
 
-from workflows.core.spreadsheets import unescape
-from workflows.core.thai import canonical
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.readers.sheets import MarkKind, Sheet, SheetRow, Value, column_to_letters, format_cell_value
-from workflows.plans.data_requests.answers import MAX_LENGTH
-from workflows.plans.data_requests.errors import NotTheGrid
+from saanphaen.workflows.core.spreadsheets import unescape
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.readers.sheets import (
+    MarkKind,
+    Sheet,
+    SheetRow,
+    Value,
+    column_to_letters,
+    format_cell_value,
+)
+from saanphaen.workflows.plans.data_requests.answers import MAX_LENGTH
+from saanphaen.workflows.plans.data_requests.errors import NotTheGrid
 
 NOT_ASKED: Final = "·"
 """Fills the cells that a row does not ask for."""

@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.core.hooks import Hook
-from workflows.plans.models import Consultation, Edition
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.plans.models import Consultation, Edition
 
 if TYPE_CHECKING:
-    from workflows.plans.documents.rendering.filled_forms import Sheet
+    from saanphaen.workflows.plans.documents.rendering.filled_forms import Sheet
 
 ANSWERS_ANNEX: Final = Hook[Callable[[Session, Consultation, Edition], "Sheet"]]("answers annex")
 """Returns the table of a consultation's answers, with the status of their effects in an edition."""

@@ -9,13 +9,13 @@ from typing import TYPE_CHECKING, Final, Protocol
 
 from sqlalchemy.orm import Session
 
-from workflows.core.hooks import Hook
-from workflows.plans.models import Document, Edition
-from workflows.plans.states import PlanLevel
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.plans.models import Document, Edition
+from saanphaen.workflows.plans.states import PlanLevel
 
 if TYPE_CHECKING:
-    from workflows.plans.documents.rendering.filled_forms import Imprint
-    from workflows.plans.documents.rendering.style import DocumentStyle
+    from saanphaen.workflows.plans.documents.rendering.filled_forms import Imprint
+    from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
 
 
 class AnnualDocument(StrEnum):

@@ -19,31 +19,31 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import Actor
-from workflows.core.calendar import day_of
-from workflows.core.files.integrity import Damage
-from workflows.core.files.store import FileStore
-from workflows.core.jobs.leases import Lease
-from workflows.plans.content.checks.alignment import load_reference_trees
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.documents.annexes import ANSWERS_ANNEX, annexed_consultations
-from workflows.plans.documents.forms import BookFormat
-from workflows.plans.documents.models import BookPrinting, EarlierBook, Printing, PrintState
-from workflows.plans.documents.print_data import FailureCallback, Manuscript, load_manuscript, printed_styles
-from workflows.plans.documents.render_job import DocumentRenderer
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.documents.signatures import build_seal_statement, online_signature
-from workflows.plans.editions.lifecycle import includes_planner_group
-from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.references.names import ReferenceNames
-from workflows.plans.seals.register import has_newer_key
-from workflows.plans.seals.sealing import OfficeSeal
-from workflows.plans.seals.statement import SealStatement, seal_note
-from workflows.plans.states import EditionState
+from saanphaen.engine import Actor
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.files.integrity import Damage
+from saanphaen.workflows.core.files.store import FileStore
+from saanphaen.workflows.core.jobs.leases import Lease
+from saanphaen.workflows.plans.content.checks.alignment import load_reference_trees
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.documents.annexes import ANSWERS_ANNEX, annexed_consultations
+from saanphaen.workflows.plans.documents.forms import BookFormat
+from saanphaen.workflows.plans.documents.models import BookPrinting, EarlierBook, Printing, PrintState
+from saanphaen.workflows.plans.documents.print_data import FailureCallback, Manuscript, load_manuscript, printed_styles
+from saanphaen.workflows.plans.documents.render_job import DocumentRenderer
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.documents.signatures import build_seal_statement, online_signature
+from saanphaen.workflows.plans.editions.lifecycle import includes_planner_group
+from saanphaen.workflows.plans.models import Document, Edition, PlanFile
+from saanphaen.workflows.plans.references.names import ReferenceNames
+from saanphaen.workflows.plans.seals.register import has_newer_key
+from saanphaen.workflows.plans.seals.sealing import OfficeSeal
+from saanphaen.workflows.plans.seals.statement import SealStatement, seal_note
+from saanphaen.workflows.plans.states import EditionState
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine, UnitOfWork
+    from saanphaen.engine import ProcessEngine, UnitOfWork
 
 DRAFT_BOOK_RETENTION: Final = dt.timedelta(days=1)
 """How long the book of a working copy is kept. The book of a sealed edition is kept permanently."""

@@ -6,16 +6,16 @@ import datetime as dt
 
 from sqlalchemy.orm import Session
 
-import engine
-from workflows.plans.content.storage.sealing import content_files_by_plan, find_content_file
-from workflows.plans.documents.book_jobs import order_book
-from workflows.plans.documents.models import BookPrinting
-from workflows.plans.documents.signatures import online_signature
-from workflows.plans.editions.lifecycle import find_document, has_content
-from workflows.plans.editions.required_files import COMMITTEE_STEP, SIGN_SUBMISSION_STEP
-from workflows.plans.handover.seal_on_send import last_submitted_number
-from workflows.plans.models import Edition
-from workflows.plans.seals.register import own_certificate
+from saanphaen import engine
+from saanphaen.workflows.plans.content.storage.sealing import content_files_by_plan, find_content_file
+from saanphaen.workflows.plans.documents.book_jobs import order_book
+from saanphaen.workflows.plans.documents.models import BookPrinting
+from saanphaen.workflows.plans.documents.signatures import online_signature
+from saanphaen.workflows.plans.editions.lifecycle import find_document, has_content
+from saanphaen.workflows.plans.editions.required_files import COMMITTEE_STEP, SIGN_SUBMISSION_STEP
+from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_number
+from saanphaen.workflows.plans.models import Edition
+from saanphaen.workflows.plans.seals.register import own_certificate
 
 
 def order_book_for_decision(session: Session, event: object, now: dt.datetime) -> None:

@@ -11,22 +11,22 @@ from typing import TYPE_CHECKING
 
 from typing_extensions import override
 
-from engine import EngineError
-from workflows.core.jobs.leases import Lease, Save
-from workflows.core.jobs.models import QueuedJob
-from workflows.core.jobs.queue import Progress, QueueRunner
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.documents.errors import NotPrinted, PrintProblem
-from workflows.plans.documents.forms import EDITABLE_FORMATS
-from workflows.plans.documents.models import Printing
-from workflows.plans.documents.print_data import load_manuscript, printed_styles
-from workflows.plans.documents.print_orders import retry_printing
-from workflows.plans.documents.rendering.turns import printing_turn
-from workflows.plans.models import PlanFile
-from workflows.plans.signing.document_evidence import attest_printed_documents
+from saanphaen.engine import EngineError
+from saanphaen.workflows.core.jobs.leases import Lease, Save
+from saanphaen.workflows.core.jobs.models import QueuedJob
+from saanphaen.workflows.core.jobs.queue import Progress, QueueRunner
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.documents.errors import NotPrinted, PrintProblem
+from saanphaen.workflows.plans.documents.forms import EDITABLE_FORMATS
+from saanphaen.workflows.plans.documents.models import Printing
+from saanphaen.workflows.plans.documents.print_data import load_manuscript, printed_styles
+from saanphaen.workflows.plans.documents.print_orders import retry_printing
+from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
+from saanphaen.workflows.plans.models import PlanFile
+from saanphaen.workflows.plans.signing.document_evidence import attest_printed_documents
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine, UnitOfWork
+    from saanphaen.engine import ProcessEngine, UnitOfWork
 
 
 @dataclass(frozen=True, slots=True)

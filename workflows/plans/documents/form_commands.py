@@ -11,15 +11,15 @@ from typing import TYPE_CHECKING, ClassVar, Final
 
 from typing_extensions import override
 
-from workflows.core.calendar import day_of
-from workflows.organization.approvals.commands import ChangeCommand, require_valid
-from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
-from workflows.organization.geography import NATION, clusters, provinces
-from workflows.plans.documents.models import Template
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.organization.approvals.commands import ChangeCommand, require_valid
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
+from saanphaen.workflows.organization.geography import NATION, clusters, provinces
+from saanphaen.workflows.plans.documents.models import Template
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
-    from workflows.plans.documents.rendering.style import DocumentStyle
+    from saanphaen.engine import UnitOfWork
+    from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
 
 YEARS: Final = range(2500, 2700)  # of the Buddhist era
 MAX_SOURCE_LENGTH: Final = 100_000
@@ -60,9 +60,9 @@ class AddFormVersion(ChangeCommand[None]):
 
     @override
     def validate(self, uow: UnitOfWork) -> None:
-        from workflows.plans.documents.form_versions import ensure_printable, list_font_families, load_style
-        from workflows.plans.documents.official_letters.added_fields import require_known_added_fields
-        from workflows.plans.documents.rendering.style import Digits, MoneyUnit
+        from saanphaen.workflows.plans.documents.form_versions import ensure_printable, list_font_families, load_style
+        from saanphaen.workflows.plans.documents.official_letters.added_fields import require_known_added_fields
+        from saanphaen.workflows.plans.documents.rendering.style import Digits, MoneyUnit
 
         require_valid(
             unit=self.unit in {"", *provinces(), *clusters()},
@@ -79,7 +79,10 @@ class AddFormVersion(ChangeCommand[None]):
 
     @override
     def differences(self, uow: UnitOfWork) -> Sequence[ApprovalDifference]:
-        from workflows.plans.documents.form_versions import load_style, style_in_force  # the renderers load slowly
+        from saanphaen.workflows.plans.documents.form_versions import (  # the renderers load slowly
+            load_style,
+            style_in_force,
+        )
 
         old = style_in_force(uow.session, self.unit, self.from_year)
         new = load_style(uow.session, self.template(uow.now))
@@ -104,7 +107,7 @@ class AddFormVersion(ChangeCommand[None]):
 
     @override
     def apply(self, uow: UnitOfWork) -> None:
-        from workflows.plans.documents.form_versions import add_version
+        from saanphaen.workflows.plans.documents.form_versions import add_version
 
         add_version(uow.session, self.template(uow.now), actor=uow.actor, now=uow.now)
 

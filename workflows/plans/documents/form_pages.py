@@ -12,17 +12,22 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
-from workflows.plans.content.objects.issue_numbers import numbered_issues
-from workflows.plans.content.objects.kinds import Body, Indicator, Project
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.projects.budget_totals import unread_amounts
-from workflows.plans.documents.form_tables import build_table, sort_by_groups
-from workflows.plans.documents.rendering import layout as layout_keys
-from workflows.plans.documents.rendering.fields import FieldSubject, fill_text, fill_text_or_dash, has_place_fields
-from workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, Cell, Row, Sheet, Table
-from workflows.plans.documents.rendering.layout import Layout, Section
-from workflows.plans.documents.rendering.wording import ContentFormatter
+from saanphaen.workflows.plans.content.objects.issue_numbers import numbered_issues
+from saanphaen.workflows.plans.content.objects.kinds import Body, Indicator, Project
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.projects.budget_totals import unread_amounts
+from saanphaen.workflows.plans.documents.form_tables import build_table, sort_by_groups
+from saanphaen.workflows.plans.documents.rendering import layout as layout_keys
+from saanphaen.workflows.plans.documents.rendering.fields import (
+    FieldSubject,
+    fill_text,
+    fill_text_or_dash,
+    has_place_fields,
+)
+from saanphaen.workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, Cell, Row, Sheet, Table
+from saanphaen.workflows.plans.documents.rendering.layout import Layout, Section
+from saanphaen.workflows.plans.documents.rendering.wording import ContentFormatter
 
 Issues = Sequence[tuple[FieldSubject, Sequence[FieldSubject]]]
 """Each issue with its projects."""

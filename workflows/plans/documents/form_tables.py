@@ -11,8 +11,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import groupby
 
-from workflows.plans.content.objects.issue_numbers import without_number
-from workflows.plans.documents.rendering.fields import (
+from saanphaen.workflows.plans.content.objects.issue_numbers import without_number
+from saanphaen.workflows.plans.documents.rendering.fields import (
     BUDGET_OUTSIDE_PERIOD,
     FieldSubject,
     build_cell,
@@ -22,8 +22,8 @@ from workflows.plans.documents.rendering.fields import (
     is_sum,
     is_yearly,
 )
-from workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, Cell, Row, Table
-from workflows.plans.documents.rendering.layout import COLUMN, GROUP, TOTAL, Section
+from saanphaen.workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, Cell, Row, Table
+from saanphaen.workflows.plans.documents.rendering.layout import COLUMN, GROUP, TOTAL, Section
 
 
 @dataclass(frozen=True, slots=True)

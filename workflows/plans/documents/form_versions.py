@@ -16,17 +16,17 @@ import orjson
 from sqlalchemy import Select, func, select
 from sqlalchemy.orm import Session
 
-from engine import Actor, Cache
-from workflows.organization.safeguards.last_administrator import lock_administration
-from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
-from workflows.plans.content.objects.rows import SCHEMA
-from workflows.plans.documents.errors import FontRefused, FormsChanged
-from workflows.plans.documents.forms import BookFormat, Format, render_book, render_forms, render_letter
-from workflows.plans.documents.models import Font, Letterhead, Template
-from workflows.plans.documents.rendering.filled_forms import Imprint
-from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.documents.rendering.letter_layout import parse_letter_layout, sample_facts
-from workflows.plans.documents.rendering.style import (
+from saanphaen.engine import Actor, Cache
+from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
+from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from saanphaen.workflows.plans.content.objects.rows import SCHEMA
+from saanphaen.workflows.plans.documents.errors import FontRefused, FormsChanged
+from saanphaen.workflows.plans.documents.forms import BookFormat, Format, render_book, render_forms, render_letter
+from saanphaen.workflows.plans.documents.models import Font, Letterhead, Template
+from saanphaen.workflows.plans.documents.rendering.filled_forms import Imprint
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind
+from saanphaen.workflows.plans.documents.rendering.letter_layout import parse_letter_layout, sample_facts
+from saanphaen.workflows.plans.documents.rendering.style import (
     BUILTIN_FORMS_VERSION,
     BUNDLED_FONT,
     Digits,
@@ -36,8 +36,8 @@ from workflows.plans.documents.rendering.style import (
     shipped_letters,
     shipped_source,
 )
-from workflows.plans.models import Cycle, Document, Edition
-from workflows.plans.states import CycleState
+from saanphaen.workflows.plans.models import Cycle, Document, Edition
+from saanphaen.workflows.plans.states import CycleState
 
 MAX_FONT_BYTES: Final = 3 * 1024**2
 MAX_FONTS: Final = 50

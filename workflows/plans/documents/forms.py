@@ -11,18 +11,18 @@ from dataclasses import replace
 from enum import StrEnum
 from typing import TYPE_CHECKING, Final
 
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.documents.rendering.filled_forms import DRAFT, Forms, Imprint, Sheet
-from workflows.plans.documents.rendering.layout import parse_layout
-from workflows.plans.documents.rendering.letter_layout import LetterFacts, build_letter
-from workflows.plans.documents.rendering.pdf import Warn, as_pdf, as_pdf_book, as_pdf_letter
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.documents.rendering.wording import ContentFormatter
-from workflows.plans.references.names import ReferenceNames
-from workflows.plans.states import PlanLevel
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.documents.rendering.filled_forms import DRAFT, Forms, Imprint, Sheet
+from saanphaen.workflows.plans.documents.rendering.layout import parse_layout
+from saanphaen.workflows.plans.documents.rendering.letter_layout import LetterFacts, build_letter
+from saanphaen.workflows.plans.documents.rendering.pdf import Warn, as_pdf, as_pdf_book, as_pdf_letter
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.documents.rendering.wording import ContentFormatter
+from saanphaen.workflows.plans.references.names import ReferenceNames
+from saanphaen.workflows.plans.states import PlanLevel
 
 if TYPE_CHECKING:
-    from workflows.plans.documents.rendering.passages import Book
+    from saanphaen.workflows.plans.documents.rendering.passages import Book
 
 
 class Format(StrEnum):
@@ -111,7 +111,11 @@ def footer_of(imprint: Imprint, style: DocumentStyle) -> list[str]:
 
 
 def _build_forms(formatter: ContentFormatter, imprint: Imprint, *, briefs: bool = True) -> Forms:
-    from workflows.plans.documents.form_pages import build_brief_sheet, build_summary_sheets, group_projects_by_issue
+    from saanphaen.workflows.plans.documents.form_pages import (
+        build_brief_sheet,
+        build_summary_sheets,
+        group_projects_by_issue,
+    )
 
     style = formatter.style
     layout = parse_layout(formatter.style.layout)
@@ -132,9 +136,9 @@ def render_forms(form: Format, file: bytes, imprint: Imprint, style: DocumentSty
     Raises:
         NotPrinted: The layout or the template fails, or needs too much time or memory.
     """
-    from workflows.plans.documents.rendering.excel import as_excel
-    from workflows.plans.documents.rendering.reused_pages import first_sheets
-    from workflows.plans.documents.rendering.word import as_word
+    from saanphaen.workflows.plans.documents.rendering.excel import as_excel
+    from saanphaen.workflows.plans.documents.rendering.reused_pages import first_sheets
+    from saanphaen.workflows.plans.documents.rendering.word import as_word
 
     forms = fill_forms(file, imprint, style, briefs=form.has_briefs)
     if form is Format.SUMMARY and full_pdf and forms.summary and style.has_builtin_template:
@@ -150,7 +154,7 @@ def render_letter(suffix: str, facts: LetterFacts, style: DocumentStyle) -> byte
     Raises:
         NotPrinted: The layout or the template fails, or needs too much time or memory.
     """
-    from workflows.plans.documents.rendering.word_letter import as_word_letter
+    from saanphaen.workflows.plans.documents.rendering.word_letter import as_word_letter
 
     render = as_pdf_letter if suffix == Format.PDF else as_word_letter
     return render(build_letter(facts, style), style)
@@ -170,8 +174,8 @@ def lay_out_book(
     Raises:
         NotPrinted: The layout is invalid.
     """
-    from workflows.plans.documents.plan_book.book_digits import book_in_digits
-    from workflows.plans.documents.plan_book.contents import build_book, with_annex
+    from saanphaen.workflows.plans.documents.plan_book.book_digits import book_in_digits
+    from saanphaen.workflows.plans.documents.plan_book.contents import build_book, with_annex
 
     formatter = replace(_create_formatter(file, imprint, style), references=references or ReferenceNames())
     book = with_annex(build_book(formatter, parse_layout(style.layout), _build_forms(formatter, imprint)), annex)
@@ -198,8 +202,8 @@ def render_book(
     Raises:
         NotPrinted: The layout or the template fails, or needs too much time or memory.
     """
-    from workflows.plans.documents.plan_book.checks import find_book_warnings
-    from workflows.plans.documents.plan_book.word import as_word_book
+    from saanphaen.workflows.plans.documents.plan_book.checks import find_book_warnings
+    from saanphaen.workflows.plans.documents.plan_book.word import as_word_book
 
     book = lay_out_book(file, imprint, style, images, annex=annex, references=references)
     on_progress(1)

@@ -12,10 +12,10 @@ from sqlalchemy import ColumnElement, ForeignKey, LargeBinary
 from sqlalchemy.orm import Mapped, mapped_column
 from typing_extensions import override
 
-from engine import Base
-from workflows.core.database.columns import BIG, Key, Moment, Ref, Txt
-from workflows.core.database.running_command import FromRequest
-from workflows.core.jobs.models import LeasedRow
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import BIG, Key, Moment, Ref, Txt
+from saanphaen.workflows.core.database.running_command import FromRequest
+from saanphaen.workflows.core.jobs.models import LeasedRow
 
 
 class PrintState(StrEnum):

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from enum import StrEnum
 from pathlib import Path
 
-from workflows.plans.documents.rendering.line_breaks import mark_word_boundaries
-from workflows.plans.documents.rendering.pdf import qr_code, render_builtin_template
+from saanphaen.workflows.plans.documents.rendering.line_breaks import mark_word_boundaries
+from saanphaen.workflows.plans.documents.rendering.pdf import qr_code, render_builtin_template
 
 
 class NoticeKind(StrEnum):

@@ -15,23 +15,23 @@ from typing import TypeVar
 
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of
-from workflows.core.files.store import FileStore
-from workflows.core.richtext.walk import images
-from workflows.organization.models import Unit
-from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.storage.images import image_bytes
-from workflows.plans.content.storage.sealing import read_content_bytes
-from workflows.plans.documents.annual_editions import (
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.files.store import FileStore
+from saanphaen.workflows.core.richtext.walk import images
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.plans.content.objects.kinds import Section
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.content.storage.images import image_bytes
+from saanphaen.workflows.plans.content.storage.sealing import read_content_bytes
+from saanphaen.workflows.plans.documents.annual_editions import (
     READ_ANNUAL_EDITION,
     AnnualDocument,
     AnnualDocumentPrinter,
     AnnualEdition,
 )
-from workflows.plans.documents.errors import NotPrinted
-from workflows.plans.documents.form_versions import load_style, styles_for, with_chosen_digits
-from workflows.plans.documents.forms import (
+from saanphaen.workflows.plans.documents.errors import NotPrinted
+from saanphaen.workflows.plans.documents.form_versions import load_style, styles_for, with_chosen_digits
+from saanphaen.workflows.plans.documents.forms import (
     BookFiles,
     BookFormat,
     Format,
@@ -40,14 +40,14 @@ from workflows.plans.documents.forms import (
     render_book,
     render_forms,
 )
-from workflows.plans.documents.models import GeneratedDocument, Printing, Template
-from workflows.plans.documents.print_orders import CODE_LENGTH
-from workflows.plans.documents.rendering.filled_forms import Imprint, Sheet
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.documents.rendering.turns import printing_turn
-from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.references.names import ReferenceNames
-from workflows.plans.states import EditionState
+from saanphaen.workflows.plans.documents.models import GeneratedDocument, Printing, Template
+from saanphaen.workflows.plans.documents.print_orders import CODE_LENGTH
+from saanphaen.workflows.plans.documents.rendering.filled_forms import Imprint, Sheet
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
+from saanphaen.workflows.plans.models import Document, Edition, PlanFile
+from saanphaen.workflows.plans.references.names import ReferenceNames
+from saanphaen.workflows.plans.states import EditionState
 
 T = TypeVar("T")
 FailureCallback = Callable[[str, NotPrinted], None]

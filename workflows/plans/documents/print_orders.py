@@ -13,20 +13,20 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
-from workflows.core.database.registers import Register, mapped_register
-from workflows.plans.content.projects.budget_totals import load_file_totals
-from workflows.plans.content.storage.sealing import read_content_bytes
-from workflows.plans.content.storage.working_copy import POLICY
-from workflows.plans.documents.errors import PapersNotReady, PapersSettled
-from workflows.plans.documents.models import GeneratedDocument, Printing, PrintState
-from workflows.plans.editions.lifecycle import planner_group_of
-from workflows.plans.editions.printed_documents import SubstitutedRoles
-from workflows.plans.errors import ReasonRequired
-from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.states import EditionState, FileRole, is_action_key
+from saanphaen.workflows.core.database.registers import Register, mapped_register
+from saanphaen.workflows.plans.content.projects.budget_totals import load_file_totals
+from saanphaen.workflows.plans.content.storage.sealing import read_content_bytes
+from saanphaen.workflows.plans.content.storage.working_copy import POLICY
+from saanphaen.workflows.plans.documents.errors import PapersNotReady, PapersSettled
+from saanphaen.workflows.plans.documents.models import GeneratedDocument, Printing, PrintState
+from saanphaen.workflows.plans.editions.lifecycle import planner_group_of
+from saanphaen.workflows.plans.editions.printed_documents import SubstitutedRoles
+from saanphaen.workflows.plans.errors import ReasonRequired
+from saanphaen.workflows.plans.models import Document, Edition, PlanFile
+from saanphaen.workflows.plans.states import EditionState, FileRole, is_action_key
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 CODE_LENGTH: Final = 20
 """The number of content hash characters in a document's verification code, which is too long to guess."""

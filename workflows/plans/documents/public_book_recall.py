@@ -5,7 +5,7 @@ from __future__ import annotations
 from sqlalchemy import update
 from sqlalchemy.orm import Session
 
-from workflows.plans.documents.models import PublicBook
+from saanphaen.workflows.plans.documents.models import PublicBook
 
 
 def recall_public_books(session: Session, document_id: int | None = None) -> None:

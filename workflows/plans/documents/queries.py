@@ -12,21 +12,21 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.files.integrity import Damage
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.content.annual.ranked_list import ranked_list
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.projects.budget_totals import Totals, load_file_totals
-from workflows.plans.content.storage.sealing import read_content_bytes
-from workflows.plans.documents.book_jobs import earlier_books, find_book_job
-from workflows.plans.documents.forms import BookFormat, Format
-from workflows.plans.documents.models import BookPrinting, GeneratedDocument, Printing
-from workflows.plans.documents.print_data import Manuscript, load_manuscript
-from workflows.plans.documents.print_orders import CODE_LENGTH, list_generated_documents
-from workflows.plans.editions.edition_status import EditionVerdict, signature_on, verdicts_by_edition
-from workflows.plans.handover.seal_on_send import last_submitted_number
-from workflows.plans.models import IS_CURRENT_DECISION, Decision, Document, Edition, PlanFile
+from saanphaen.workflows.core.files.integrity import Damage
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.content.annual.ranked_list import ranked_list
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.content.projects.budget_totals import Totals, load_file_totals
+from saanphaen.workflows.plans.content.storage.sealing import read_content_bytes
+from saanphaen.workflows.plans.documents.book_jobs import earlier_books, find_book_job
+from saanphaen.workflows.plans.documents.forms import BookFormat, Format
+from saanphaen.workflows.plans.documents.models import BookPrinting, GeneratedDocument, Printing
+from saanphaen.workflows.plans.documents.print_data import Manuscript, load_manuscript
+from saanphaen.workflows.plans.documents.print_orders import CODE_LENGTH, list_generated_documents
+from saanphaen.workflows.plans.editions.edition_status import EditionVerdict, signature_on, verdicts_by_edition
+from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_number
+from saanphaen.workflows.plans.models import IS_CURRENT_DECISION, Decision, Document, Edition, PlanFile
 
 _MAX_EDITIONS: Final = 20
 

@@ -21,21 +21,21 @@ import orjson
 from sqlalchemy import ColumnElement, select
 from typing_extensions import override
 
-from workflows.core.jobs.leases import AttemptsExhaustedError, Lease, LeasedRunner
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.documents.editable_forms import EditableFormRenderer
-from workflows.plans.documents.errors import NotPrinted, PrintProblem
-from workflows.plans.documents.forms import DECISION_FORMATS, Format
-from workflows.plans.documents.models import Printing, PrintState, RenderingJob
-from workflows.plans.documents.print_data import FailureCallback, Manuscript, load_manuscript
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.documents.rendering.turns import printing_turn
-from workflows.plans.models import PlanFile
+from saanphaen.workflows.core.jobs.leases import AttemptsExhaustedError, Lease, LeasedRunner
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.documents.editable_forms import EditableFormRenderer
+from saanphaen.workflows.plans.documents.errors import NotPrinted, PrintProblem
+from saanphaen.workflows.plans.documents.forms import DECISION_FORMATS, Format
+from saanphaen.workflows.plans.documents.models import Printing, PrintState, RenderingJob
+from saanphaen.workflows.plans.documents.print_data import FailureCallback, Manuscript, load_manuscript
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
+from saanphaen.workflows.plans.models import PlanFile
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine, UnitOfWork
+    from saanphaen.engine import ProcessEngine, UnitOfWork
 
-log = logging.getLogger("workflows.papers.press")
+log = logging.getLogger(__name__)
 
 
 class DocumentRenderer(LeasedRunner):

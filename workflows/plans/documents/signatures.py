@@ -10,13 +10,13 @@ import datetime as dt
 
 from sqlalchemy.orm import Session
 
-from engine import Actor
-from workflows.organization.bodies import DecisionOutcome
-from workflows.organization.positions.corrections import name_histories
-from workflows.organization.positions.signature_blocks import signature_block_lines
-from workflows.plans.editions.edition_status import signature_on
-from workflows.plans.models import Decision, Document, Edition
-from workflows.plans.seals.statement import SealStatement
+from saanphaen.engine import Actor
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.organization.positions.corrections import name_histories
+from saanphaen.workflows.organization.positions.signature_blocks import signature_block_lines
+from saanphaen.workflows.plans.editions.edition_status import signature_on
+from saanphaen.workflows.plans.models import Decision, Document, Edition
+from saanphaen.workflows.plans.seals.statement import SealStatement
 
 
 def online_signature(session: Session, edition: Edition) -> Decision | None:

@@ -8,8 +8,8 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.plans.models import Edition
-from workflows.plans.states import EditionState
+from saanphaen.workflows.plans.models import Edition
+from saanphaen.workflows.plans.states import EditionState
 
 _EDITION_LABEL: Final = re.compile(r" \((ร่าง)?ฉบับที่ \d+\)(?=\.\w+$)")
 

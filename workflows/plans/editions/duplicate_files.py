@@ -11,11 +11,11 @@ from pathlib import PurePath
 
 from sqlalchemy.orm import Session
 
-from workflows.core.errors import N_, DomainError
-from workflows.core.files.kinds import PDF
-from workflows.plans.editions.lifecycle import files_of
-from workflows.plans.models import Edition, PlanFile
-from workflows.plans.states import EditionState, FileRole
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.files.kinds import PDF
+from saanphaen.workflows.plans.editions.lifecycle import files_of
+from saanphaen.workflows.plans.models import Edition, PlanFile
+from saanphaen.workflows.plans.states import EditionState, FileRole
 
 
 class NamedTwice(DomainError):

@@ -13,10 +13,10 @@ from typing import Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.organization.bodies import SIGNERS, DecisionBody, DecisionOutcome
-from workflows.plans.models import IS_CURRENT_DECISION, Decision, Document, Edition
-from workflows.plans.records import DECISIONS, standing_decisions
-from workflows.plans.states import NATIONAL_BODIES, DocumentState
+from saanphaen.workflows.organization.bodies import SIGNERS, DecisionBody, DecisionOutcome
+from saanphaen.workflows.plans.models import IS_CURRENT_DECISION, Decision, Document, Edition
+from saanphaen.workflows.plans.records import DECISIONS, standing_decisions
+from saanphaen.workflows.plans.states import NATIONAL_BODIES, DocumentState
 
 
 class EditionVerdict(StrEnum):

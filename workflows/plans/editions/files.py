@@ -14,19 +14,19 @@ from dataclasses import dataclass
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from engine import Actor
-from workflows.core.database.read_cache import is_reading
-from workflows.core.files.errors import FileRefused
-from workflows.core.files.kinds import KIND_OF_TYPE
-from workflows.core.files.names import clean_name
-from workflows.core.files.store import StoredFile
-from workflows.organization.approvals.models import ApprovalFile
-from workflows.plans.editions.generated_files import ensure_uploadable_role
-from workflows.plans.editions.lifecycle import ensure_draft, update_draft_hash
-from workflows.plans.editions.required_files import SIGN_INVITATION_STEP
-from workflows.plans.errors import EditionFrozen, PlanNotFound
-from workflows.plans.models import Decision, Document, Edition, PlanFile, PlanStep, ReturnFile, Sending
-from workflows.plans.states import FileRole, StepState
+from saanphaen.engine import Actor
+from saanphaen.workflows.core.database.read_cache import is_reading
+from saanphaen.workflows.core.files.errors import FileRefused
+from saanphaen.workflows.core.files.kinds import KIND_OF_TYPE
+from saanphaen.workflows.core.files.names import clean_name
+from saanphaen.workflows.core.files.store import StoredFile
+from saanphaen.workflows.organization.approvals.models import ApprovalFile
+from saanphaen.workflows.plans.editions.generated_files import ensure_uploadable_role
+from saanphaen.workflows.plans.editions.lifecycle import ensure_draft, update_draft_hash
+from saanphaen.workflows.plans.editions.required_files import SIGN_INVITATION_STEP
+from saanphaen.workflows.plans.errors import EditionFrozen, PlanNotFound
+from saanphaen.workflows.plans.models import Decision, Document, Edition, PlanFile, PlanStep, ReturnFile, Sending
+from saanphaen.workflows.plans.states import FileRole, StepState
 
 
 def add_file(

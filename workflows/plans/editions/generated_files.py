@@ -12,12 +12,12 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.errors import DomainError
-from workflows.core.hooks import Hook
-from workflows.plans.editions.required_files import SendingStep
-from workflows.plans.errors import NotUploaded
-from workflows.plans.models import PlanFile
-from workflows.plans.states import GENERATED_FILE_ROLES
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.plans.editions.required_files import SendingStep
+from saanphaen.workflows.plans.errors import NotUploaded
+from saanphaen.workflows.plans.models import PlanFile
+from saanphaen.workflows.plans.states import GENERATED_FILE_ROLES
 
 Writer = Callable[[Session, PlanFile], None]
 """Permanently stores the bytes of a draft's generated file, and makes the file record refer to them."""

@@ -14,11 +14,11 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.database.read_cache import once_per_reading
-from workflows.core.hooks import Hook
-from workflows.plans.models import Consultation
-from workflows.plans.records import ROUNDS
-from workflows.plans.states import FileRole
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.plans.models import Consultation
+from saanphaen.workflows.plans.records import ROUNDS
+from saanphaen.workflows.plans.states import FileRole
 
 
 @dataclass(frozen=True, slots=True)

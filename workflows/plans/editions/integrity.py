@@ -11,13 +11,13 @@ from typing import Concatenate, Final, ParamSpec
 
 from sqlalchemy.orm import Session
 
-from engine import Task
-from workflows.plans.editions.generated_files import generated_file_errors
-from workflows.plans.editions.lifecycle import files_of, find_edition, get_document, has_content
-from workflows.plans.editions.required_files import SendingStep
-from workflows.plans.editions.task_edition import editions_for_task
-from workflows.plans.models import Document
-from workflows.plans.states import CONSENTING_OUTCOMES
+from saanphaen.engine import Task
+from saanphaen.workflows.plans.editions.generated_files import generated_file_errors
+from saanphaen.workflows.plans.editions.lifecycle import files_of, find_edition, get_document, has_content
+from saanphaen.workflows.plans.editions.required_files import SendingStep
+from saanphaen.workflows.plans.editions.task_edition import editions_for_task
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.states import CONSENTING_OUTCOMES
 
 P = ParamSpec("P")
 

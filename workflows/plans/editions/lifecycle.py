@@ -18,17 +18,24 @@ from typing import Final
 from sqlalchemy import Row, bindparam, func, select
 from sqlalchemy.orm import Session
 
-from engine import Actor, Prepared
-from workflows.core.database.read_cache import is_reading, once_per_key, once_per_reading
-from workflows.core.form_values import day, mapping, text
-from workflows.organization.bodies import DecisionBody
-from workflows.organization.structure.installation_scope import adopt
-from workflows.plans.editions.generated_files import write_generated_files
-from workflows.plans.editions.printed_documents import queue_generated_documents
-from workflows.plans.errors import EditionFrozen, PlanClosed, PlanNotFound
-from workflows.plans.models import Cycle, CycleUnit, Document, Edition, PlanFile
-from workflows.plans.records import EDITIONS, FILES
-from workflows.plans.states import FINAL_STATES, DocumentState, EditionState, FileRole, PlanLevel, plan_key_of_intake
+from saanphaen.engine import Actor, Prepared
+from saanphaen.workflows.core.database.read_cache import is_reading, once_per_key, once_per_reading
+from saanphaen.workflows.core.form_values import day, mapping, text
+from saanphaen.workflows.organization.bodies import DecisionBody
+from saanphaen.workflows.organization.structure.installation_scope import adopt
+from saanphaen.workflows.plans.editions.generated_files import write_generated_files
+from saanphaen.workflows.plans.editions.printed_documents import queue_generated_documents
+from saanphaen.workflows.plans.errors import EditionFrozen, PlanClosed, PlanNotFound
+from saanphaen.workflows.plans.models import Cycle, CycleUnit, Document, Edition, PlanFile
+from saanphaen.workflows.plans.records import EDITIONS, FILES
+from saanphaen.workflows.plans.states import (
+    FINAL_STATES,
+    DocumentState,
+    EditionState,
+    FileRole,
+    PlanLevel,
+    plan_key_of_intake,
+)
 
 _HAS_CONTENT: Final = (
     select(PlanFile.id).where(PlanFile.document_id == Document.id, PlanFile.role == str(FileRole.CONTENT)).exists()

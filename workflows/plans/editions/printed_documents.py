@@ -12,10 +12,10 @@ from typing import Final, Protocol
 
 from sqlalchemy.orm import Session
 
-from workflows.core.database.read_cache import once_per_key
-from workflows.core.hooks import Hook
-from workflows.plans.models import Edition, PlanFile
-from workflows.plans.states import FileRole
+from saanphaen.workflows.core.database.read_cache import once_per_key
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.plans.models import Edition, PlanFile
+from saanphaen.workflows.plans.states import FileRole
 
 SubstitutedRoles = Mapping[int, Collection[FileRole]]
 """By the ID of a content file, the file roles that its generated documents fill, so that no upload is needed."""

@@ -16,17 +16,17 @@ from typing import Final, NamedTuple
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from engine import Actor, Prepared
-from workflows.core.database.read_cache import once_per_reading
-from workflows.core.errors import CHANGED_MEANWHILE, N_, DomainError
-from workflows.organization.assignees import ACTION_PLAN
-from workflows.organization.safeguards.last_administrator import lock_administration
-from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
-from workflows.plans.editions.generated_minutes import generated_minutes
-from workflows.plans.editions.printed_documents import find_substituted_roles, fulfilled_roles
-from workflows.plans.models import Document, Edition, RequiredFileRule
-from workflows.plans.records import FILES
-from workflows.plans.states import PERSONAL_DATA_FILE_ROLES, UPLOADED_FILE_ROLES, FileRole, PlanLevel
+from saanphaen.engine import Actor, Prepared
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.core.errors import CHANGED_MEANWHILE, N_, DomainError
+from saanphaen.workflows.organization.assignees import ACTION_PLAN
+from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
+from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from saanphaen.workflows.plans.editions.generated_minutes import generated_minutes
+from saanphaen.workflows.plans.editions.printed_documents import find_substituted_roles, fulfilled_roles
+from saanphaen.workflows.plans.models import Document, Edition, RequiredFileRule
+from saanphaen.workflows.plans.records import FILES
+from saanphaen.workflows.plans.states import PERSONAL_DATA_FILE_ROLES, UPLOADED_FILE_ROLES, FileRole, PlanLevel
 
 
 class Demand(StrEnum):

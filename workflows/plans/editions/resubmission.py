@@ -7,11 +7,11 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.editions.lifecycle import files_of, last_edition
-from workflows.plans.models import IS_CURRENT_DECISION, Decision, Document, PlanStep
-from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP, ANSWER_REJECTION_STEP
-from workflows.plans.states import NATIONAL_BODIES, DocumentState, EditionState, StepState
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.editions.lifecycle import files_of, last_edition
+from saanphaen.workflows.plans.models import IS_CURRENT_DECISION, Decision, Document, PlanStep
+from saanphaen.workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP, ANSWER_REJECTION_STEP
+from saanphaen.workflows.plans.states import NATIONAL_BODIES, DocumentState, EditionState, StepState
 
 _IN_NATIONAL_REVIEW: Final = (DocumentState.SUBMITTED, DocumentState.RETURNED)
 

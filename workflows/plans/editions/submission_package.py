@@ -11,13 +11,17 @@ from dataclasses import dataclass
 
 from sqlalchemy.orm import Session
 
-from workflows.plans.editions.generated_minutes import generated_minutes
-from workflows.plans.editions.lifecycle import files_of
-from workflows.plans.editions.printed_documents import SubstitutedRoles, find_substituted_roles, fulfilled_roles
-from workflows.plans.editions.required_files import Demand, file_rules_for_step, signing_step_for
-from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.records import FILES
-from workflows.plans.states import PERSONAL_DATA_FILE_ROLES, FileRole, PlanLevel
+from saanphaen.workflows.plans.editions.generated_minutes import generated_minutes
+from saanphaen.workflows.plans.editions.lifecycle import files_of
+from saanphaen.workflows.plans.editions.printed_documents import (
+    SubstitutedRoles,
+    find_substituted_roles,
+    fulfilled_roles,
+)
+from saanphaen.workflows.plans.editions.required_files import Demand, file_rules_for_step, signing_step_for
+from saanphaen.workflows.plans.models import Document, Edition, PlanFile
+from saanphaen.workflows.plans.records import FILES
+from saanphaen.workflows.plans.states import PERSONAL_DATA_FILE_ROLES, FileRole, PlanLevel
 
 _ROLE_NAMES = {
     FileRole.PLAN: "เล่มแผน",

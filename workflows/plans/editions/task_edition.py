@@ -13,13 +13,13 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Task
-from workflows.core.database.read_cache import once_per_reading
-from workflows.core.form_values import mapping, number, rows, text
-from workflows.plans.editions.lifecycle import find_document, latest_edition_status, planner_group_of
-from workflows.plans.editions.required_files import ACTION_PLAN_RESOLUTION_STEP
-from workflows.plans.models import Cycle, Decision, Document
-from workflows.plans.records import EDITIONS, SENDINGS
+from saanphaen.engine import Task
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.core.form_values import mapping, number, rows, text
+from saanphaen.workflows.plans.editions.lifecycle import find_document, latest_edition_status, planner_group_of
+from saanphaen.workflows.plans.editions.required_files import ACTION_PLAN_RESOLUTION_STEP
+from saanphaen.workflows.plans.models import Cycle, Decision, Document
+from saanphaen.workflows.plans.records import EDITIONS, SENDINGS
 
 _MAX_PLANS: Final = 200  # per meeting; more than all provinces and clusters together
 

@@ -10,13 +10,13 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.editions.lifecycle import planner_group_of
-from workflows.plans.editions.required_files import AMEND_DRAFT_STEP, SENDING_STEPS, UNIT_DECISION_STEPS
-from workflows.plans.models import Document, PlanStep
-from workflows.plans.records import STEPS
-from workflows.plans.states import StepState
-from workflows.processes.definitions import stages
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.editions.lifecycle import planner_group_of
+from saanphaen.workflows.plans.editions.required_files import AMEND_DRAFT_STEP, SENDING_STEPS, UNIT_DECISION_STEPS
+from saanphaen.workflows.plans.models import Document, PlanStep
+from saanphaen.workflows.plans.records import STEPS
+from saanphaen.workflows.plans.states import StepState
+from saanphaen.workflows.processes.definitions import stages
 
 _DRAFTING_STEPS: Final = frozenset(SENDING_STEPS) - {AMEND_DRAFT_STEP}
 _PROCESSES: Final = frozenset(step.process_id for step in SENDING_STEPS)

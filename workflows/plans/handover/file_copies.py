@@ -13,17 +13,17 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Actor, UnitOfWork
-from workflows.core.hooks import Hook
-from workflows.plans.access.edition_access import Reader, may_read_file
-from workflows.plans.editions.generated_files import refresh_copies
-from workflows.plans.editions.lifecycle import add_edition, files_of, update_draft_hash
-from workflows.plans.editions.submission_package import PLAN_LEVEL_ROLES
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Cycle, Document, Edition, PlanFile
-from workflows.plans.records import EDITIONS
-from workflows.plans.rules.plan_types import plans_of_family
-from workflows.plans.states import UPLOADED_FILE_ROLES, CycleKind, DocumentState, EditionState
+from saanphaen.engine import Actor, UnitOfWork
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.plans.access.edition_access import Reader, may_read_file
+from saanphaen.workflows.plans.editions.generated_files import refresh_copies
+from saanphaen.workflows.plans.editions.lifecycle import add_edition, files_of, update_draft_hash
+from saanphaen.workflows.plans.editions.submission_package import PLAN_LEVEL_ROLES
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import Cycle, Document, Edition, PlanFile
+from saanphaen.workflows.plans.records import EDITIONS
+from saanphaen.workflows.plans.rules.plan_types import plans_of_family
+from saanphaen.workflows.plans.states import UPLOADED_FILE_ROLES, CycleKind, DocumentState, EditionState
 
 DRAFT_LISTENER: Final = Hook[Callable[[UnitOfWork, Document], None]]("draft listener")
 """Updates a draft with what changed while the plan was sealed. A command that may begin an edition calls it."""

@@ -12,13 +12,13 @@ from http import HTTPStatus
 
 from sqlalchemy.orm import Session
 
-from engine import Task
-from workflows.core.errors import DomainError
-from workflows.plans.access.edition_access import READERS_BY_STAGE, EditionAccessStage, classify_reader
-from workflows.plans.editions.lifecycle import find_document, find_edition
-from workflows.plans.editions.required_files import missing_files_at_step, signing_step_for
-from workflows.plans.handover.seal_on_send import newer_draft_number
-from workflows.plans.handover.shown_content import (
+from saanphaen.engine import Task
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.plans.access.edition_access import READERS_BY_STAGE, EditionAccessStage, classify_reader
+from saanphaen.workflows.plans.editions.lifecycle import find_document, find_edition
+from saanphaen.workflows.plans.editions.required_files import missing_files_at_step, signing_step_for
+from saanphaen.workflows.plans.handover.seal_on_send import newer_draft_number
+from saanphaen.workflows.plans.handover.shown_content import (
     ShownEdition,
     parse_shown_editions,
     selectable_editions,

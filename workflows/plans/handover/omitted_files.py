@@ -11,9 +11,9 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-import engine
-from workflows.core.form_values import text
-from workflows.plans.editions.required_files import (
+from saanphaen import engine
+from saanphaen.workflows.core.form_values import text
+from saanphaen.workflows.plans.editions.required_files import (
     ACTION_PLAN_RESOLUTION_STEP,
     COMMITTEE_STEP,
     SIGN_SUBMISSION_STEP,
@@ -23,10 +23,10 @@ from workflows.plans.editions.required_files import (
     missing_files_at_step,
     signing_step_for,
 )
-from workflows.plans.models import Document, Edition
-from workflows.plans.records import SENDINGS
-from workflows.plans.rules.steps import CORRECT_PLAN_STEP
-from workflows.plans.states import FileRole
+from saanphaen.workflows.plans.models import Document, Edition
+from saanphaen.workflows.plans.records import SENDINGS
+from saanphaen.workflows.plans.rules.steps import CORRECT_PLAN_STEP
+from saanphaen.workflows.plans.states import FileRole
 
 OMISSION_REASON: Final = "missing_files_reason"
 """The task variable that holds the explanation."""

@@ -12,21 +12,21 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-import engine
-from workflows.core.errors import N_, DomainError, ensure_possible
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.editions.generated_files import generated_file_errors
-from workflows.plans.editions.lifecycle import files_of, last_edition, latest_edition_status, seal_edition
-from workflows.plans.editions.printed_documents import find_substituted_roles
-from workflows.plans.editions.required_files import (
+from saanphaen import engine
+from saanphaen.workflows.core.errors import N_, DomainError, ensure_possible
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.editions.generated_files import generated_file_errors
+from saanphaen.workflows.plans.editions.lifecycle import files_of, last_edition, latest_edition_status, seal_edition
+from saanphaen.workflows.plans.editions.printed_documents import find_substituted_roles
+from saanphaen.workflows.plans.editions.required_files import (
     ACTION_PLAN_RESOLUTION_STEP,
     COMMITTEE_STEP,
     RANK_PROJECTS_STEP,
     SendingStep,
 )
-from workflows.plans.handover.seal_on_send import last_submitted_number, submit_edition
-from workflows.plans.models import Document, Edition, PlanStep
-from workflows.plans.states import EditionState, FileRole, StepState
+from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_number, submit_edition
+from saanphaen.workflows.plans.models import Document, Edition, PlanStep
+from saanphaen.workflows.plans.states import EditionState, FileRole, StepState
 
 _NOT_APPROVED: Final = frozenset({DecisionOutcome.RETURN, DecisionOutcome.DEFER})
 

@@ -13,14 +13,14 @@ from collections.abc import Collection, Iterator, Sequence
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-import engine
-from workflows.core.errors import DomainError
-from workflows.core.files.errors import FileRefused
-from workflows.core.form_values import split_stored_points, text
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.editions.duplicate_files import NamedTwice, duplicate_file_names
-from workflows.plans.editions.generated_files import generated_file_errors
-from workflows.plans.editions.lifecycle import (
+from saanphaen import engine
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.files.errors import FileRefused
+from saanphaen.workflows.core.form_values import split_stored_points, text
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.editions.duplicate_files import NamedTwice, duplicate_file_names
+from saanphaen.workflows.plans.editions.generated_files import generated_file_errors
+from saanphaen.workflows.plans.editions.lifecycle import (
     drafts_with_files,
     files_of,
     find_edition,
@@ -28,7 +28,7 @@ from workflows.plans.editions.lifecycle import (
     lock_edition,
     seal_edition,
 )
-from workflows.plans.editions.required_files import (
+from saanphaen.workflows.plans.editions.required_files import (
     PLAN_MEETING_STEP,
     SENDING_STEPS,
     SIGN_SUBMISSION_STEP,
@@ -37,14 +37,14 @@ from workflows.plans.editions.required_files import (
     SendingStep,
     missing_files_at_step,
 )
-from workflows.plans.errors import NothingSent, ReasonRequired
-from workflows.plans.handover.custom_steps import is_sent_back
-from workflows.plans.handover.omitted_files import OMISSION_REASON, explained_files, previous_omission_reason
-from workflows.plans.models import Decision, Document, Edition, Observation, PlanStep, Sending
-from workflows.plans.records import EDITIONS, SENDINGS, STEPS, standing_decisions
-from workflows.plans.signing.document_evidence import EDITION_SENT, edition_evidence
-from workflows.plans.states import DecisionSubject, DocumentState, EditionState, FileRole, StepState
-from workflows.processes.final_steps import FinalReason
+from saanphaen.workflows.plans.errors import NothingSent, ReasonRequired
+from saanphaen.workflows.plans.handover.custom_steps import is_sent_back
+from saanphaen.workflows.plans.handover.omitted_files import OMISSION_REASON, explained_files, previous_omission_reason
+from saanphaen.workflows.plans.models import Decision, Document, Edition, Observation, PlanStep, Sending
+from saanphaen.workflows.plans.records import EDITIONS, SENDINGS, STEPS, standing_decisions
+from saanphaen.workflows.plans.signing.document_evidence import EDITION_SENT, edition_evidence
+from saanphaen.workflows.plans.states import DecisionSubject, DocumentState, EditionState, FileRole, StepState
+from saanphaen.workflows.processes.final_steps import FinalReason
 
 
 def submit_edition(

@@ -17,11 +17,11 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Task
-from workflows.core.database.read_cache import once_per_reading
-from workflows.core.errors import DomainError
-from workflows.plans.access.edition_access import filter_readable_files
-from workflows.plans.editions.lifecycle import (
+from saanphaen.engine import Task
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.plans.access.edition_access import filter_readable_files
+from saanphaen.workflows.plans.editions.lifecycle import (
     files_of,
     find_document,
     find_documents,
@@ -29,11 +29,11 @@ from workflows.plans.editions.lifecycle import (
     hash_files,
     lock_edition,
 )
-from workflows.plans.editions.submission_package import plan_level_files
-from workflows.plans.editions.task_edition import editions_for_task
-from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.records import EDITIONS, FILES
-from workflows.plans.states import EditionState, FileRole
+from saanphaen.workflows.plans.editions.submission_package import plan_level_files
+from saanphaen.workflows.plans.editions.task_edition import editions_for_task
+from saanphaen.workflows.plans.models import Document, Edition, PlanFile
+from saanphaen.workflows.plans.records import EDITIONS, FILES
+from saanphaen.workflows.plans.states import EditionState, FileRole
 
 _REQUIRED_FIELD_COUNT: Final = 4
 _SHORT_HASH_LENGTH: Final = 16  # short, because a national meeting's page carries the file hashes of all plans

@@ -2,20 +2,34 @@
 
 from __future__ import annotations
 
-from workflows.plans.models.carrying import Carrying
-from workflows.plans.models.cluster import ClusterInput, DataReturn
-from workflows.plans.models.consultation import Attendance, Consultation, Invitation
-from workflows.plans.models.cycle import Cycle, CycleDue, CycleRescheduling, CycleUnit
-from workflows.plans.models.cycle_rules import CycleRules
-from workflows.plans.models.decision import IS_CURRENT_DECISION, Decision, Delivery, Observation, Pin, SkippedPlanStep
-from workflows.plans.models.document import Document, Edition, PlanFile, Sending, Withholding
-from workflows.plans.models.enclosure import RequiredFileRule
-from workflows.plans.models.exchange import IssuedFile, PackageKind, ReceivedFile
-from workflows.plans.models.opinion import HAS_OPINIONS, IS_ADMITTED, IS_COUNTED, Effect, Opinion, OpinionGroup
-from workflows.plans.models.paper_record import PaperRecord, PaperRecordKind, WetSignatureConsent
-from workflows.plans.models.reading import FileRead
-from workflows.plans.models.returned import ReturnFile
-from workflows.plans.models.step import PlanStep
+from saanphaen.workflows.plans.models.carrying import Carrying
+from saanphaen.workflows.plans.models.cluster import ClusterInput, DataReturn
+from saanphaen.workflows.plans.models.consultation import Attendance, Consultation, Invitation
+from saanphaen.workflows.plans.models.cycle import Cycle, CycleDue, CycleRescheduling, CycleUnit
+from saanphaen.workflows.plans.models.cycle_rules import CycleRules
+from saanphaen.workflows.plans.models.decision import (
+    IS_CURRENT_DECISION,
+    Decision,
+    Delivery,
+    Observation,
+    Pin,
+    SkippedPlanStep,
+)
+from saanphaen.workflows.plans.models.document import Document, Edition, PlanFile, Sending, Withholding
+from saanphaen.workflows.plans.models.enclosure import RequiredFileRule
+from saanphaen.workflows.plans.models.exchange import IssuedFile, PackageKind, ReceivedFile
+from saanphaen.workflows.plans.models.opinion import (
+    HAS_OPINIONS,
+    IS_ADMITTED,
+    IS_COUNTED,
+    Effect,
+    Opinion,
+    OpinionGroup,
+)
+from saanphaen.workflows.plans.models.paper_record import PaperRecord, PaperRecordKind, WetSignatureConsent
+from saanphaen.workflows.plans.models.reading import FileRead
+from saanphaen.workflows.plans.models.returned import ReturnFile
+from saanphaen.workflows.plans.models.step import PlanStep
 
 __all__ = [
     "HAS_OPINIONS",

@@ -11,8 +11,8 @@ from typing import Final
 from sqlalchemy import ForeignKey, Index, exists
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base
-from workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
 
 
 class Decision(Base):

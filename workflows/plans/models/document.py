@@ -9,9 +9,9 @@ from __future__ import annotations
 from sqlalchemy import JSON, ForeignKey, Index, UniqueConstraint, false, func, select
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
-from engine import Base
-from workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
-from workflows.plans.states import PlanLevel, ReviewStage, is_action_key, is_intake_key
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
+from saanphaen.workflows.plans.states import PlanLevel, ReviewStage, is_action_key, is_intake_key
 
 
 class Document(Base):

@@ -5,9 +5,9 @@ from __future__ import annotations
 from sqlalchemy import Index
 from sqlalchemy.orm import Mapped
 
-from engine import Base
-from workflows.core.database.columns import Key, Moment, Txt
-from workflows.core.database.running_command import FromRequest
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import Key, Moment, Txt
+from saanphaen.workflows.core.database.running_command import FromRequest
 
 
 class RequiredFileRule(Base, FromRequest):

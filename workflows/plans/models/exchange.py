@@ -12,8 +12,8 @@ from typing import Final
 from sqlalchemy import ForeignKey, LargeBinary, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base
-from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import Day, Key, Moment, Ref, Txt
 
 MAX_EMAIL_ATTACHMENT_BYTES: Final = 17 * 1024**2
 """Many mail servers accept messages of up to 25 MB, and encoding makes an attachment 37% larger."""

@@ -11,9 +11,9 @@ from typing import Final
 from sqlalchemy import ForeignKey, Index, exists
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base
-from workflows.core.database.columns import BIG, Key, Moment, Ref, Txt
-from workflows.plans.states import OpinionState
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import BIG, Key, Moment, Ref, Txt
+from saanphaen.workflows.plans.states import OpinionState
 
 
 class OpinionGroup(Base):

@@ -12,9 +12,9 @@ from enum import StrEnum
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base
-from workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
-from workflows.organization.approvals.models import ApprovalFile, ApprovalRequest
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
+from saanphaen.workflows.organization.approvals.models import ApprovalFile, ApprovalRequest
 
 
 class PaperRecordKind(StrEnum):

@@ -18,13 +18,13 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select, update
 from typing_extensions import override
 
-from engine import Task
-from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
-from workflows.organization.approvals.models import ApprovalRequest
-from workflows.organization.bodies import DecisionOutcome
-from workflows.organization.structure.installation_scope import adopted_on
-from workflows.plans import commands
-from workflows.plans.editions.lifecycle import (
+from saanphaen.engine import Task
+from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.organization.structure.installation_scope import adopted_on
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.editions.lifecycle import (
     files_of,
     get_document,
     hash_files,
@@ -32,7 +32,7 @@ from workflows.plans.editions.lifecycle import (
     latest_edition_status,
     planner_group_of,
 )
-from workflows.plans.models import (
+from saanphaen.workflows.plans.models import (
     IS_CURRENT_DECISION,
     Consultation,
     Cycle,
@@ -43,8 +43,8 @@ from workflows.plans.models import (
     PlanFile,
     PlanStep,
 )
-from workflows.plans.paper_records import recording
-from workflows.plans.paper_records.errors import (
+from saanphaen.workflows.plans.paper_records import recording
+from saanphaen.workflows.plans.paper_records.errors import (
     EvidenceMissing,
     NotBeforeAdoption,
     PaperIncomplete,
@@ -52,12 +52,12 @@ from workflows.plans.paper_records.errors import (
     ProcessBlocked,
     StageMissing,
 )
-from workflows.plans.rules.plan_types import cycle_kind_of, plans_in_family
-from workflows.plans.rules.steps import PlanStage, stages_of
-from workflows.plans.states import CycleKind, DecisionSubject, DocumentState, FileRole, PlanLevel, StepState
+from saanphaen.workflows.plans.rules.plan_types import cycle_kind_of, plans_in_family
+from saanphaen.workflows.plans.rules.steps import PlanStage, stages_of
+from saanphaen.workflows.plans.states import CycleKind, DecisionSubject, DocumentState, FileRole, PlanLevel, StepState
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _TASKS_BY_STAGE: Final[Mapping[str, tuple[str, ...]]] = {
     "review_decision": ("decide_review",),

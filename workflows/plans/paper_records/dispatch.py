@@ -5,9 +5,9 @@ from __future__ import annotations
 import datetime as dt
 from typing import Final
 
-from workflows.plans.editions.required_files import SIGNING_STEP_IDS
-from workflows.plans.queries import PlanPage, StepView
-from workflows.plans.rules.paper_source import RECORD_LETTER
+from saanphaen.workflows.plans.editions.required_files import SIGNING_STEP_IDS
+from saanphaen.workflows.plans.queries import PlanPage, StepView
+from saanphaen.workflows.plans.rules.paper_source import RECORD_LETTER
 
 _MIN_REMINDER_PERIOD: Final = dt.timedelta(days=7)
 

@@ -16,30 +16,35 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import HandlerContext
-from workflows.core.form_values import mapping, number, rows, text
-from workflows.core.hooks import Hook
-from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
-from workflows.organization.approvals.models import ApprovalRequest
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.organization.geography import NATION
-from workflows.organization.roles import group
-from workflows.plans.editions.integrity import ensure_intact
-from workflows.plans.editions.lifecycle import get_document, get_edition, planner_group_of
-from workflows.plans.errors import LetterRequired, ObservationRequired, ReasonRequired
-from workflows.plans.models import IS_CURRENT_DECISION, Cycle, CycleUnit, Decision, Document, PaperRecordKind
-from workflows.plans.paper_records import recording
-from workflows.plans.paper_records.errors import DateOutOfOrder, OutcomeNotPossible, PaperIncomplete, PlanMovedOn
-from workflows.plans.paper_records.recording import LETTER_DATE_FIELD, LETTER_NUMBER_FIELD, Letter
-from workflows.plans.queries.letters import submission_letters
-from workflows.plans.review import decisions
-from workflows.plans.review.decision_sources import ensure_decided_by
-from workflows.plans.review.national_review import build_review_message
-from workflows.plans.rules.paper_source import RECORD_LETTER, paper_record_of_latest_step
-from workflows.plans.states import ADVANCING_OUTCOMES, CONSENTING_OUTCOMES, NATIONAL_BODIES, ReviewStage
+from saanphaen.engine import HandlerContext
+from saanphaen.workflows.core.form_values import mapping, number, rows, text
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.roles import group
+from saanphaen.workflows.plans.editions.integrity import ensure_intact
+from saanphaen.workflows.plans.editions.lifecycle import get_document, get_edition, planner_group_of
+from saanphaen.workflows.plans.errors import LetterRequired, ObservationRequired, ReasonRequired
+from saanphaen.workflows.plans.models import IS_CURRENT_DECISION, Cycle, CycleUnit, Decision, Document, PaperRecordKind
+from saanphaen.workflows.plans.paper_records import recording
+from saanphaen.workflows.plans.paper_records.errors import (
+    DateOutOfOrder,
+    OutcomeNotPossible,
+    PaperIncomplete,
+    PlanMovedOn,
+)
+from saanphaen.workflows.plans.paper_records.recording import LETTER_DATE_FIELD, LETTER_NUMBER_FIELD, Letter
+from saanphaen.workflows.plans.queries.letters import submission_letters
+from saanphaen.workflows.plans.review import decisions
+from saanphaen.workflows.plans.review.decision_sources import ensure_decided_by
+from saanphaen.workflows.plans.review.national_review import build_review_message
+from saanphaen.workflows.plans.rules.paper_source import RECORD_LETTER, paper_record_of_latest_step
+from saanphaen.workflows.plans.states import ADVANCING_OUTCOMES, CONSENTING_OUTCOMES, NATIONAL_BODIES, ReviewStage
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 # The type of the service task that `store_decisions` handles.
 RECORD_LETTER_TASK_TYPE: Final = "review.record_letter"

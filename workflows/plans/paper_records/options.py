@@ -10,28 +10,28 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-import engine
-from engine import Task, TaskFilter
-from workflows.core.errors import DomainError
-from workflows.organization.approvals.commands import Command
-from workflows.organization.approvals.models import ApprovalRequest
-from workflows.organization.approvals.requests import expire
-from workflows.plans.editions.lifecycle import planner_group_of
-from workflows.plans.models import Document, PaperRecord
-from workflows.plans.paper_records.external_decisions import RecordDecisions
-from workflows.plans.paper_records.recording import task_request_subject
-from workflows.plans.paper_records.task_letters import AGENCY_REPLY_STEPS, RecordClusterLetter, RecordReply
-from workflows.plans.paper_records.wet_signatures import (
+from saanphaen import engine
+from saanphaen.engine import Task, TaskFilter
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.approvals.commands import Command
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.organization.approvals.requests import expire
+from saanphaen.workflows.plans.editions.lifecycle import planner_group_of
+from saanphaen.workflows.plans.models import Document, PaperRecord
+from saanphaen.workflows.plans.paper_records.external_decisions import RecordDecisions
+from saanphaen.workflows.plans.paper_records.recording import task_request_subject
+from saanphaen.workflows.plans.paper_records.task_letters import AGENCY_REPLY_STEPS, RecordClusterLetter, RecordReply
+from saanphaen.workflows.plans.paper_records.wet_signatures import (
     SIGNATURE_STEPS,
     RecordSignature,
     is_signature,
     secretary_of,
     wet_signature_refusal,
 )
-from workflows.plans.rules.paper_source import FROM_MEMBER, RECORD_LETTER, TO_CLUSTER
+from saanphaen.workflows.plans.rules.paper_source import FROM_MEMBER, RECORD_LETTER, TO_CLUSTER
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 # The keys are pairs of process ID and element ID.
 _PLANNER_COMMANDS: Final[dict[tuple[str, str], type[Command]]] = {

@@ -13,21 +13,21 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import ColumnElement, select, update
 
-import engine
-from engine import InstanceState, Task, TaskNotActive
-from workflows.core.calendar import day_of
-from workflows.core.letter_numbers import is_blank_letter_number, is_same_letter
-from workflows.core.thai import tidy
-from workflows.organization.approvals.commands import ApprovalTarget, Attachment
-from workflows.organization.approvals.models import ApprovalRequest
-from workflows.organization.approvals.queries import files_of
-from workflows.organization.authority import Authority
-from workflows.organization.positions.capacities import Directory, filter_filled_positions
-from workflows.organization.roles import split_group
-from workflows.organization.structure.installation_scope import is_external
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import Document, PaperRecord, PaperRecordKind, PlanStep
-from workflows.plans.paper_records.errors import (
+from saanphaen import engine
+from saanphaen.engine import InstanceState, Task, TaskNotActive
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.letter_numbers import is_blank_letter_number, is_same_letter
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.organization.approvals.queries import files_of
+from saanphaen.workflows.organization.authority import Authority
+from saanphaen.workflows.organization.positions.capacities import Directory, filter_filled_positions
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.structure.installation_scope import is_external
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import Document, PaperRecord, PaperRecordKind, PlanStep
+from saanphaen.workflows.plans.paper_records.errors import (
     BodyNotExternal,
     DateInFuture,
     DateOutOfOrder,
@@ -36,12 +36,12 @@ from workflows.plans.paper_records.errors import (
     PlanMovedOn,
     ProcessBlocked,
 )
-from workflows.plans.queries.letters import submission_letters
-from workflows.plans.rules.correction_notes import OriginalKind, corrected_letter_number
-from workflows.plans.rules.paper_source import RECORDED_FROM_PAPER, paper_audit_details
+from saanphaen.workflows.plans.queries.letters import submission_letters
+from saanphaen.workflows.plans.rules.correction_notes import OriginalKind, corrected_letter_number
+from saanphaen.workflows.plans.rules.paper_source import RECORDED_FROM_PAPER, paper_audit_details
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 LETTER_NUMBER_FIELD: Final = "document_number"
 LETTER_DATE_FIELD: Final = "document_date"

@@ -12,26 +12,26 @@ from typing import TYPE_CHECKING, Any, Final
 
 from typing_extensions import override
 
-from engine import Task, TaskFilter
-from workflows.core.form_values import mapping, text
-from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
-from workflows.organization.approvals.models import ApprovalRequest
-from workflows.organization.approvals.queries import waiting_request_about
-from workflows.organization.roles import unit_of
-from workflows.plans.data_requests import agency_files
-from workflows.plans.data_requests.inputs import save_external_input
-from workflows.plans.editions.lifecycle import find_document, planner_group_of
-from workflows.plans.editions.required_files import GIVE_OPINION_STEP
-from workflows.plans.models import Document, PaperRecordKind
-from workflows.plans.paper_records import recording
-from workflows.plans.paper_records.errors import BodyNotExternal, PaperIncomplete, PlanMovedOn
-from workflows.plans.paper_records.recording import LETTER_DATE_FIELD, LETTER_NUMBER_FIELD, Letter
-from workflows.plans.rules.paper_source import FROM_MEMBER, TO_CLUSTER
-from workflows.plans.schedule.cycles import plan_key
-from workflows.plans.states import PlanLevel
+from saanphaen.engine import Task, TaskFilter
+from saanphaen.workflows.core.form_values import mapping, text
+from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.organization.approvals.queries import waiting_request_about
+from saanphaen.workflows.organization.roles import unit_of
+from saanphaen.workflows.plans.data_requests import agency_files
+from saanphaen.workflows.plans.data_requests.inputs import save_external_input
+from saanphaen.workflows.plans.editions.lifecycle import find_document, planner_group_of
+from saanphaen.workflows.plans.editions.required_files import GIVE_OPINION_STEP
+from saanphaen.workflows.plans.models import Document, PaperRecordKind
+from saanphaen.workflows.plans.paper_records import recording
+from saanphaen.workflows.plans.paper_records.errors import BodyNotExternal, PaperIncomplete, PlanMovedOn
+from saanphaen.workflows.plans.paper_records.recording import LETTER_DATE_FIELD, LETTER_NUMBER_FIELD, Letter
+from saanphaen.workflows.plans.rules.paper_source import FROM_MEMBER, TO_CLUSTER
+from saanphaen.workflows.plans.schedule.cycles import plan_key
+from saanphaen.workflows.plans.states import PlanLevel
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 AGENCY_REPLY_STEPS: Final = frozenset({agency_files.RETURN_DATA_STEP, GIVE_OPINION_STEP})
 """The tasks of agencies that a planner can complete from a paper reply."""

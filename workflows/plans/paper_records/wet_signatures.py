@@ -14,29 +14,29 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import Actor, NotAuthorized, Task
-from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
-from workflows.core.form_values import text
-from workflows.organization.approvals.commands import ApprovalTarget
-from workflows.organization.approvals.models import ApprovalRequest
-from workflows.organization.authority import OwnWork
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.organization.positions.capacities import holders_of, may_act_in
-from workflows.organization.roles import group
-from workflows.plans.editions.lifecycle import signer_of
-from workflows.plans.editions.required_files import SIGN_INVITATION_STEP, SIGNING_STEP_IDS
-from workflows.plans.handover.shown_content import ensure_shown_editions_unchanged, parse_shown_editions
-from workflows.plans.models import Document, PaperRecordKind, WetSignatureConsent
-from workflows.plans.paper_records import recording
-from workflows.plans.paper_records.errors import PlanMovedOn, SignerIsAuthor, WetSignaturesOff
-from workflows.plans.paper_records.recording import LETTER_DATE_FIELD
-from workflows.plans.paper_records.task_letters import TaskLetter
-from workflows.plans.schedule.reference_dates import PlanDay, TaskMilestones
-from workflows.plans.states import PlanLevel
+from saanphaen.engine import Actor, NotAuthorized, Task
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.form_values import text
+from saanphaen.workflows.organization.approvals.commands import ApprovalTarget
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.organization.authority import OwnWork
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.organization.positions.capacities import holders_of, may_act_in
+from saanphaen.workflows.organization.roles import group
+from saanphaen.workflows.plans.editions.lifecycle import signer_of
+from saanphaen.workflows.plans.editions.required_files import SIGN_INVITATION_STEP, SIGNING_STEP_IDS
+from saanphaen.workflows.plans.handover.shown_content import ensure_shown_editions_unchanged, parse_shown_editions
+from saanphaen.workflows.plans.models import Document, PaperRecordKind, WetSignatureConsent
+from saanphaen.workflows.plans.paper_records import recording
+from saanphaen.workflows.plans.paper_records.errors import PlanMovedOn, SignerIsAuthor, WetSignaturesOff
+from saanphaen.workflows.plans.paper_records.recording import LETTER_DATE_FIELD
+from saanphaen.workflows.plans.paper_records.task_letters import TaskLetter
+from saanphaen.workflows.plans.schedule.reference_dates import PlanDay, TaskMilestones
+from saanphaen.workflows.plans.states import PlanLevel
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 SIGNATURE_STEPS: Final = SIGNING_STEP_IDS | {SIGN_INVITATION_STEP}
 _DATES_BEFORE_SIGNATURE: Final = (PlanDay.COMMITTEE, PlanDay.REGIONAL, PlanDay.NATIONAL, PlanDay.CABINET)

@@ -20,17 +20,17 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-import engine
-from engine import TaskFilter
-from workflows.core.calendar import end_of
-from workflows.core.process_ids import CLOSE_INTAKE_STEP
-from workflows.organization.models import Position, PositionAppointment
-from workflows.organization.roles import unit_of
-from workflows.organization.units import get_unit
-from workflows.plans.content.offers.record import load_proposals
-from workflows.plans.data_requests.inputs import members_without_input
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.models import (
+from saanphaen import engine
+from saanphaen.engine import TaskFilter
+from saanphaen.workflows.core.calendar import end_of
+from saanphaen.workflows.core.process_ids import CLOSE_INTAKE_STEP
+from saanphaen.workflows.organization.models import Position, PositionAppointment
+from saanphaen.workflows.organization.roles import unit_of
+from saanphaen.workflows.organization.units import get_unit
+from saanphaen.workflows.plans.content.offers.record import load_proposals
+from saanphaen.workflows.plans.data_requests.inputs import members_without_input
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.models import (
     Carrying,
     ClusterInput,
     Cycle,
@@ -40,14 +40,14 @@ from workflows.plans.models import (
     Observation,
     PlanStep,
 )
-from workflows.plans.rules.steps import ANSWER_REJECTION_STEP, COLLECTION_CLOSING_STEPS
-from workflows.plans.schedule.cycles import find_cycle, find_cycle_due, get_cycle
-from workflows.plans.schedule.imposed_dates import last_return, resubmission_deadline
-from workflows.plans.states import CarriedBy, DocumentState, PlanLevel, ReviewStage, StepState
-from workflows.processes.calendar_steps import CALENDAR_NAMES
+from saanphaen.workflows.plans.rules.steps import ANSWER_REJECTION_STEP, COLLECTION_CLOSING_STEPS
+from saanphaen.workflows.plans.schedule.cycles import find_cycle, find_cycle_due, get_cycle
+from saanphaen.workflows.plans.schedule.imposed_dates import last_return, resubmission_deadline
+from saanphaen.workflows.plans.states import CarriedBy, DocumentState, PlanLevel, ReviewStage, StepState
+from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES
 
 if TYPE_CHECKING:
-    from engine import Actor, Task, UnitOfWork
+    from saanphaen.engine import Actor, Task, UnitOfWork
 
 _MAX_LISTED_TASKS: Final = 1_000  # per suspended instance or closed office
 _MAX_JOBS: Final = 2_000

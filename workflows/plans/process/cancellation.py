@@ -14,30 +14,34 @@ from typing import Final
 from sqlalchemy import ColumnElement, exists, func, select
 from sqlalchemy.orm import Session
 
-from engine import Instance, NotAuthorized, UnitOfWork
-from workflows.core.errors import DomainError
-from workflows.core.hooks import Hook
-from workflows.organization.bodies import DecisionOutcome
-from workflows.organization.instance_trees import cancel_tree, is_active_tree, lock_running_tree
-from workflows.organization.positions.capacities import Directory
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.errors import (
+from saanphaen.engine import Instance, NotAuthorized, UnitOfWork
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.organization.instance_trees import cancel_tree, is_active_tree, lock_running_tree
+from saanphaen.workflows.organization.positions.capacities import Directory
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.errors import (
     CancellationTooLate,
     ClusterInputSent,
     CycleOutdated,
     NotCancellable,
     ReasonRequired,
 )
-from workflows.plans.models import ClusterInput, Cycle, Document, PaperRecord, PlanStep
-from workflows.plans.models.exchange import IssuedFile
-from workflows.plans.process.irreversible_steps import is_irreversible
-from workflows.plans.process.join_open_cycle import ADOPT_CRITERIA_STEP, review_instance_id, why_not_start_plans
-from workflows.plans.review.cancelled_cycles import lock_separate_reviews
-from workflows.plans.schedule.cancelled_records import mark_cycle_cancelled, mark_plan_cancelled
-from workflows.plans.schedule.cycle_permissions import may_cancel
-from workflows.plans.schedule.cycles import get_cycle, participating_units
-from workflows.plans.states import InputState, ReviewStage, StepState, is_action_key
-from workflows.plans.tracking.decision_notifications import notify_plan_cancelled
+from saanphaen.workflows.plans.models import ClusterInput, Cycle, Document, PaperRecord, PlanStep
+from saanphaen.workflows.plans.models.exchange import IssuedFile
+from saanphaen.workflows.plans.process.irreversible_steps import is_irreversible
+from saanphaen.workflows.plans.process.join_open_cycle import (
+    ADOPT_CRITERIA_STEP,
+    review_instance_id,
+    why_not_start_plans,
+)
+from saanphaen.workflows.plans.review.cancelled_cycles import lock_separate_reviews
+from saanphaen.workflows.plans.schedule.cancelled_records import mark_cycle_cancelled, mark_plan_cancelled
+from saanphaen.workflows.plans.schedule.cycle_permissions import may_cancel
+from saanphaen.workflows.plans.schedule.cycles import get_cycle, participating_units
+from saanphaen.workflows.plans.states import InputState, ReviewStage, StepState, is_action_key
+from saanphaen.workflows.plans.tracking.decision_notifications import notify_plan_cancelled
 
 HAS_OBJECTIONS: Final = Hook[Callable[[Session, Collection[int]], bool]]("plans_have_objections")
 """Returns whether a governor has objected to an agency's plan within one of these action plans."""

@@ -10,31 +10,31 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Final
 
-from engine import Actor, EngineError, Task, TaskNotActive, UnitOfWork
-from workflows.core.database.read_cache import is_reading
-from workflows.core.errors import DomainError
-from workflows.core.hooks import Hook
-from workflows.core.process_ids import SHIPPED
-from workflows.notifications.kinds import MessageKind, RequestChange, TaskRemoval
-from workflows.notifications.messages import Notice, notify
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.editions.integrity import ensure_screened_edition_intact
-from workflows.plans.editions.lifecycle import find_document, find_edition
-from workflows.plans.editions.required_files import SIGN_SUBMISSION_STEP, SendingStep
-from workflows.plans.editions.task_edition import editions_for_task
-from workflows.plans.handover.newer_drafts import NewerDraftNotShown, why_not_choose, why_not_decide_on
-from workflows.plans.handover.seal_on_send import stays_in_consultation, submission_errors
-from workflows.plans.handover.shown_content import (
+from saanphaen.engine import Actor, EngineError, Task, TaskNotActive, UnitOfWork
+from saanphaen.workflows.core.database.read_cache import is_reading
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.notifications.kinds import MessageKind, RequestChange, TaskRemoval
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.editions.integrity import ensure_screened_edition_intact
+from saanphaen.workflows.plans.editions.lifecycle import find_document, find_edition
+from saanphaen.workflows.plans.editions.required_files import SIGN_SUBMISSION_STEP, SendingStep
+from saanphaen.workflows.plans.editions.task_edition import editions_for_task
+from saanphaen.workflows.plans.handover.newer_drafts import NewerDraftNotShown, why_not_choose, why_not_decide_on
+from saanphaen.workflows.plans.handover.seal_on_send import stays_in_consultation, submission_errors
+from saanphaen.workflows.plans.handover.shown_content import (
     editions_shown_by_task,
     find_changes_since_shown,
     parse_shown_editions,
 )
-from workflows.plans.review.national_review import ensure_agenda_intact
-from workflows.plans.states import PLANS_AT_ONCE
-from workflows.processes.tasks.approvers import notify_approvers
-from workflows.processes.tasks.assignment import why_not_work_on
-from workflows.processes.tasks.drafts import Draft, DraftAnswers, drop_draft, mark_draft_unsent
-from workflows.processes.tasks.return_paths import is_return
+from saanphaen.workflows.plans.review.national_review import ensure_agenda_intact
+from saanphaen.workflows.plans.states import PLANS_AT_ONCE
+from saanphaen.workflows.processes.tasks.approvers import notify_approvers
+from saanphaen.workflows.processes.tasks.assignment import why_not_work_on
+from saanphaen.workflows.processes.tasks.drafts import Draft, DraftAnswers, drop_draft, mark_draft_unsent
+from saanphaen.workflows.processes.tasks.return_paths import is_return
 
 AFTER_COMPLETION: Final = Hook[Callable[[UnitOfWork, Task, str | None], None]]("after a task of an office's process")
 """Gets a completed task and its outcome once the process has run on, if that process has approvals."""

@@ -8,18 +8,18 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import TYPE_CHECKING
 
-from engine import TaskState
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.handover.custom_steps import is_custom_step
-from workflows.plans.queries.review.custom_step_results import custom_step_results_of
-from workflows.plans.tracking.decision_notifications import (
+from saanphaen.engine import TaskState
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.handover.custom_steps import is_custom_step
+from saanphaen.workflows.plans.queries.review.custom_step_results import custom_step_results_of
+from saanphaen.workflows.plans.tracking.decision_notifications import (
     NextAction,
     notify_custom_step_return,
     withdraw_custom_step_return,
 )
 
 if TYPE_CHECKING:
-    from engine import Task, UnitOfWork
+    from saanphaen.engine import Task, UnitOfWork
 
 
 def notify_custom_step_returns(uow: UnitOfWork, tasks: Collection[Task]) -> dict[str, str]:

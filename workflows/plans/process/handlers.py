@@ -12,31 +12,31 @@ from functools import partial
 
 from sqlalchemy.orm import Session
 
-from engine import BpmnError, HandlerContext, TaskHandler, before_commit
-from workflows.core.form_values import code, mapping, number, text
-from workflows.notifications.new_tasks import record_sent_back
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.plans.consultation.parties import Parties
-from workflows.plans.content.offers.follow_up import follow_changed_money
-from workflows.plans.data_requests import inputs
-from workflows.plans.editions import lifecycle
-from workflows.plans.editions.printed_documents import queue_signed_documents
-from workflows.plans.editions.submission_package import build_submission_package
-from workflows.plans.handover.ranked_list_sealing import resolved_edition
-from workflows.plans.models import Cycle, Document
-from workflows.plans.process import plan_endings
-from workflows.plans.review import batches, decisions
-from workflows.plans.review import national_review as review
-from workflows.plans.review.decision_sources import (
+from saanphaen.engine import BpmnError, HandlerContext, TaskHandler, before_commit
+from saanphaen.workflows.core.form_values import code, mapping, number, text
+from saanphaen.workflows.notifications.new_tasks import record_sent_back
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.plans.consultation.parties import Parties
+from saanphaen.workflows.plans.content.offers.follow_up import follow_changed_money
+from saanphaen.workflows.plans.data_requests import inputs
+from saanphaen.workflows.plans.editions import lifecycle
+from saanphaen.workflows.plans.editions.printed_documents import queue_signed_documents
+from saanphaen.workflows.plans.editions.submission_package import build_submission_package
+from saanphaen.workflows.plans.handover.ranked_list_sealing import resolved_edition
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.process import plan_endings
+from saanphaen.workflows.plans.review import batches, decisions
+from saanphaen.workflows.plans.review import national_review as review
+from saanphaen.workflows.plans.review.decision_sources import (
     decision_with_source,
     ensure_authorised_once,
     ensure_decided,
     ensure_decided_by,
 )
-from workflows.plans.review.delivery import deliver
-from workflows.plans.schedule import cycles
-from workflows.plans.signing.decision_authority import ensure_review_recorded
-from workflows.plans.states import CycleState, DecisionSubject, DocumentState, PlanLevel
+from saanphaen.workflows.plans.review.delivery import deliver
+from saanphaen.workflows.plans.schedule import cycles
+from saanphaen.workflows.plans.signing.decision_authority import ensure_review_recorded
+from saanphaen.workflows.plans.states import CycleState, DecisionSubject, DocumentState, PlanLevel
 
 HandlerResult = Mapping[str, object] | None
 

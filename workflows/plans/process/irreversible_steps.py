@@ -7,10 +7,10 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-import engine
-from engine import Task, UnitOfWork
-from workflows.plans.editions.required_files import SIGNING_STEP_IDS
-from workflows.processes.final_steps import FinalReason
+from saanphaen import engine
+from saanphaen.engine import Task, UnitOfWork
+from saanphaen.workflows.plans.editions.required_files import SIGNING_STEP_IDS
+from saanphaen.workflows.processes.final_steps import FinalReason
 
 # A step is recognised by its form or by its ID, so that it stays protected when an office replaces one of them.
 _FORMS: Final = frozenset(

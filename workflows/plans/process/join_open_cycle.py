@@ -16,26 +16,32 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Instance, InstanceState, TaskFilter
-from workflows.core.calendar import end_of
-from workflows.core.form_values import as_day, day, rows, text
-from workflows.organization.geography import NATION, clusters, provinces
-from workflows.organization.roles import CYCLE_MANAGER
-from workflows.organization.structure.installation_scope import planner_of, served_unit_code, served_units
-from workflows.plans.errors import CalendarRefused, CycleNotJoinable, CycleOutdated, CycleRefused, NoUnitMissing
-from workflows.plans.models import Cycle, CycleDue, Document
-from workflows.plans.review.national_review import awaited_plan
-from workflows.plans.rules.steps import calendar_row, calendar_steps_for
-from workflows.plans.schedule import cycles
-from workflows.plans.schedule.cancelled_records import restartable_plans
-from workflows.plans.schedule.cycle_permissions import as_cycle_manager, ensure_served
-from workflows.plans.schedule.local_calendar import proposed_calendar
-from workflows.plans.states import CycleState, ReviewStage
-from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
-from workflows.processes.calendar_steps import CalendarStep
+from saanphaen.engine import Instance, InstanceState, TaskFilter
+from saanphaen.workflows.core.calendar import end_of
+from saanphaen.workflows.core.form_values import as_day, day, rows, text
+from saanphaen.workflows.organization.geography import NATION, clusters, provinces
+from saanphaen.workflows.organization.roles import CYCLE_MANAGER
+from saanphaen.workflows.organization.structure.installation_scope import planner_of, served_unit_code, served_units
+from saanphaen.workflows.plans.errors import (
+    CalendarRefused,
+    CycleNotJoinable,
+    CycleOutdated,
+    CycleRefused,
+    NoUnitMissing,
+)
+from saanphaen.workflows.plans.models import Cycle, CycleDue, Document
+from saanphaen.workflows.plans.review.national_review import awaited_plan
+from saanphaen.workflows.plans.rules.steps import calendar_row, calendar_steps_for
+from saanphaen.workflows.plans.schedule import cycles
+from saanphaen.workflows.plans.schedule.cancelled_records import restartable_plans
+from saanphaen.workflows.plans.schedule.cycle_permissions import as_cycle_manager, ensure_served
+from saanphaen.workflows.plans.schedule.local_calendar import proposed_calendar
+from saanphaen.workflows.plans.states import CycleState, ReviewStage
+from saanphaen.workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
+from saanphaen.workflows.processes.calendar_steps import CalendarStep
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 # This step only copies a circular that was issued elsewhere.
 ADOPT_CRITERIA_STEP: Final = "adopt_criteria"

@@ -11,19 +11,19 @@ import datetime as dt
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-import engine
-from workflows.core.database.handler_context import ActorContext
-from workflows.organization.assignees import CYCLE_PROCESSES
-from workflows.organization.bodies import DecisionOutcome
-from workflows.organization.roles import group
-from workflows.plans.consultation.parties import Parties
-from workflows.plans.data_requests.inputs import carry_over_remaining_inputs
-from workflows.plans.models import Cycle, Decision, Document
-from workflows.plans.rules.steps import ANSWER_REJECTION_STEP
-from workflows.plans.schedule.cancelled_records import mark_cycle_cancelled, mark_plan_cancelled
-from workflows.plans.states import FINAL_STATES, CarriedBy, CycleState, DocumentState
-from workflows.plans.tracking.carried_remarks import carry_over_open_remarks
-from workflows.plans.tracking.decision_notifications import notify_plan_ended
+from saanphaen import engine
+from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.organization.assignees import CYCLE_PROCESSES
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.organization.roles import group
+from saanphaen.workflows.plans.consultation.parties import Parties
+from saanphaen.workflows.plans.data_requests.inputs import carry_over_remaining_inputs
+from saanphaen.workflows.plans.models import Cycle, Decision, Document
+from saanphaen.workflows.plans.rules.steps import ANSWER_REJECTION_STEP
+from saanphaen.workflows.plans.schedule.cancelled_records import mark_cycle_cancelled, mark_plan_cancelled
+from saanphaen.workflows.plans.states import FINAL_STATES, CarriedBy, CycleState, DocumentState
+from saanphaen.workflows.plans.tracking.carried_remarks import carry_over_open_remarks
+from saanphaen.workflows.plans.tracking.decision_notifications import notify_plan_ended
 
 _CARRY_CAUSE_BY_STATE = {DocumentState.ANNOUNCED: CarriedBy.ANNOUNCEMENT, DocumentState.UNCHANGED: CarriedBy.NO_CHANGE}
 _ENDING_OUTCOME_BY_STATE = {

@@ -2,18 +2,18 @@
 
 from __future__ import annotations
 
-from engine import HandlerContext
-from workflows.core.form_values import number, text
-from workflows.core.job_types import PLAN_TOTAL
-from workflows.core.money import to_baht
-from workflows.plans.content.annual.ranked_list import ranked_list
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.projects.budget_totals import project_budget
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.sealing import find_content_file, read_content_bytes
-from workflows.plans.editions.lifecycle import find_edition, get_document
-from workflows.plans.states import EditionState
+from saanphaen.engine import HandlerContext
+from saanphaen.workflows.core.form_values import number, text
+from saanphaen.workflows.core.job_types import PLAN_TOTAL
+from saanphaen.workflows.core.money import to_baht
+from saanphaen.workflows.plans.content.annual.ranked_list import ranked_list
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.content.projects.budget_totals import project_budget
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.sealing import find_content_file, read_content_bytes
+from saanphaen.workflows.plans.editions.lifecycle import find_edition, get_document
+from saanphaen.workflows.plans.states import EditionState
 
 
 def read_plan_facts(context: HandlerContext) -> dict[str, object]:

@@ -15,16 +15,16 @@ from typing import TYPE_CHECKING, ClassVar
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from workflows.organization.approvals.commands import ChangeCommand, require_valid
-from workflows.organization.approvals.differences import ApprovalDifference, CodedValue
-from workflows.plans.content.checks import blocking_rules
-from workflows.plans.content.checks.findings import Gap
-from workflows.plans.editions import required_files
-from workflows.plans.editions.required_files import Demand, SendingStep
-from workflows.plans.states import FileRole
+from saanphaen.workflows.organization.approvals.commands import ChangeCommand, require_valid
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue
+from saanphaen.workflows.plans.content.checks import blocking_rules
+from saanphaen.workflows.plans.content.checks.findings import Gap
+from saanphaen.workflows.plans.editions import required_files
+from saanphaen.workflows.plans.editions.required_files import Demand, SendingStep
+from saanphaen.workflows.plans.states import FileRole
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 @dataclass(frozen=True, slots=True)

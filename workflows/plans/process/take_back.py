@@ -10,23 +10,23 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from engine import Actor, EngineError, NotAuthorized, StateConflict, Task, TaskFollowed, TaskState, UnitOfWork
-from workflows.core.errors import DomainError
-from workflows.core.form_values import text
-from workflows.core.hooks import Hook
-from workflows.notifications.kinds import RequestChange
-from workflows.organization.approvals.queries import waiting_request_about
-from workflows.organization.bodies import DecisionOutcome
-from workflows.organization.positions.capacities import split_capacity
-from workflows.plans.data_requests.reply_corrections import ask_again, find_first_reply
-from workflows.plans.editions.required_files import GIVE_OPINION_STEP
-from workflows.plans.paper_records.recording import task_request_subject
-from workflows.plans.process.irreversible_steps import is_final
-from workflows.plans.review.pinned_remarks import plan_keys_with_pins
-from workflows.processes.final_steps import Dependent, FinalReason, built_on
-from workflows.processes.tasks.answers import completion_details, submitted_variables
-from workflows.processes.tasks.approvers import notify_approvers
-from workflows.processes.tasks.drafts import draft_authors, save_draft
+from saanphaen.engine import Actor, EngineError, NotAuthorized, StateConflict, Task, TaskFollowed, TaskState, UnitOfWork
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.form_values import text
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.notifications.kinds import RequestChange
+from saanphaen.workflows.organization.approvals.queries import waiting_request_about
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.organization.positions.capacities import split_capacity
+from saanphaen.workflows.plans.data_requests.reply_corrections import ask_again, find_first_reply
+from saanphaen.workflows.plans.editions.required_files import GIVE_OPINION_STEP
+from saanphaen.workflows.plans.paper_records.recording import task_request_subject
+from saanphaen.workflows.plans.process.irreversible_steps import is_final
+from saanphaen.workflows.plans.review.pinned_remarks import plan_keys_with_pins
+from saanphaen.workflows.processes.final_steps import Dependent, FinalReason, built_on
+from saanphaen.workflows.processes.tasks.answers import completion_details, submitted_variables
+from saanphaen.workflows.processes.tasks.approvers import notify_approvers
+from saanphaen.workflows.processes.tasks.drafts import draft_authors, save_draft
 
 Variables = Mapping[str, object]
 

@@ -13,14 +13,14 @@ from collections.abc import Callable, Mapping
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-import engine
-from workflows.core.form_values import as_day, code, day, number, rows, text
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.consultation.consultations import find_consulted_edition, set_consulted_edition
-from workflows.plans.data_requests.inputs import ACCEPT, is_signed
-from workflows.plans.editions.generated_files import generated_file_errors
-from workflows.plans.editions.integrity import ensure_intact
-from workflows.plans.editions.lifecycle import (
+from saanphaen import engine
+from saanphaen.workflows.core.form_values import as_day, code, day, number, rows, text
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.consultation.consultations import find_consulted_edition, set_consulted_edition
+from saanphaen.workflows.plans.data_requests.inputs import ACCEPT, is_signed
+from saanphaen.workflows.plans.editions.generated_files import generated_file_errors
+from saanphaen.workflows.plans.editions.integrity import ensure_intact
+from saanphaen.workflows.plans.editions.lifecycle import (
     files_of,
     find_document,
     find_edition,
@@ -28,8 +28,8 @@ from workflows.plans.editions.lifecycle import (
     has_content,
     signer_of,
 )
-from workflows.plans.editions.printed_documents import ensure_printed
-from workflows.plans.editions.required_files import (
+from saanphaen.workflows.plans.editions.printed_documents import ensure_printed
+from saanphaen.workflows.plans.editions.required_files import (
     ANNOUNCE_STEP,
     PLAN_MEETING_STEP,
     RANKED_LIST_STEPS,
@@ -39,10 +39,10 @@ from workflows.plans.editions.required_files import (
     UNIT_DECISION_STEPS,
     SendingStep,
 )
-from workflows.plans.errors import CalendarRefused, InputTooLate, LetterRequired, NoticeTooShort
-from workflows.plans.handover.omitted_files import BEFORE_SIGNATURE
-from workflows.plans.handover.ranked_list_sealing import validate_or_seal_ranked_list
-from workflows.plans.handover.seal_on_send import (
+from saanphaen.workflows.plans.errors import CalendarRefused, InputTooLate, LetterRequired, NoticeTooShort
+from saanphaen.workflows.plans.handover.omitted_files import BEFORE_SIGNATURE
+from saanphaen.workflows.plans.handover.ranked_list_sealing import validate_or_seal_ranked_list
+from saanphaen.workflows.plans.handover.seal_on_send import (
     ensure_sent,
     last_submitted_number,
     record_omission_reason,
@@ -50,23 +50,23 @@ from workflows.plans.handover.seal_on_send import (
     submit_edition,
     submit_signed_edition,
 )
-from workflows.plans.models import Cycle, Document, Edition, PaperRecordKind, PlanStep
-from workflows.plans.review.decisions import DecisionTarget, ensure_complete, ensure_may_end, record_decision
-from workflows.plans.review.national_review import ensure_agenda_intact
-from workflows.plans.review.pinned_remarks import plan_keys_with_pins
-from workflows.plans.rules.paper_source import (
+from saanphaen.workflows.plans.models import Cycle, Document, Edition, PaperRecordKind, PlanStep
+from saanphaen.workflows.plans.review.decisions import DecisionTarget, ensure_complete, ensure_may_end, record_decision
+from saanphaen.workflows.plans.review.national_review import ensure_agenda_intact
+from saanphaen.workflows.plans.review.pinned_remarks import plan_keys_with_pins
+from saanphaen.workflows.plans.rules.paper_source import (
     RECORD_LETTER,
     is_before_adoption,
     paper_audit_details,
     paper_record_of_task,
 )
-from workflows.plans.schedule.cycles import find_cycle
-from workflows.plans.schedule.local_calendar import required_steps
-from workflows.plans.schedule.reference_dates import first_meeting_day
-from workflows.plans.signing.decision_authority import ensure_may_decide
-from workflows.plans.signing.document_evidence import EDITION_DECIDED, authority_details, edition_evidence
-from workflows.plans.states import CONSENTING_OUTCOMES, ENDING_OUTCOMES
-from workflows.processes.calendar_steps import CALENDAR
+from saanphaen.workflows.plans.schedule.cycles import find_cycle
+from saanphaen.workflows.plans.schedule.local_calendar import required_steps
+from saanphaen.workflows.plans.schedule.reference_dates import first_meeting_day
+from saanphaen.workflows.plans.signing.decision_authority import ensure_may_decide
+from saanphaen.workflows.plans.signing.document_evidence import EDITION_DECIDED, authority_details, edition_evidence
+from saanphaen.workflows.plans.states import CONSENTING_OUTCOMES, ENDING_OUTCOMES
+from saanphaen.workflows.processes.calendar_steps import CALENDAR
 
 Values = Mapping[str, object]
 

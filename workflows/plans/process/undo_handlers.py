@@ -13,15 +13,15 @@ from typing import Final
 
 from sqlalchemy import delete, select
 
-from engine import HandlerContext, Inverse
-from workflows.core.form_values import mapping, number, text
-from workflows.core.job_types import PLAN_FACTS
-from workflows.plans.data_requests import inputs
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import CycleDue, CycleRescheduling
-from workflows.plans.review import batches, national_review
-from workflows.plans.schedule import cycles
-from workflows.processes.final_steps import Dependent, built_on
+from saanphaen.engine import HandlerContext, Inverse
+from saanphaen.workflows.core.form_values import mapping, number, text
+from saanphaen.workflows.core.job_types import PLAN_FACTS
+from saanphaen.workflows.plans.data_requests import inputs
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import CycleDue, CycleRescheduling
+from saanphaen.workflows.plans.review import batches, national_review
+from saanphaen.workflows.plans.schedule import cycles
+from saanphaen.workflows.processes.final_steps import Dependent, built_on
 
 
 def only_reads(_context: HandlerContext) -> None:

@@ -13,15 +13,15 @@ from enum import StrEnum
 from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 
-from engine import TaskNotActive, UnitOfWork
-from workflows.core.calendar import day_of
-from workflows.core.errors import N_, DomainError
-from workflows.plans import commands
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Cycle, CycleDue, CycleRescheduling, CycleUnit, Document, PlanStep
-from workflows.plans.schedule.cycles import find_cycle_due, get_cycle
-from workflows.plans.schedule.rescheduling import affected_units, find_following_tasks
-from workflows.plans.states import StepState
+from saanphaen.engine import TaskNotActive, UnitOfWork
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import Cycle, CycleDue, CycleRescheduling, CycleUnit, Document, PlanStep
+from saanphaen.workflows.plans.schedule.cycles import find_cycle_due, get_cycle
+from saanphaen.workflows.plans.schedule.rescheduling import affected_units, find_following_tasks
+from saanphaen.workflows.plans.states import StepState
 
 # The calendar step at which a cluster stops waiting for its provinces' input.
 CUT_OFF_STEP = "cluster_inputs"

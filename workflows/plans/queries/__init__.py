@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from workflows.plans.queries.board import (
+from saanphaen.workflows.plans.queries.board import (
     ACTIVE,
     Board,
     BoardCell,
@@ -12,8 +12,8 @@ from workflows.plans.queries.board import (
     board,
     count_by_status,
 )
-from workflows.plans.queries.consultation_opinions import OpinionView
-from workflows.plans.queries.cycle import (
+from saanphaen.workflows.plans.queries.consultation_opinions import OpinionView
+from saanphaen.workflows.plans.queries.cycle import (
     CyclePage,
     CycleSummary,
     DueView,
@@ -25,15 +25,22 @@ from workflows.plans.queries.cycle import (
     cycles,
     next_dues,
 )
-from workflows.plans.queries.letters import PlanSubmission, list_plan_submissions
-from workflows.plans.queries.listing import PlanFilter, PlanFilterChoices, PlanList, PlanRow, choices, list_plans
-from workflows.plans.queries.names import SubjectName, edition_choices, file_choices, subjects
-from workflows.plans.queries.path import StageView, StepView
-from workflows.plans.queries.plan import PlanPage, PlanSummary, plan_page, plan_summaries
-from workflows.plans.queries.registers import DecisionView, EditionView, FileView, InputView, OwedView
-from workflows.plans.queries.remarks import ObservationView, observations
-from workflows.plans.queries.rounds import ConsultationView, SectorCount
-from workflows.plans.queries.skipped_decisions import LeftOutView
+from saanphaen.workflows.plans.queries.letters import PlanSubmission, list_plan_submissions
+from saanphaen.workflows.plans.queries.listing import (
+    PlanFilter,
+    PlanFilterChoices,
+    PlanList,
+    PlanRow,
+    choices,
+    list_plans,
+)
+from saanphaen.workflows.plans.queries.names import SubjectName, edition_choices, file_choices, subjects
+from saanphaen.workflows.plans.queries.path import StageView, StepView
+from saanphaen.workflows.plans.queries.plan import PlanPage, PlanSummary, plan_page, plan_summaries
+from saanphaen.workflows.plans.queries.registers import DecisionView, EditionView, FileView, InputView, OwedView
+from saanphaen.workflows.plans.queries.remarks import ObservationView, observations
+from saanphaen.workflows.plans.queries.rounds import ConsultationView, SectorCount
+from saanphaen.workflows.plans.queries.skipped_decisions import LeftOutView
 
 __all__ = [
     "ACTIVE",

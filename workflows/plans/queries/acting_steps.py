@@ -12,11 +12,11 @@ from dataclasses import dataclass
 from sqlalchemy import ColumnElement, Text, and_, func, literal, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.organization.models import Absence, PositionAppointment
-from workflows.organization.positions.capacities import capacities_by_order
-from workflows.plans.models import Cycle, Document, PlanStep
-from workflows.plans.queries.substitute_steps import done_as_substitute
-from workflows.plans.states import StepState
+from saanphaen.workflows.organization.models import Absence, PositionAppointment
+from saanphaen.workflows.organization.positions.capacities import capacities_by_order
+from saanphaen.workflows.plans.models import Cycle, Document, PlanStep
+from saanphaen.workflows.plans.queries.substitute_steps import done_as_substitute
+from saanphaen.workflows.plans.states import StepState
 
 
 @dataclass(frozen=True, slots=True)

@@ -17,19 +17,24 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import is_late, late_from, was_overdue_on_arrival
-from workflows.core.database.read_cache import shared_row
-from workflows.plans.access.visibility import NATION, Sight
-from workflows.plans.models import Cycle, CycleUnit, Document
-from workflows.plans.queries.board_facts import BoardFacts, FinishedStage, read_facts
-from workflows.plans.queries.provenance import Provenance
-from workflows.plans.queries.skipped_decisions import LeftOutView, skip_of_decision
-from workflows.plans.rules.steps import STAGE_NAMES, PlanStage, board_stages, stages_of
-from workflows.plans.schedule.cycles import get_cycle
-from workflows.plans.states import FINAL_STATES, CycleState, DocumentState, PlanLevel
-from workflows.plans.tracking.plan_status import CLUSTER_INPUTS_STAGE, REFUSED, SKIPPED_REVIEW_STATUSES, Pending
-from workflows.plans.tracking.progress import WorkingDays
-from workflows.processes.definitions import stages
+from saanphaen.workflows.core.calendar import is_late, late_from, was_overdue_on_arrival
+from saanphaen.workflows.core.database.read_cache import shared_row
+from saanphaen.workflows.plans.access.visibility import NATION, Sight
+from saanphaen.workflows.plans.models import Cycle, CycleUnit, Document
+from saanphaen.workflows.plans.queries.board_facts import BoardFacts, FinishedStage, read_facts
+from saanphaen.workflows.plans.queries.provenance import Provenance
+from saanphaen.workflows.plans.queries.skipped_decisions import LeftOutView, skip_of_decision
+from saanphaen.workflows.plans.rules.steps import STAGE_NAMES, PlanStage, board_stages, stages_of
+from saanphaen.workflows.plans.schedule.cycles import get_cycle
+from saanphaen.workflows.plans.states import FINAL_STATES, CycleState, DocumentState, PlanLevel
+from saanphaen.workflows.plans.tracking.plan_status import (
+    CLUSTER_INPUTS_STAGE,
+    REFUSED,
+    SKIPPED_REVIEW_STATUSES,
+    Pending,
+)
+from saanphaen.workflows.plans.tracking.progress import WorkingDays
+from saanphaen.workflows.processes.definitions import stages
 
 DUE_SOON_WORKING_DAYS = 3
 """A step is due soon if at most this many working days remain."""

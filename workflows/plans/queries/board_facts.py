@@ -16,23 +16,28 @@ from typing import Final
 from sqlalchemy import BindParameter, Executable, bindparam, case, exists, func, literal, null, or_, select, union_all
 from sqlalchemy.orm import Session, aliased
 
-from workflows.core.calendar import late_from, moment_of, was_overdue_on_arrival
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.plans.models import Cycle, CycleUnit, Decision, Document, PaperRecordKind, PlanStep
-from workflows.plans.queries.provenance import Provenance, provenance_for_plans
-from workflows.plans.queries.skipped_decisions import (
+from saanphaen.workflows.core.calendar import late_from, moment_of, was_overdue_on_arrival
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.plans.models import Cycle, CycleUnit, Decision, Document, PaperRecordKind, PlanStep
+from saanphaen.workflows.plans.queries.provenance import Provenance, provenance_for_plans
+from saanphaen.workflows.plans.queries.skipped_decisions import (
     CONSULTATION,
     LeftOutView,
     consultations_without_tasks,
     latest_skip_by_stage,
     skips_for_keys,
 )
-from workflows.plans.records import CYCLE_DUES, DECISIONS, STEPS
-from workflows.plans.rules.steps import ANSWER_REJECTION_STEP
-from workflows.plans.states import NATIONAL_BODIES, DecisionSubject, DocumentState, PlanLevel, StepState
-from workflows.plans.tracking.plan_status import SKIPPED_REVIEW_STATUSES, Pending, pending_steps_by_plan, plan_statuses
-from workflows.plans.tracking.progress import WorkingDays
-from workflows.plans.tracking.skipped_reviews import skipped_decisions
+from saanphaen.workflows.plans.records import CYCLE_DUES, DECISIONS, STEPS
+from saanphaen.workflows.plans.rules.steps import ANSWER_REJECTION_STEP
+from saanphaen.workflows.plans.states import NATIONAL_BODIES, DecisionSubject, DocumentState, PlanLevel, StepState
+from saanphaen.workflows.plans.tracking.plan_status import (
+    SKIPPED_REVIEW_STATUSES,
+    Pending,
+    pending_steps_by_plan,
+    plan_statuses,
+)
+from saanphaen.workflows.plans.tracking.progress import WorkingDays
+from saanphaen.workflows.plans.tracking.skipped_reviews import skipped_decisions
 
 _CLUSTERS: Final = (
     select(CycleUnit, Document.inputs_closed_at)

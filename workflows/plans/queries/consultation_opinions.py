@@ -14,10 +14,10 @@ from typing import Final
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
-from workflows.core.form_values import blank_if_dash
-from workflows.core.personal_data.masking import STAFF
-from workflows.plans.consultation.consultations import BEFORE, MEETING
-from workflows.plans.models import IS_ADMITTED, Opinion
+from saanphaen.workflows.core.form_values import blank_if_dash
+from saanphaen.workflows.core.personal_data.masking import STAFF
+from saanphaen.workflows.plans.consultation.consultations import BEFORE, MEETING
+from saanphaen.workflows.plans.models import IS_ADMITTED, Opinion
 
 PAGE: Final = 100
 FROM_TASKS: Final = Opinion.channel.in_((BEFORE, MEETING))

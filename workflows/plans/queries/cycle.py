@@ -15,17 +15,17 @@ from typing import Final
 from sqlalchemy import bindparam, exists, func, select
 from sqlalchemy.orm import Session
 
-from workflows.plans.access.visibility import NATION, Sight
-from workflows.plans.models import Cycle, CycleDue, CycleRescheduling, CycleUnit, Decision, Document, PlanStep
-from workflows.plans.queries.path import StepView, step_view
-from workflows.plans.queries.registers import DecisionView, decision_views
-from workflows.plans.queries.skipped_decisions import skips_of_cycle
-from workflows.plans.records import CYCLE_DUES
-from workflows.plans.rules.steps import calendar_steps_for
-from workflows.plans.schedule.cycles import get_cycle
-from workflows.plans.states import CycleState, DecisionSubject, PlanLevel, StepState
-from workflows.plans.tracking.progress import WorkingDays
-from workflows.processes.calendar_steps import CALENDAR_NAMES, EVERY_STEP
+from saanphaen.workflows.plans.access.visibility import NATION, Sight
+from saanphaen.workflows.plans.models import Cycle, CycleDue, CycleRescheduling, CycleUnit, Decision, Document, PlanStep
+from saanphaen.workflows.plans.queries.path import StepView, step_view
+from saanphaen.workflows.plans.queries.registers import DecisionView, decision_views
+from saanphaen.workflows.plans.queries.skipped_decisions import skips_of_cycle
+from saanphaen.workflows.plans.records import CYCLE_DUES
+from saanphaen.workflows.plans.rules.steps import calendar_steps_for
+from saanphaen.workflows.plans.schedule.cycles import get_cycle
+from saanphaen.workflows.plans.states import CycleState, DecisionSubject, PlanLevel, StepState
+from saanphaen.workflows.plans.tracking.progress import WorkingDays
+from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES, EVERY_STEP
 
 MAX_CYCLES = 50
 _RESCHEDULINGS: Final = (

@@ -10,15 +10,19 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from workflows.core.form_values import as_day, day, mapping, text, time_of_day
-from workflows.organization.bodies import SIGNERS, DecisionOutcome
-from workflows.plans.editions.required_files import PLAN_MEETING_STEP, SIGN_INVITATION_STEP, SIGN_SUBMISSION_STEP
-from workflows.plans.models import Consultation, Document, PlanStep
-from workflows.plans.queries.plan import PlanPage
-from workflows.plans.rules.registry_numbers import numbered_completions
+from saanphaen.workflows.core.form_values import as_day, day, mapping, text, time_of_day
+from saanphaen.workflows.organization.bodies import SIGNERS, DecisionOutcome
+from saanphaen.workflows.plans.editions.required_files import (
+    PLAN_MEETING_STEP,
+    SIGN_INVITATION_STEP,
+    SIGN_SUBMISSION_STEP,
+)
+from saanphaen.workflows.plans.models import Consultation, Document, PlanStep
+from saanphaen.workflows.plans.queries.plan import PlanPage
+from saanphaen.workflows.plans.rules.registry_numbers import numbered_completions
 
 if TYPE_CHECKING:
-    from engine import Task, UnitOfWork
+    from saanphaen.engine import Task, UnitOfWork
 
 _MAX_STEPS: Final = 1_000
 

@@ -10,21 +10,21 @@ from typing import TypeVarTuple
 from sqlalchemy import ColumnElement, Select, func, or_, select
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork, find_subjects
-from workflows.core.search.keywords import era_variants
-from workflows.plans.access.visibility import Sight
-from workflows.plans.models import Cycle, CycleUnit, Document
-from workflows.plans.queries.plan import PlanSummary, build_plan_summary
-from workflows.plans.states import DocumentState
-from workflows.plans.tracking.main_line import side_task_ids
-from workflows.plans.tracking.plan_status import (
+from saanphaen.engine import UnitOfWork, find_subjects
+from saanphaen.workflows.core.search.keywords import era_variants
+from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.models import Cycle, CycleUnit, Document
+from saanphaen.workflows.plans.queries.plan import PlanSummary, build_plan_summary
+from saanphaen.workflows.plans.states import DocumentState
+from saanphaen.workflows.plans.tracking.main_line import side_task_ids
+from saanphaen.workflows.plans.tracking.plan_status import (
     SKIPPED_REVIEW_STATUSES,
     Pending,
     is_overdue,
     pending_steps_by_plan,
     plan_statuses,
 )
-from workflows.plans.tracking.skipped_reviews import HAS_SKIPPED_REVIEW
+from saanphaen.workflows.plans.tracking.skipped_reviews import HAS_SKIPPED_REVIEW
 
 Columns = TypeVarTuple("Columns")
 PAGE_SIZE = 50

@@ -12,13 +12,13 @@ from typing import Final
 from sqlalchemy import case, func, select
 from sqlalchemy.orm import Session
 
-from engine import PreparedOfSome
-from workflows.plans.access.edition_access import filter_readable_files
-from workflows.plans.editions.edition_status import EditionVerdict, verdicts_by_edition
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.models import Cycle, CycleUnit, Document
-from workflows.plans.records import EDITIONS, FILES
-from workflows.plans.states import GENERATED_FILE_ROLES, PlanLevel
+from saanphaen.engine import PreparedOfSome
+from saanphaen.workflows.plans.access.edition_access import filter_readable_files
+from saanphaen.workflows.plans.editions.edition_status import EditionVerdict, verdicts_by_edition
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.models import Cycle, CycleUnit, Document
+from saanphaen.workflows.plans.records import EDITIONS, FILES
+from saanphaen.workflows.plans.states import GENERATED_FILE_ROLES, PlanLevel
 
 _VERDICT_NAMES = {
     EditionVerdict.DRAFT: "ร่าง",

@@ -8,10 +8,10 @@ from dataclasses import dataclass
 
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of
-from workflows.core.database.read_cache import shared_row
-from workflows.plans.models import Cycle, Document
-from workflows.plans.records import ROUNDS
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.read_cache import shared_row
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.records import ROUNDS
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,16 +14,16 @@ from typing import Final
 from sqlalchemy import Executable, bindparam, exists, select
 from sqlalchemy.orm import Session, aliased
 
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.models import Consultation, Cycle, Decision, Document, PlanStep, SkippedPlanStep
-from workflows.plans.queries.skipped_decisions import (
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.models import Consultation, Cycle, Decision, Document, PlanStep, SkippedPlanStep
+from saanphaen.workflows.plans.queries.skipped_decisions import (
     CONSULT_STEP,
     LeftOutView,
     build_skip_view,
     group_skips_by_key,
     latest_skip_of_body,
 )
-from workflows.plans.states import FINAL_STATES, CycleKind, StepState
+from saanphaen.workflows.plans.states import FINAL_STATES, CycleKind, StepState
 
 _DRAFTING: Final = "draft"  # the step in which the unit declares whether the substance changes
 _RESOLVING: Final = "committee_resolution"  # the step after the consultation

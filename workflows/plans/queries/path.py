@@ -13,17 +13,17 @@ from enum import StrEnum
 
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of, end_of, late_from, moment_of, was_overdue_on_arrival
-from workflows.organization.bodies import DecisionBody
-from workflows.plans.editions.edition_status import last_rejection
-from workflows.plans.editions.required_files import SIGN_SUBMISSION_STEP
-from workflows.plans.models import Cycle, Decision, Document, PlanStep
-from workflows.plans.queries.board import ACTIVE, BoardCell, CellState
-from workflows.plans.queries.board_facts import days_late
-from workflows.plans.queries.provenance import Provenance
-from workflows.plans.queries.skipped_decisions import LeftOutView
-from workflows.plans.records import CYCLE_DUES, DECISIONS
-from workflows.plans.rules.steps import (
+from saanphaen.workflows.core.calendar import day_of, end_of, late_from, moment_of, was_overdue_on_arrival
+from saanphaen.workflows.organization.bodies import DecisionBody
+from saanphaen.workflows.plans.editions.edition_status import last_rejection
+from saanphaen.workflows.plans.editions.required_files import SIGN_SUBMISSION_STEP
+from saanphaen.workflows.plans.models import Cycle, Decision, Document, PlanStep
+from saanphaen.workflows.plans.queries.board import ACTIVE, BoardCell, CellState
+from saanphaen.workflows.plans.queries.board_facts import days_late
+from saanphaen.workflows.plans.queries.provenance import Provenance
+from saanphaen.workflows.plans.queries.skipped_decisions import LeftOutView
+from saanphaen.workflows.plans.records import CYCLE_DUES, DECISIONS
+from saanphaen.workflows.plans.rules.steps import (
     ANSWER_POSTPONEMENT_STEP,
     ANSWER_REJECTION_STEP,
     STAGE_NAMES,
@@ -31,9 +31,9 @@ from workflows.plans.rules.steps import (
     display_stage_of,
     stages_of,
 )
-from workflows.plans.schedule.imposed_dates import last_return
-from workflows.plans.states import FINAL_STATES, DocumentState, PlanLevel, StepState
-from workflows.plans.tracking.progress import WorkingDays
+from saanphaen.workflows.plans.schedule.imposed_dates import last_return
+from saanphaen.workflows.plans.states import FINAL_STATES, DocumentState, PlanLevel, StepState
+from saanphaen.workflows.plans.tracking.progress import WorkingDays
 
 # The stage in which provinces send input to the plan of their cluster.
 CLUSTER_INPUTS_STAGE = "cluster_inputs"

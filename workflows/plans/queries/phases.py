@@ -10,10 +10,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.plans.queries.path import CLUSTER_INPUTS_STAGE, StageState, StageView
-from workflows.plans.rules.steps import STAGE_NAMES
-from workflows.plans.states import PlanLevel
-from workflows.processes.stages.marks import overview_code
+from saanphaen.workflows.plans.queries.path import CLUSTER_INPUTS_STAGE, StageState, StageView
+from saanphaen.workflows.plans.rules.steps import STAGE_NAMES
+from saanphaen.workflows.plans.states import PlanLevel
+from saanphaen.workflows.processes.stages.marks import overview_code
 
 _PRECEDENCE: Final = (
     StageState.REJECTED,

@@ -13,15 +13,15 @@ from dataclasses import dataclass, replace
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.database.read_cache import shared_row
-from workflows.core.lazy_property import lazy_property
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.editions.required_files import SIGNING_STEP_IDS
-from workflows.plans.models import Cycle, CycleUnit, Document
-from workflows.plans.queries.board import BoardRow, board_row_for_plan
-from workflows.plans.queries.cycle import calendar_of
-from workflows.plans.queries.omissions import Unconsulted, why_unconsulted
-from workflows.plans.queries.path import (
+from saanphaen.workflows.core.database.read_cache import shared_row
+from saanphaen.workflows.core.lazy_property import lazy_property
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.editions.required_files import SIGNING_STEP_IDS
+from saanphaen.workflows.plans.models import Cycle, CycleUnit, Document
+from saanphaen.workflows.plans.queries.board import BoardRow, board_row_for_plan
+from saanphaen.workflows.plans.queries.cycle import calendar_of
+from saanphaen.workflows.plans.queries.omissions import Unconsulted, why_unconsulted
+from saanphaen.workflows.plans.queries.path import (
     StageView,
     StepView,
     build_stage_views,
@@ -29,8 +29,8 @@ from workflows.plans.queries.path import (
     step_view,
     with_custom_stages,
 )
-from workflows.plans.queries.provenance import is_pre_adoption_preparation, provenance_for_plans
-from workflows.plans.queries.registers import (
+from saanphaen.workflows.plans.queries.provenance import is_pre_adoption_preparation, provenance_for_plans
+from saanphaen.workflows.plans.queries.registers import (
     DecisionView,
     EditionView,
     FileView,
@@ -47,13 +47,13 @@ from workflows.plans.queries.registers import (
     inputs_to,
     sendings_of,
 )
-from workflows.plans.queries.remarks import ObservationView, RemarksOfPlan, observations, remarks_for_plans
-from workflows.plans.queries.rounds import ConsultationView, RoundView, consultations_of, rounds_of
-from workflows.plans.queries.skipped_decisions import LeftOutView, skips_of_plan
-from workflows.plans.records import STEPS
-from workflows.plans.rules.steps import stages_of
-from workflows.plans.states import CycleKind, DocumentState, PlanLevel, StepState
-from workflows.plans.tracking.plan_status import (
+from saanphaen.workflows.plans.queries.remarks import ObservationView, RemarksOfPlan, observations, remarks_for_plans
+from saanphaen.workflows.plans.queries.rounds import ConsultationView, RoundView, consultations_of, rounds_of
+from saanphaen.workflows.plans.queries.skipped_decisions import LeftOutView, skips_of_plan
+from saanphaen.workflows.plans.records import STEPS
+from saanphaen.workflows.plans.rules.steps import stages_of
+from saanphaen.workflows.plans.states import CycleKind, DocumentState, PlanLevel, StepState
+from saanphaen.workflows.plans.tracking.plan_status import (
     RESOLVED,
     SETBACK_STATUSES,
     SKIPPED_REVIEW_STATUSES,
@@ -62,7 +62,7 @@ from workflows.plans.tracking.plan_status import (
     plan_statuses,
     status_at,
 )
-from workflows.plans.tracking.progress import WorkingDays
+from saanphaen.workflows.plans.tracking.progress import WorkingDays
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,13 +14,13 @@ from typing import Final
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
-from engine import HistoryEntry
-from workflows.core.calendar import moment_of
-from workflows.core.database.registers import Register
-from workflows.core.form_values import mapping, number, text
-from workflows.organization.approvals.models import ApprovalFile
-from workflows.plans.editions.required_files import AMEND_DRAFT_STEP, PLAN_MEETING_STEP, SIGN_INVITATION_STEP
-from workflows.plans.models import Document, PaperRecord, PaperRecordKind, PlanStep
+from saanphaen.engine import HistoryEntry
+from saanphaen.workflows.core.calendar import moment_of
+from saanphaen.workflows.core.database.registers import Register
+from saanphaen.workflows.core.form_values import mapping, number, text
+from saanphaen.workflows.organization.approvals.models import ApprovalFile
+from saanphaen.workflows.plans.editions.required_files import AMEND_DRAFT_STEP, PLAN_MEETING_STEP, SIGN_INVITATION_STEP
+from saanphaen.workflows.plans.models import Document, PaperRecord, PaperRecordKind, PlanStep
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,10 +12,10 @@ from typing import Any, cast
 
 from sqlalchemy.orm import Session
 
-from workflows.core.lazy_property import lazy_property
-from workflows.organization.positions.capacities import split_capacity
-from workflows.organization.roles import split_group
-from workflows.plans.access.edition_access import (
+from saanphaen.workflows.core.lazy_property import lazy_property
+from saanphaen.workflows.organization.positions.capacities import split_capacity
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.plans.access.edition_access import (
     AGENCY_DATA_READERS,
     READERS_BY_STAGE,
     SPEAKER_NAME_READERS,
@@ -28,15 +28,15 @@ from workflows.plans.access.edition_access import (
     load_plan_milestones,
     may_read_file,
 )
-from workflows.plans.access.partner_masking import load_partner_mask
-from workflows.plans.editions.required_files import GIVE_OPINION_STEP
-from workflows.plans.models import Document
-from workflows.plans.queries.consultation_opinions import redact_for_partner
-from workflows.plans.queries.path import StepView
-from workflows.plans.queries.plan import PlanPage
-from workflows.plans.queries.registers import EditionView, FileView, OwedView
-from workflows.plans.queries.rounds import ConsultationView
-from workflows.plans.states import EditionState
+from saanphaen.workflows.plans.access.partner_masking import load_partner_mask
+from saanphaen.workflows.plans.editions.required_files import GIVE_OPINION_STEP
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.queries.consultation_opinions import redact_for_partner
+from saanphaen.workflows.plans.queries.path import StepView
+from saanphaen.workflows.plans.queries.plan import PlanPage
+from saanphaen.workflows.plans.queries.registers import EditionView, FileView, OwedView
+from saanphaen.workflows.plans.queries.rounds import ConsultationView
+from saanphaen.workflows.plans.states import EditionState
 
 
 def filter_page_for_reader(

@@ -16,21 +16,25 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.database.read_cache import once_per_reading
-from workflows.core.database.registers import Register, plain_register
-from workflows.core.form_values import split_stored_points
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.organization.name_order import name_order
-from workflows.plans.data_requests.inputs import external_members
-from workflows.plans.editions.duplicate_files import multiple_book_names
-from workflows.plans.editions.edition_status import EditionVerdict, verdicts_by_edition
-from workflows.plans.editions.files import Upload, sealed_until, with_successors
-from workflows.plans.editions.generated_minutes import generated_minutes
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.editions.printed_documents import find_substituted_roles
-from workflows.plans.editions.submission_package import find_missing_roles, plan_level_files, required_package_roles
-from workflows.plans.handover.seal_on_send import find_pending_return, remarks_of
-from workflows.plans.models import (
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.core.database.registers import Register, plain_register
+from saanphaen.workflows.core.form_values import split_stored_points
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.organization.name_order import name_order
+from saanphaen.workflows.plans.data_requests.inputs import external_members
+from saanphaen.workflows.plans.editions.duplicate_files import multiple_book_names
+from saanphaen.workflows.plans.editions.edition_status import EditionVerdict, verdicts_by_edition
+from saanphaen.workflows.plans.editions.files import Upload, sealed_until, with_successors
+from saanphaen.workflows.plans.editions.generated_minutes import generated_minutes
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.editions.printed_documents import find_substituted_roles
+from saanphaen.workflows.plans.editions.submission_package import (
+    find_missing_roles,
+    plan_level_files,
+    required_package_roles,
+)
+from saanphaen.workflows.plans.handover.seal_on_send import find_pending_return, remarks_of
+from saanphaen.workflows.plans.models import (
     ClusterInput,
     Cycle,
     CycleUnit,
@@ -40,11 +44,17 @@ from workflows.plans.models import (
     Edition,
     PlanFile,
 )
-from workflows.plans.queries.skipped_decisions import LeftOutView, skip_of_decision, skips_of_plan
-from workflows.plans.records import DECISIONS, EDITIONS, FILES, SENDINGS
-from workflows.plans.rules.plan_types import plans_of_family
-from workflows.plans.schedule.cycles import plan_key
-from workflows.plans.states import NON_CONSENTING_OUTCOMES, DecisionSubject, DocumentState, FileRole, InputState
+from saanphaen.workflows.plans.queries.skipped_decisions import LeftOutView, skip_of_decision, skips_of_plan
+from saanphaen.workflows.plans.records import DECISIONS, EDITIONS, FILES, SENDINGS
+from saanphaen.workflows.plans.rules.plan_types import plans_of_family
+from saanphaen.workflows.plans.schedule.cycles import plan_key
+from saanphaen.workflows.plans.states import (
+    NON_CONSENTING_OUTCOMES,
+    DecisionSubject,
+    DocumentState,
+    FileRole,
+    InputState,
+)
 
 _YEARS_BACK = 10
 _INPUTS: Final[Register[int, ClusterInput]] = plain_register(

@@ -8,10 +8,10 @@ from __future__ import annotations
 import datetime as dt
 from typing import TYPE_CHECKING, Final
 
-from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP, ANSWER_REJECTION_STEP
+from saanphaen.workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP, ANSWER_REJECTION_STEP
 
 if TYPE_CHECKING:
-    from engine import HistoryEntry, UnitOfWork
+    from saanphaen.engine import HistoryEntry, UnitOfWork
 
 ANSWER_STEP_IDS: Final = (ANSWER_REJECTION_STEP, ANSWER_POSTPONEMENT_STEP)
 _MAX_AUDIT_ENTRIES: Final = 200  # enough, because few steps follow a rejection

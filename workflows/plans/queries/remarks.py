@@ -18,14 +18,21 @@ from typing import Final
 from sqlalchemy import ColumnElement, Select, bindparam, func, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.core.database.read_cache import once_per_reading, shared_row
-from workflows.core.form_values import split_stored_points
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.editions.lifecycle import find_documents
-from workflows.plans.models import IS_CURRENT_DECISION, Carrying, Cycle, Decision, Document, Observation
-from workflows.plans.rules.plan_types import families_of, remarks_in_family
-from workflows.plans.states import FINAL_STATES, CarriedBy, CycleKind, CycleState, DocumentState, ObservationState
-from workflows.plans.tracking.carried_remarks import CONSULTATION_PROMISE_BODY
+from saanphaen.workflows.core.database.read_cache import once_per_reading, shared_row
+from saanphaen.workflows.core.form_values import split_stored_points
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.editions.lifecycle import find_documents
+from saanphaen.workflows.plans.models import IS_CURRENT_DECISION, Carrying, Cycle, Decision, Document, Observation
+from saanphaen.workflows.plans.rules.plan_types import families_of, remarks_in_family
+from saanphaen.workflows.plans.states import (
+    FINAL_STATES,
+    CarriedBy,
+    CycleKind,
+    CycleState,
+    DocumentState,
+    ObservationState,
+)
+from saanphaen.workflows.plans.tracking.carried_remarks import CONSULTATION_PROMISE_BODY
 
 MAX_REMARKS_PER_UNIT: Final = 500
 """At most this many remarks are read for each unit, starting with the open ones."""

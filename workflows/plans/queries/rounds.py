@@ -15,12 +15,12 @@ from typing import Any, Final, NamedTuple
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of
-from workflows.core.database.registers import Register, mapped_register
-from workflows.core.personal_data.masking import STAFF
-from workflows.organization.name_order import name_order
-from workflows.plans.consultation.consultations import office_positions_by_name
-from workflows.plans.models import (
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.registers import Register, mapped_register
+from saanphaen.workflows.core.personal_data.masking import STAFF
+from saanphaen.workflows.organization.name_order import name_order
+from saanphaen.workflows.plans.consultation.consultations import office_positions_by_name
+from saanphaen.workflows.plans.models import (
     IS_ADMITTED,
     IS_COUNTED,
     Attendance,
@@ -29,11 +29,11 @@ from workflows.plans.models import (
     Invitation,
     Opinion,
 )
-from workflows.plans.queries.consultation_opinions import FROM_TASKS, OpinionView, list_round_opinions
-from workflows.plans.queries.notice_period import MeetingNotice, meeting_notices_by_round
-from workflows.plans.queries.skipped_decisions import RoundSkips, skips_of_rounds
-from workflows.plans.records import ATTENDANCE, INVITATIONS, ROUNDS, consultations
-from workflows.plans.states import Presence, Sector
+from saanphaen.workflows.plans.queries.consultation_opinions import FROM_TASKS, OpinionView, list_round_opinions
+from saanphaen.workflows.plans.queries.notice_period import MeetingNotice, meeting_notices_by_round
+from saanphaen.workflows.plans.queries.skipped_decisions import RoundSkips, skips_of_rounds
+from saanphaen.workflows.plans.records import ATTENDANCE, INVITATIONS, ROUNDS, consultations
+from saanphaen.workflows.plans.states import Presence, Sector
 
 _ANSWER_COUNTS: Final = (
     select(Opinion.disposition, func.count(), func.count().filter(FROM_TASKS, IS_ADMITTED))

@@ -14,12 +14,12 @@ from typing import Final
 from sqlalchemy import BindParameter, Select, exists, select
 from sqlalchemy.orm import Session
 
-from workflows.core.database.read_cache import shared_row
-from workflows.core.database.registers import Register, plain_register
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.models import Consultation, Cycle, Decision, Document, PlanStep, SkippedPlanStep
-from workflows.plans.rules.paper_source import RECORD_LETTER
-from workflows.plans.states import NATIONAL_BODIES
+from saanphaen.workflows.core.database.read_cache import shared_row
+from saanphaen.workflows.core.database.registers import Register, plain_register
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.models import Consultation, Cycle, Decision, Document, PlanStep, SkippedPlanStep
+from saanphaen.workflows.plans.rules.paper_source import RECORD_LETTER
+from saanphaen.workflows.plans.states import NATIONAL_BODIES
 
 CONSULT_STEP: Final = "consult"  # the step of a plan that calls its consultation
 CONSULTATION: Final = "consultation"  # the stage of that step

@@ -6,10 +6,10 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.plans.queries.board import ACTIVE, Board, BoardCell, BoardRow, CellState, UnitBoardStatus
-from workflows.plans.states import PlanLevel
-from workflows.plans.tracking.plan_status import CLUSTER_INPUTS_STAGE
-from workflows.processes.stages.marks import overview_code
+from saanphaen.workflows.plans.queries.board import ACTIVE, Board, BoardCell, BoardRow, CellState, UnitBoardStatus
+from saanphaen.workflows.plans.states import PlanLevel
+from saanphaen.workflows.plans.tracking.plan_status import CLUSTER_INPUTS_STAGE
+from saanphaen.workflows.processes.stages.marks import overview_code
 
 _CLUSTER_STAGES: Final[Mapping[str, str]] = {CLUSTER_INPUTS_STAGE: "data_returns", "consolidate": "draft"}
 """The stages that only a cluster's plan goes through, and the provinces' stages that run at the same time."""

@@ -7,8 +7,8 @@ from collections.abc import Collection
 from sqlalchemy import ColumnElement, and_, select
 from sqlalchemy.orm import Session
 
-from workflows.organization.models import Absence, PositionAppointment, covers
-from workflows.plans.models import PlanStep
+from saanphaen.workflows.organization.models import Absence, PositionAppointment, covers
+from saanphaen.workflows.plans.models import PlanStep
 
 
 def done_as_substitute() -> ColumnElement[bool]:

@@ -17,13 +17,13 @@ import orjson
 from sqlalchemy import insert, select
 from sqlalchemy.orm import Session
 
-from workflows.core.errors import N_, DomainError
-from workflows.organization.geography import NATION
-from workflows.organization.roles import UnitKind
-from workflows.organization.units import get_unit
-from workflows.plans.references.models import WITHDRAWAL_PREFIX, TreeNode, TreeVersion
-from workflows.plans.references.shipped import shipped_trees
-from workflows.plans.references.trees import all_versions
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.units import get_unit
+from saanphaen.workflows.plans.references.models import WITHDRAWAL_PREFIX, TreeNode, TreeVersion
+from saanphaen.workflows.plans.references.shipped import shipped_trees
+from saanphaen.workflows.plans.references.trees import all_versions
 
 MAX_FILE_BYTES: Final = 20_000_000
 MAX_NODES: Final = 20_000

@@ -10,8 +10,8 @@ from typing import Final
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base
-from workflows.core.database.columns import Key, Moment, Ref, Txt
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import Key, Moment, Ref, Txt
 
 WITHDRAWAL_PREFIX: Final = "withdraws:"
 """Rows cannot be deleted, so an undo adds a row whose `sha256` is this prefix and the id of the withdrawn version."""

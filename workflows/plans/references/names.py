@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from workflows.plans.references.shipped import shipped_trees
-from workflows.plans.references.trees import KnownNode, Trees
+from saanphaen.workflows.plans.references.shipped import shipped_trees
+from saanphaen.workflows.plans.references.trees import KnownNode, Trees
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,9 +11,9 @@ from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
-from workflows.core.fiscal_years import to_common_year
-from workflows.organization.geography import NATION
-from workflows.plans.references.models import TreeNode, TreeVersion
+from saanphaen.workflows.core.fiscal_years import to_common_year
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.plans.references.models import TreeNode, TreeVersion
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,20 +13,20 @@ from typing import Final
 from sqlalchemy import select
 from typing_extensions import override
 
-from engine import SYSTEM, NotAuthorized, UnitOfWork
-from workflows.imports.codec import build, dump, parse
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.readers.findings import ReaderFinding
-from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.sheets import OpenedFile
-from workflows.imports.reading import TableReader
-from workflows.imports.store import ParsedFile, mark_applied, require_ready
-from workflows.imports.undo import TreeRecord
-from workflows.organization.authority import administers
-from workflows.organization.geography import NATION
-from workflows.organization.models import Unit
-from workflows.organization.positions.acting_orders import lock_rows
-from workflows.plans.references.importing import (
+from saanphaen.engine import SYSTEM, NotAuthorized, UnitOfWork
+from saanphaen.workflows.imports.codec import build, dump, parse
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.readers.findings import ReaderFinding
+from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+from saanphaen.workflows.imports.readers.sheets import OpenedFile
+from saanphaen.workflows.imports.reading import TableReader
+from saanphaen.workflows.imports.store import ParsedFile, mark_applied, require_ready
+from saanphaen.workflows.imports.undo import TreeRecord
+from saanphaen.workflows.organization.authority import administers
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.positions.acting_orders import lock_rows
+from saanphaen.workflows.plans.references.importing import (
     ImportedReferenceNode,
     TreeHeading,
     TreeImportResult,
@@ -57,7 +57,7 @@ class TreeReader(TableReader):
 
     @override
     def read(self, opened: OpenedFile, _kind: str, choices: Choices, /) -> ParsedFile:
-        from workflows.imports.readers.trees.reader import read_tree
+        from saanphaen.workflows.imports.readers.trees.reader import read_tree
 
         source = self.mask(opened, choices)
         tree = read_tree(source, choices)

@@ -13,9 +13,9 @@ from functools import cache
 from pathlib import Path
 from typing import Final
 
-from workflows.core.text_matching import TopicMatcher
-from workflows.plans.references.models import TreeNode, TreeVersion
-from workflows.plans.references.shipped import shipped_trees
+from saanphaen.workflows.core.text_matching import TopicMatcher
+from saanphaen.workflows.plans.references.models import TreeNode, TreeVersion
+from saanphaen.workflows.plans.references.shipped import shipped_trees
 
 MAX_SUGGESTIONS: Final = 3
 _MAX_DESCRIPTIONS: Final = 30

@@ -14,9 +14,9 @@ from typing import Final
 from sqlalchemy import bindparam, func, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.organization.geography import NATION, areas_or_nation
-from workflows.plans.references.models import WITHDRAWAL_PREFIX, TreeNode, TreeVersion
-from workflows.plans.references.shipped import shipped_trees
+from saanphaen.workflows.organization.geography import NATION, areas_or_nation
+from saanphaen.workflows.plans.references.models import WITHDRAWAL_PREFIX, TreeNode, TreeVersion
+from saanphaen.workflows.plans.references.shipped import shipped_trees
 
 MAX_VERSIONS: Final = 1_000
 MAX_CHOICES: Final = 50

@@ -10,19 +10,19 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
-from workflows.organization.approvals.queries import files_of
-from workflows.organization.assignees import REGISTRATION
-from workflows.plans.editions.lifecycle import get_edition
-from workflows.plans.models import Document
-from workflows.plans.registration.queries import RegisteredPlan, find_registered
-from workflows.plans.signing.document_evidence import edition_evidence
-from workflows.plans.states import DocumentState
-from workflows.processes.contracts import Contract, Ground, Reason
-from workflows.processes.definitions import bundle
-from workflows.processes.shipped.commands import deploy_if_missing
+from saanphaen.workflows.organization.approvals.queries import files_of
+from saanphaen.workflows.organization.assignees import REGISTRATION
+from saanphaen.workflows.plans.editions.lifecycle import get_edition
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.registration.queries import RegisteredPlan, find_registered
+from saanphaen.workflows.plans.signing.document_evidence import edition_evidence
+from saanphaen.workflows.plans.states import DocumentState
+from saanphaen.workflows.processes.contracts import Contract, Ground, Reason
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.shipped.commands import deploy_if_missing
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 REGISTERED: Final = "plan_registered"
 SUPERSEDED: Final = "registration_superseded"

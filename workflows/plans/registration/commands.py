@@ -15,39 +15,39 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import SYSTEM, describe_subjects
-from workflows.core.calendar.local_time import day_of
-from workflows.core.files.kinds import DOCX, ODT, PDF
-from workflows.core.fiscal_years import fiscal_year
-from workflows.core.letter_numbers import is_blank_letter_number, is_same_letter
-from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
-from workflows.organization.approvals.models import ApprovalRequest
-from workflows.organization.structure.installation_scope import adopt, adopted_on
-from workflows.organization.units import get_unit
-from workflows.plans.content.linking.offices import LEDGER_LINKER, with_linked_offices
-from workflows.plans.content.objects.rows import file_from_rows, read_file
-from workflows.plans.content.publication.tasks import end_settled_task
-from workflows.plans.content.storage.sealing import update_draft_content_file
-from workflows.plans.content.storage.working_copy import WorkingCopy
-from workflows.plans.editions.lifecycle import add_edition, seal_edition
-from workflows.plans.models import Cycle, Document, PlanFile
-from workflows.plans.registration import audit, errors
-from workflows.plans.registration.lists import Lists
-from workflows.plans.registration.models import Registration
-from workflows.plans.registration.period import FiscalYearRange
-from workflows.plans.registration.queries import (
+from saanphaen.engine import SYSTEM, describe_subjects
+from saanphaen.workflows.core.calendar.local_time import day_of
+from saanphaen.workflows.core.files.kinds import DOCX, ODT, PDF
+from saanphaen.workflows.core.fiscal_years import fiscal_year
+from saanphaen.workflows.core.letter_numbers import is_blank_letter_number, is_same_letter
+from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.organization.structure.installation_scope import adopt, adopted_on
+from saanphaen.workflows.organization.units import get_unit
+from saanphaen.workflows.plans.content.linking.offices import LEDGER_LINKER, with_linked_offices
+from saanphaen.workflows.plans.content.objects.rows import file_from_rows, read_file
+from saanphaen.workflows.plans.content.publication.tasks import end_settled_task
+from saanphaen.workflows.plans.content.storage.sealing import update_draft_content_file
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy
+from saanphaen.workflows.plans.editions.lifecycle import add_edition, seal_edition
+from saanphaen.workflows.plans.models import Cycle, Document, PlanFile
+from saanphaen.workflows.plans.registration import audit, errors
+from saanphaen.workflows.plans.registration.lists import Lists
+from saanphaen.workflows.plans.registration.models import Registration
+from saanphaen.workflows.plans.registration.period import FiscalYearRange
+from saanphaen.workflows.plans.registration.queries import (
     RegisteredPlan,
     check_permission,
     check_unit,
     current_registrations,
     find_registered,
 )
-from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.schedule.cycles import add_units, open_plans, unit_of_cycle
-from workflows.plans.states import CycleKind, CycleState, DocumentState, EditionState, FileRole, ReviewStage
+from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
+from saanphaen.workflows.plans.schedule.cycles import add_units, open_plans, unit_of_cycle
+from saanphaen.workflows.plans.states import CycleKind, CycleState, DocumentState, EditionState, FileRole, ReviewStage
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 MAX_LETTER_NUMBER_LENGTH: Final = 200
 # A plan may be approved at most this many years before its period begins.

@@ -5,7 +5,7 @@ Their `field` detail names the input to correct.
 
 from __future__ import annotations
 
-from workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.errors import N_, DomainError
 
 
 class UnitNotServed(DomainError):

@@ -14,25 +14,25 @@ from typing import Final, NamedTuple
 
 from sqlalchemy.orm import Session
 
-from workflows.core.errors import DomainError
-from workflows.core.fiscal_years import to_common_year
-from workflows.core.numbers import without_exponent
-from workflows.imports.errors import require_answered
-from workflows.imports.readers.errors import no_table
-from workflows.imports.readers.findings import Code, ReaderFinding
-from workflows.imports.readers.interpretation.choices import Choices
-from workflows.organization.units import get_unit
-from workflows.plans.content.errors import ContentTooLarge
-from workflows.plans.content.imports.lines import Doubt, ImportOutcomeState, ListKind
-from workflows.plans.content.imports.preview import ListImportProposal, propose_list_import
-from workflows.plans.content.linking.issues import unlinked_issue_names, with_derived_issues
-from workflows.plans.content.objects.codec import clean_content_text, validated_body
-from workflows.plans.content.objects.kinds import Indicator, Project
-from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
-from workflows.plans.content.objects.rows import MAX_OBJECTS, file_of_items
-from workflows.plans.content.objects.tree import Content, PlanFrame
-from workflows.plans.registration.errors import RowsRejected
-from workflows.plans.registration.period import FiscalYearRange
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.fiscal_years import to_common_year
+from saanphaen.workflows.core.numbers import without_exponent
+from saanphaen.workflows.imports.errors import require_answered
+from saanphaen.workflows.imports.readers.errors import no_table
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
+from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+from saanphaen.workflows.organization.units import get_unit
+from saanphaen.workflows.plans.content.errors import ContentTooLarge
+from saanphaen.workflows.plans.content.imports.lines import Doubt, ImportOutcomeState, ListKind
+from saanphaen.workflows.plans.content.imports.preview import ListImportProposal, propose_list_import
+from saanphaen.workflows.plans.content.linking.issues import unlinked_issue_names, with_derived_issues
+from saanphaen.workflows.plans.content.objects.codec import clean_content_text, validated_body
+from saanphaen.workflows.plans.content.objects.kinds import Indicator, Project
+from saanphaen.workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
+from saanphaen.workflows.plans.content.objects.rows import MAX_OBJECTS, file_of_items
+from saanphaen.workflows.plans.content.objects.tree import Content, PlanFrame
+from saanphaen.workflows.plans.registration.errors import RowsRejected
+from saanphaen.workflows.plans.registration.period import FiscalYearRange
 
 _MAX_FILE_NAME_LENGTH: Final = 200
 
@@ -122,8 +122,8 @@ def _propose_import(
     session: Session, content: Content, kind: ListKind, file: ListFile, surroundings: OfficeAndAreaMatcher
 ) -> ListImportProposal:
     """Reject the whole list if a row cannot be imported. Findings about single cells do not reject it."""
-    from workflows.plans.content.imports.reading import read_list
-    from workflows.plans.content.imports.strategies import load_strategies
+    from saanphaen.workflows.plans.content.imports.reading import read_list
+    from saanphaen.workflows.plans.content.imports.strategies import load_strategies
 
     parsed_list = read_list(file.data, content.frame, kind, choices=file.choices)
     require_answered(parsed_list.interpretation)

@@ -5,10 +5,10 @@ from __future__ import annotations
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base
-from workflows.core.database.columns import BIG, Day, Ref, Txt
-from workflows.organization.approvals.models import ApprovalRequest
-from workflows.plans.models import Document
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import BIG, Day, Ref, Txt
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.plans.models import Document
 
 
 class Registration(Base):

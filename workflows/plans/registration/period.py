@@ -6,9 +6,9 @@ import re
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.typed_values.years import parse_year
-from workflows.plans.registration.errors import PeriodInvalid
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.typed_values.years import parse_year
+from saanphaen.workflows.plans.registration.errors import PeriodInvalid
 
 _SEPARATOR: Final = re.compile(r"[-\u2010-\u2015\u2212]|ถึง")
 _FIRST_YEARS: Final = range(2540, 2700)

@@ -11,20 +11,20 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session, defer
 
-from engine import SYSTEM, NotAuthorized
-from workflows.organization.approvals.models import ApprovalRequest
-from workflows.organization.authority import administers
-from workflows.organization.geography import clusters, provinces
-from workflows.organization.positions.capacities import Directory
-from workflows.organization.roles import group
-from workflows.organization.structure.installation_scope import served_units
-from workflows.plans.models import Cycle, Document
-from workflows.plans.registration.errors import UnitNotServed
-from workflows.plans.registration.models import Registration
-from workflows.plans.states import DocumentState
+from saanphaen.engine import SYSTEM, NotAuthorized
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.organization.authority import administers
+from saanphaen.workflows.organization.geography import clusters, provinces
+from saanphaen.workflows.organization.positions.capacities import Directory
+from saanphaen.workflows.organization.roles import group
+from saanphaen.workflows.organization.structure.installation_scope import served_units
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.registration.errors import UnitNotServed
+from saanphaen.workflows.plans.registration.models import Registration
+from saanphaen.workflows.plans.states import DocumentState
 
 if TYPE_CHECKING:
-    from engine import Actor, UnitOfWork
+    from saanphaen.engine import Actor, UnitOfWork
 
 REGISTERING_ROLES: Final = ("province_strategy", "province_office_head", "cluster_office")
 """The planning staff of a unit. Administrators may register for every unit that the installation serves."""

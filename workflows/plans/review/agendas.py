@@ -12,18 +12,18 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from engine import RepairAct, RepairPlan, RepairStep, Task, TaskFilter, TimeChoice
-from workflows.core.form_values import mapping, rows, text
-from workflows.plans.errors import AgendasChanged
-from workflows.plans.models import Document, PlanStep
-from workflows.plans.review import batches
-from workflows.plans.review.national_review import plans_of_cycle
-from workflows.plans.schedule.cycles import get_cycle
-from workflows.plans.states import StepState
-from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
+from saanphaen.engine import RepairAct, RepairPlan, RepairStep, Task, TaskFilter, TimeChoice
+from saanphaen.workflows.core.form_values import mapping, rows, text
+from saanphaen.workflows.plans.errors import AgendasChanged
+from saanphaen.workflows.plans.models import Document, PlanStep
+from saanphaen.workflows.plans.review import batches
+from saanphaen.workflows.plans.review.national_review import plans_of_cycle
+from saanphaen.workflows.plans.schedule.cycles import get_cycle
+from saanphaen.workflows.plans.states import StepState
+from saanphaen.workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 AGENDAS_MERGED_AUDIT_KIND: Final = "agendas_united"
 """The kind of the audit entry that records a merge of agendas."""

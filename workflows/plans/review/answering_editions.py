@@ -13,13 +13,13 @@ from dataclasses import dataclass
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.database.read_cache import shared_row
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.editions.edition_status import EditionVerdict, verdicts_by_edition
-from workflows.plans.models import Cycle, Document, Observation
-from workflows.plans.queries.remarks import ObservationView
-from workflows.plans.records import DECISIONS, EDITIONS, UNIT_PLANS
-from workflows.plans.states import FINAL_STATES, DocumentState
+from saanphaen.workflows.core.database.read_cache import shared_row
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.editions.edition_status import EditionVerdict, verdicts_by_edition
+from saanphaen.workflows.plans.models import Cycle, Document, Observation
+from saanphaen.workflows.plans.queries.remarks import ObservationView
+from saanphaen.workflows.plans.records import DECISIONS, EDITIONS, UNIT_PLANS
+from saanphaen.workflows.plans.states import FINAL_STATES, DocumentState
 
 
 @dataclass(frozen=True, slots=True)

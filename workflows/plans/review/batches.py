@@ -16,16 +16,16 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.form_values import code, mapping, number
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.organization.geography import regions
-from workflows.plans.editions.edition_status import last_outcomes
-from workflows.plans.models import IS_CURRENT_DECISION, Cycle, Decision, Document, PlanStep
-from workflows.plans.review.national_review import agenda_items, plan_message, plans_of_cycle
-from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
-from workflows.plans.schedule.cycles import units_of
-from workflows.plans.states import ReviewStage, StepState
-from workflows.plans.tracking.decision_notifications import (
+from saanphaen.workflows.core.form_values import code, mapping, number
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.organization.geography import regions
+from saanphaen.workflows.plans.editions.edition_status import last_outcomes
+from saanphaen.workflows.plans.models import IS_CURRENT_DECISION, Cycle, Decision, Document, PlanStep
+from saanphaen.workflows.plans.review.national_review import agenda_items, plan_message, plans_of_cycle
+from saanphaen.workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
+from saanphaen.workflows.plans.schedule.cycles import units_of
+from saanphaen.workflows.plans.states import ReviewStage, StepState
+from saanphaen.workflows.plans.tracking.decision_notifications import (
     notify_intake_closed,
     notify_meeting_results,
     withdraw_intake_closed,

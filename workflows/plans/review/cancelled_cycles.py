@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from engine import Instance, UnitOfWork
-from workflows.organization.instance_trees import cancel_tree, lock_running_tree
-from workflows.plans.models import Cycle
-from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
+from saanphaen.engine import Instance, UnitOfWork
+from saanphaen.workflows.organization.instance_trees import cancel_tree, lock_running_tree
+from saanphaen.workflows.plans.models import Cycle
+from saanphaen.workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 
 
 def clear_cancelled_work(uow: UnitOfWork, cycle: Cycle, reason: str) -> None:

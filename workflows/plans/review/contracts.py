@@ -12,8 +12,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from workflows.plans.rules.process_contracts import GIVES_ANSWERS, STORES_DECISION
-from workflows.processes.contracts import Action, Contract, Ground, Reason, Required, required_after
+from saanphaen.workflows.plans.rules.process_contracts import GIVES_ANSWERS, STORES_DECISION
+from saanphaen.workflows.processes.contracts import Action, Contract, Ground, Reason, Required, required_after
 
 OPEN_BUNDLE: Final = Action("review.open_bundle", "open_bundle")
 RECEIVE_PLANS: Final = Action("review.receive_plans", "by_plan")

@@ -14,25 +14,29 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Task, TaskNotActive
-from workflows.core.errors import ValueRefused
-from workflows.core.form_values import code, day, join_points, split_into_points, split_stored_points, text
-from workflows.organization.authority import CORRECT_ACTION
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.plans.editions.lifecycle import find_edition
-from workflows.plans.errors import DecisionOnItsWay, NotCorrectable, ReasonRequired
-from workflows.plans.models import Carrying, Cycle, Decision, Edition, Observation, PlanStep
-from workflows.plans.review.decisions import DecisionTarget, add_observation, ensure_complete
-from workflows.plans.review.delivery import delivery_progress
-from workflows.plans.review.postponements import resend_postponement
-from workflows.plans.review.recorded_decisions import RecordedDecision, decisions_recorded_in_task, steps_after
-from workflows.plans.rules.meeting_numbers import meeting_number
-from workflows.plans.signing.document_evidence import EDITION_DECIDED, decision_evidence
-from workflows.plans.states import ADVANCING_OUTCOMES, DecisionSubject, ObservationState, StepState
-from workflows.plans.tracking.decision_notifications import notify_decision
+from saanphaen.engine import Task, TaskNotActive
+from saanphaen.workflows.core.errors import ValueRefused
+from saanphaen.workflows.core.form_values import code, day, join_points, split_into_points, split_stored_points, text
+from saanphaen.workflows.organization.authority import CORRECT_ACTION
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.plans.editions.lifecycle import find_edition
+from saanphaen.workflows.plans.errors import DecisionOnItsWay, NotCorrectable, ReasonRequired
+from saanphaen.workflows.plans.models import Carrying, Cycle, Decision, Edition, Observation, PlanStep
+from saanphaen.workflows.plans.review.decisions import DecisionTarget, add_observation, ensure_complete
+from saanphaen.workflows.plans.review.delivery import delivery_progress
+from saanphaen.workflows.plans.review.postponements import resend_postponement
+from saanphaen.workflows.plans.review.recorded_decisions import (
+    RecordedDecision,
+    decisions_recorded_in_task,
+    steps_after,
+)
+from saanphaen.workflows.plans.rules.meeting_numbers import meeting_number
+from saanphaen.workflows.plans.signing.document_evidence import EDITION_DECIDED, decision_evidence
+from saanphaen.workflows.plans.states import ADVANCING_OUTCOMES, DecisionSubject, ObservationState, StepState
+from saanphaen.workflows.plans.tracking.decision_notifications import notify_decision
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _COPIED_COLUMNS: Final = (
     "cycle_id",

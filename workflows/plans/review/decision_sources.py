@@ -14,17 +14,17 @@ from typing import Final, NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Actor, DecidedByOthers, HandlerContext
-from workflows.core.form_values import mapping, text
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.plans.access.visibility import NATION
-from workflows.plans.editions.lifecycle import signer_of
-from workflows.plans.editions.task_edition import last_submitted_edition_at
-from workflows.plans.models import Cycle, CycleUnit, Decision, Document, PlanStep, SkippedPlanStep
-from workflows.plans.review.decisions import DecisionTarget
-from workflows.plans.signing.decision_authority import deciding_position, has_authority
-from workflows.plans.states import ADVANCING_OUTCOMES, DecisionSubject, StepState
-from workflows.processes.decision_tasks import DECISION_INPUTS, tasks_deciding
+from saanphaen.engine import Actor, DecidedByOthers, HandlerContext
+from saanphaen.workflows.core.form_values import mapping, text
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.plans.access.visibility import NATION
+from saanphaen.workflows.plans.editions.lifecycle import signer_of
+from saanphaen.workflows.plans.editions.task_edition import last_submitted_edition_at
+from saanphaen.workflows.plans.models import Cycle, CycleUnit, Decision, Document, PlanStep, SkippedPlanStep
+from saanphaen.workflows.plans.review.decisions import DecisionTarget
+from saanphaen.workflows.plans.signing.decision_authority import deciding_position, has_authority
+from saanphaen.workflows.plans.states import ADVANCING_OUTCOMES, DecisionSubject, StepState
+from saanphaen.workflows.processes.decision_tasks import DECISION_INPUTS, tasks_deciding
 
 _MAX_STEPS: Final = 1_000  # per kind of step in a cycle
 _MEETING: Final = "hold_meeting"  # follows every invitation

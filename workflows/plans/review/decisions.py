@@ -13,18 +13,24 @@ from dataclasses import dataclass
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Actor, attest, make_final
-from workflows.core.form_values import code, day, join_points, mapping, split_into_points, text
-from workflows.organization.bodies import SIGNERS, DecisionBody, DecisionOutcome
-from workflows.plans.editions.lifecycle import files_of, hash_files, lock_edition, planner_group_of, seal_edition
-from workflows.plans.editions.required_files import COMMITTEE_STEP, SIGN_SUBMISSION_STEP
-from workflows.plans.errors import NotTheEndingBody, ObservationRequired, ProofRequired, ReasonRequired
-from workflows.plans.models import Cycle, Decision, Document, Edition, Observation, PaperRecord, Pin
-from workflows.plans.review.pinned_remarks import as_remark, find_pending_pins
-from workflows.plans.rules.meeting_numbers import meeting_number
-from workflows.plans.rules.paper_source import paper_record_of_latest_step
-from workflows.plans.signing.document_evidence import EDITION_DECIDED, decision_evidence
-from workflows.plans.states import (
+from saanphaen.engine import Actor, attest, make_final
+from saanphaen.workflows.core.form_values import code, day, join_points, mapping, split_into_points, text
+from saanphaen.workflows.organization.bodies import SIGNERS, DecisionBody, DecisionOutcome
+from saanphaen.workflows.plans.editions.lifecycle import (
+    files_of,
+    hash_files,
+    lock_edition,
+    planner_group_of,
+    seal_edition,
+)
+from saanphaen.workflows.plans.editions.required_files import COMMITTEE_STEP, SIGN_SUBMISSION_STEP
+from saanphaen.workflows.plans.errors import NotTheEndingBody, ObservationRequired, ProofRequired, ReasonRequired
+from saanphaen.workflows.plans.models import Cycle, Decision, Document, Edition, Observation, PaperRecord, Pin
+from saanphaen.workflows.plans.review.pinned_remarks import as_remark, find_pending_pins
+from saanphaen.workflows.plans.rules.meeting_numbers import meeting_number
+from saanphaen.workflows.plans.rules.paper_source import paper_record_of_latest_step
+from saanphaen.workflows.plans.signing.document_evidence import EDITION_DECIDED, decision_evidence
+from saanphaen.workflows.plans.states import (
     ADVANCING_OUTCOMES,
     ENDING_OUTCOMES,
     NATIONAL_BODIES,
@@ -34,9 +40,9 @@ from workflows.plans.states import (
     EditionState,
     ObservationState,
 )
-from workflows.plans.tracking.carried_remarks import due_year, reopen_answered_remarks
-from workflows.plans.tracking.decision_notifications import notify_decision
-from workflows.processes.final_steps import FinalReason
+from saanphaen.workflows.plans.tracking.carried_remarks import due_year, reopen_answered_remarks
+from saanphaen.workflows.plans.tracking.decision_notifications import notify_decision
+from saanphaen.workflows.processes.final_steps import FinalReason
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -19,21 +19,21 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy import select
 
-from engine import Actor, CallAgain, HandlerContext, Task, make_final
-from workflows.core.form_values import mapping, rows, text
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import Cycle, Decision, Delivery, Document
-from workflows.plans.review.decision_sources import DecidingTask, decision_with_source, ensure_decided_by
-from workflows.plans.review.decisions import DecisionTarget
-from workflows.plans.review.national_review import CanAnswerRejection, record_agenda_item, screened_edition
-from workflows.plans.signing.decision_authority import one_plan_per_position
-from workflows.plans.states import PLANS_AT_ONCE, DocumentState
-from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
-from workflows.processes.final_steps import FinalReason
+from saanphaen.engine import Actor, CallAgain, HandlerContext, Task, make_final
+from saanphaen.workflows.core.form_values import mapping, rows, text
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import Cycle, Decision, Delivery, Document
+from saanphaen.workflows.plans.review.decision_sources import DecidingTask, decision_with_source, ensure_decided_by
+from saanphaen.workflows.plans.review.decisions import DecisionTarget
+from saanphaen.workflows.plans.review.national_review import CanAnswerRejection, record_agenda_item, screened_edition
+from saanphaen.workflows.plans.signing.decision_authority import one_plan_per_position
+from saanphaen.workflows.plans.states import PLANS_AT_ONCE, DocumentState
+from saanphaen.workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
+from saanphaen.workflows.processes.final_steps import FinalReason
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 @dataclass(frozen=True, slots=True)

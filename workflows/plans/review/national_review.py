@@ -15,19 +15,19 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Actor
-from workflows.core.form_values import code, mapping, number, rows, text
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.organization.geography import NATION
-from workflows.organization.structure.installation_scope import served_unit_code
-from workflows.plans.editions.edition_status import signature_on
-from workflows.plans.editions.integrity import ensure_intact, once_per_transaction
-from workflows.plans.editions.lifecycle import get_document, get_edition, has_content, planner_group_of
-from workflows.plans.editions.submission_package import SIGNED_LETTER
-from workflows.plans.models import Cycle, Decision, Document, Edition
-from workflows.plans.review.decisions import DecisionTarget, record_decision
-from workflows.plans.schedule.cycles import units_of
-from workflows.plans.states import (
+from saanphaen.engine import Actor
+from saanphaen.workflows.core.form_values import code, mapping, number, rows, text
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
+from saanphaen.workflows.plans.editions.edition_status import signature_on
+from saanphaen.workflows.plans.editions.integrity import ensure_intact, once_per_transaction
+from saanphaen.workflows.plans.editions.lifecycle import get_document, get_edition, has_content, planner_group_of
+from saanphaen.workflows.plans.editions.submission_package import SIGNED_LETTER
+from saanphaen.workflows.plans.models import Cycle, Decision, Document, Edition
+from saanphaen.workflows.plans.review.decisions import DecisionTarget, record_decision
+from saanphaen.workflows.plans.schedule.cycles import units_of
+from saanphaen.workflows.plans.states import (
     ADVANCING_OUTCOMES,
     CONSENTING_OUTCOMES,
     NATIONAL_BODIES,
@@ -35,9 +35,9 @@ from workflows.plans.states import (
     DocumentState,
     ReviewStage,
 )
-from workflows.plans.tracking.decision_notifications import notify_meeting_results, notify_objection
-from workflows.plans.tracking.plan_status import DEFERRED, REFUSED, SKIPPED_REVIEW_STATUSES, plan_statuses
-from workflows.plans.tracking.skipped_reviews import skipped_decisions
+from saanphaen.workflows.plans.tracking.decision_notifications import notify_meeting_results, notify_objection
+from saanphaen.workflows.plans.tracking.plan_status import DEFERRED, REFUSED, SKIPPED_REVIEW_STATUSES, plan_statuses
+from saanphaen.workflows.plans.tracking.skipped_reviews import skipped_decisions
 
 CanAnswerRejection = Callable[[Document], bool]
 """A function that returns whether a plan's diagram lets its unit answer a rejection.

@@ -12,8 +12,8 @@ from typing import Final
 from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 
-from workflows.core.errors import N_, DomainError
-from workflows.plans.models import IS_CURRENT_DECISION, Decision, Document, Pin
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.plans.models import IS_CURRENT_DECISION, Decision, Document, Pin
 
 MAX_PINS: Final = 300
 

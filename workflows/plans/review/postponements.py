@@ -12,15 +12,15 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy import select
 
-from engine import InstanceNotActive, TaskNotActive
-from workflows.plans.models import Decision, Document, PlanStep
-from workflows.plans.review.national_review import build_review_message
-from workflows.plans.review.remark_answers import remarks_to_answer
-from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
-from workflows.plans.states import NATIONAL_BODIES, StepState
+from saanphaen.engine import InstanceNotActive, TaskNotActive
+from saanphaen.workflows.plans.models import Decision, Document, PlanStep
+from saanphaen.workflows.plans.review.national_review import build_review_message
+from saanphaen.workflows.plans.review.remark_answers import remarks_to_answer
+from saanphaen.workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
+from saanphaen.workflows.plans.states import NATIONAL_BODIES, StepState
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def resend_postponement(uow: UnitOfWork, document: Document, old: Decision, new: Decision) -> None:

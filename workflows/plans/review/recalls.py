@@ -8,19 +8,19 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from engine import RepairAct, RepairPlan, RepairStep, Task, TimeChoice
-from workflows.core.form_values import mapping
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.plans.errors import NotCorrectable
-from workflows.plans.models import Cycle, Decision, Document
-from workflows.plans.review import agendas, batches
-from workflows.plans.review.corrections import add_version, lock_correctable, open_steps_after_decision
-from workflows.plans.states import ADVANCING_OUTCOMES, DocumentState, ReviewStage
-from workflows.plans.tracking.carried_remarks import restore_remark_answers
-from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
+from saanphaen.engine import RepairAct, RepairPlan, RepairStep, Task, TimeChoice
+from saanphaen.workflows.core.form_values import mapping
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.plans.errors import NotCorrectable
+from saanphaen.workflows.plans.models import Cycle, Decision, Document
+from saanphaen.workflows.plans.review import agendas, batches
+from saanphaen.workflows.plans.review.corrections import add_version, lock_correctable, open_steps_after_decision
+from saanphaen.workflows.plans.states import ADVANCING_OUTCOMES, DocumentState, ReviewStage
+from saanphaen.workflows.plans.tracking.carried_remarks import restore_remark_answers
+from saanphaen.workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _AWAIT_OUTCOME_STEP: Final = "await_outcome"  # where a plan's process waits during national review
 

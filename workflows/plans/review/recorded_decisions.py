@@ -10,9 +10,9 @@ from typing import Final
 from sqlalchemy import ColumnElement, Select, select
 from sqlalchemy.orm import Session
 
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.models import Decision, Document, PlanStep
-from workflows.plans.states import FINAL_STATES, DecisionSubject, DocumentState, StepState
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.models import Decision, Document, PlanStep
+from saanphaen.workflows.plans.states import FINAL_STATES, DecisionSubject, DocumentState, StepState
 
 MAX_DECISION_ROWS: Final = 5_000
 """The row limit for one task. It is far more than all plans of a cycle, each corrected many times."""

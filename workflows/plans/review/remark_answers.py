@@ -10,19 +10,19 @@ import datetime as dt
 
 from sqlalchemy.orm import Session
 
-import engine
-from workflows.core.form_values import number, rows, text
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.errors import EditionCannotAnswer
-from workflows.plans.handover.seal_on_send import last_submitted_number
-from workflows.plans.models import Observation
-from workflows.plans.queries.remarks import RemarkStatus, remarks_for_plans
-from workflows.plans.review.answering_editions import find_answering_editions
-from workflows.plans.review.decisions import close_observation
-from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
-from workflows.plans.states import ObservationState
-from workflows.plans.tracking.carried_remarks import carry_remark_over
-from workflows.processes.final_steps import FinalReason
+from saanphaen import engine
+from saanphaen.workflows.core.form_values import number, rows, text
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.errors import EditionCannotAnswer
+from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_number
+from saanphaen.workflows.plans.models import Observation
+from saanphaen.workflows.plans.queries.remarks import RemarkStatus, remarks_for_plans
+from saanphaen.workflows.plans.review.answering_editions import find_answering_editions
+from saanphaen.workflows.plans.review.decisions import close_observation
+from saanphaen.workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
+from saanphaen.workflows.plans.states import ObservationState
+from saanphaen.workflows.plans.tracking.carried_remarks import carry_remark_over
+from saanphaen.workflows.processes.final_steps import FinalReason
 
 
 def remarks_to_answer(session: Session, plan_key: str, *, before_meeting: bool = False) -> list[dict[str, object]]:

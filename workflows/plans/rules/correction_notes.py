@@ -9,13 +9,13 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import HistoryEntry
-from workflows.core.database.entry_notes.models import EntryNote, NoteAction
-from workflows.core.database.entry_notes.queries import notes_of
-from workflows.core.database.read_cache import once_per_reading
-from workflows.core.form_values import text
-from workflows.plans.models import Decision, Document, IssuedFile, PaperRecord, PaperRecordKind, PlanStep
-from workflows.plans.rules.paper_source import paper_record_of_task
+from saanphaen.engine import HistoryEntry
+from saanphaen.workflows.core.database.entry_notes.models import EntryNote, NoteAction
+from saanphaen.workflows.core.database.entry_notes.queries import notes_of
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.core.form_values import text
+from saanphaen.workflows.plans.models import Decision, Document, IssuedFile, PaperRecord, PaperRecordKind, PlanStep
+from saanphaen.workflows.plans.rules.paper_source import paper_record_of_task
 
 CORRECTION_ADDED: Final = "correction_added"
 """The kind of the audit entry that repeats a correction note."""

@@ -6,8 +6,8 @@ import datetime as dt
 
 from sqlalchemy.orm import Session
 
-import engine
-from workflows.core.form_values import text
+from saanphaen import engine
+from saanphaen.workflows.core.form_values import text
 
 
 def keep_letter_number(session: Session, event: object, now: dt.datetime) -> None:  # noqa: ARG001

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from workflows.core.thai import canonical
+from saanphaen.workflows.core.thai import canonical
 
 _NUMBER: Final = re.compile(r"(พิเศษ)? ?([0-9]{1,3})/([0-9]{4})")
 

@@ -11,8 +11,8 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.organization.approvals.models import ApprovalFile
-from workflows.plans.models import Document, PaperRecord, PaperRecordKind, PlanStep
+from saanphaen.workflows.organization.approvals.models import ApprovalFile
+from saanphaen.workflows.plans.models import Document, PaperRecord, PaperRecordKind, PlanStep
 
 RECORDED_FROM_PAPER: Final = "recorded_from_paper"
 """The kind of the audit entry that precedes the completion of a task from paper."""

@@ -12,10 +12,10 @@ from typing import Final
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
-from workflows.core.database.read_cache import shared_row
-from workflows.plans.models import Cycle, Document, Observation
-from workflows.plans.records import UNIT_PLANS, UnitPlan
-from workflows.plans.states import INTAKE_KIND, CycleKind
+from saanphaen.workflows.core.database.read_cache import shared_row
+from saanphaen.workflows.plans.models import Cycle, Document, Observation
+from saanphaen.workflows.plans.records import UNIT_PLANS, UnitPlan
+from saanphaen.workflows.plans.states import INTAKE_KIND, CycleKind
 
 
 def in_family(kind: str) -> ColumnElement[bool]:

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from workflows.processes.contracts import Action, Contract, Ground, Reason, Required, required_after
+from saanphaen.workflows.processes.contracts import Action, Contract, Ground, Reason, Required, required_after
 
 OPEN: Final = Action("plan.open", "open")
 DECIDE_REVIEW: Final = Action("plan.decide_review", "decide_review")

@@ -8,9 +8,9 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from engine import HistoryEntry, UnitOfWork
-from workflows.core.database.read_cache import once_per_reading
-from workflows.core.form_values import mapping, text
+from saanphaen.engine import HistoryEntry, UnitOfWork
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.core.form_values import mapping, text
 
 # The kind of the audit entry that records a letter's number.
 LETTER_NUMBERED: Final = "letter_numbered"

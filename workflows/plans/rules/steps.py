@@ -11,10 +11,10 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.core.calendar import DaysOff
-from workflows.core.process_ids import CLOSE_INTAKE_STEP
-from workflows.plans.states import CycleKind, PlanLevel
-from workflows.processes.calendar_steps import ACTION_CALENDAR, CALENDAR, CALENDAR_NAMES, CalendarStep
+from saanphaen.workflows.core.calendar import DaysOff
+from saanphaen.workflows.core.process_ids import CLOSE_INTAKE_STEP
+from saanphaen.workflows.plans.states import CycleKind, PlanLevel
+from saanphaen.workflows.processes.calendar_steps import ACTION_CALENDAR, CALENDAR, CALENDAR_NAMES, CalendarStep
 
 _WEEKENDS: Final = DaysOff()
 

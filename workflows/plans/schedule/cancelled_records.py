@@ -12,10 +12,10 @@ from typing import Final
 from sqlalchemy import delete, exists, select, update
 from sqlalchemy.orm import Session
 
-from workflows.core.database.command_context import Context
-from workflows.core.database.entry_notes.commands import note_withdrawal
-from workflows.core.hooks import Hook
-from workflows.plans.models import (
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.plans.models import (
     ClusterInput,
     Consultation,
     Cycle,
@@ -27,7 +27,7 @@ from workflows.plans.models import (
     Opinion,
     PlanStep,
 )
-from workflows.plans.states import FINAL_STATES, CycleState, DocumentState, InputState, ReviewStage
+from saanphaen.workflows.plans.states import FINAL_STATES, CycleState, DocumentState, InputState, ReviewStage
 
 PLAN_ENTRY: Final = "plan"
 CYCLE_ENTRY: Final = "cycle"

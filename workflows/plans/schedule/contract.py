@@ -9,8 +9,16 @@ from __future__ import annotations
 
 from typing import Final
 
-from workflows.plans.rules.process_contracts import GIVES_ANSWERS, STORES_ANSWERS, STORES_DECISION
-from workflows.processes.contracts import Action, Contract, Ground, NotFollowedBy, Reason, Required, required_after
+from saanphaen.workflows.plans.rules.process_contracts import GIVES_ANSWERS, STORES_ANSWERS, STORES_DECISION
+from saanphaen.workflows.processes.contracts import (
+    Action,
+    Contract,
+    Ground,
+    NotFollowedBy,
+    Reason,
+    Required,
+    required_after,
+)
 
 ADOPT_CRITERIA: Final = Action("cycle.adopt_criteria", "adopt_criteria")
 KEEP_ADOPTED: Final = Action("cycle.set_calendar", "keep_announced")

@@ -13,16 +13,20 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from workflows.organization.authority import may_perform
-from workflows.organization.positions.capacities import Directory
-from workflows.organization.roles import CYCLE_MANAGER
-from workflows.organization.structure.installation_scope import plans_for_served_unit, served_units, staffed_units
-from workflows.plans.errors import CycleRefused
-from workflows.plans.models import Cycle
-from workflows.plans.schedule.cycles import UnitOfCycle, find_cycle, units_of
+from saanphaen.workflows.organization.authority import may_perform
+from saanphaen.workflows.organization.positions.capacities import Directory
+from saanphaen.workflows.organization.roles import CYCLE_MANAGER
+from saanphaen.workflows.organization.structure.installation_scope import (
+    plans_for_served_unit,
+    served_units,
+    staffed_units,
+)
+from saanphaen.workflows.plans.errors import CycleRefused
+from saanphaen.workflows.plans.models import Cycle
+from saanphaen.workflows.plans.schedule.cycles import UnitOfCycle, find_cycle, units_of
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def may_open_cycle(session: Session, groups: Collection[str]) -> bool:

@@ -13,15 +13,15 @@ from dataclasses import dataclass
 from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
-from engine import Actor, describe_subjects, make_final
-from workflows.core.calendar import DaysOff, end_of, read_calendar
-from workflows.core.database.read_cache import once_per_reading
-from workflows.core.form_values import as_day, day, mapping, rows, text
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.organization.roles import UnitKind
-from workflows.organization.structure.calendar_areas import areas_of
-from workflows.organization.units import cluster_at, get_unit
-from workflows.plans.errors import (
+from saanphaen.engine import Actor, describe_subjects, make_final
+from saanphaen.workflows.core.calendar import DaysOff, end_of, read_calendar
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.core.form_values import as_day, day, mapping, rows, text
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.organization.units import cluster_at, get_unit
+from saanphaen.workflows.plans.errors import (
     CalendarRefused,
     CycleExists,
     CycleRefused,
@@ -31,13 +31,18 @@ from workflows.plans.errors import (
     ReasonRequired,
     YearOutsidePeriod,
 )
-from workflows.plans.models import Cycle, CycleDue, CycleRescheduling, CycleUnit, Document
-from workflows.plans.rules.steps import calendar_row, calendar_steps_for
-from workflows.plans.schedule.cancelled_records import IS_RESTARTABLE, reset_cycle, reset_plan, restartable_plans
-from workflows.plans.schedule.local_calendar import required_steps
-from workflows.plans.states import CycleKind, CycleState, DocumentState, PlanLevel, ReviewStage
-from workflows.processes.calendar_steps import CALENDAR_NAMES
-from workflows.processes.final_steps import FinalReason
+from saanphaen.workflows.plans.models import Cycle, CycleDue, CycleRescheduling, CycleUnit, Document
+from saanphaen.workflows.plans.rules.steps import calendar_row, calendar_steps_for
+from saanphaen.workflows.plans.schedule.cancelled_records import (
+    IS_RESTARTABLE,
+    reset_cycle,
+    reset_plan,
+    restartable_plans,
+)
+from saanphaen.workflows.plans.schedule.local_calendar import required_steps
+from saanphaen.workflows.plans.states import CycleKind, CycleState, DocumentState, PlanLevel, ReviewStage
+from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES
+from saanphaen.workflows.processes.final_steps import FinalReason
 
 # The outcomes that a cycle can offer as the Cabinet's default.
 CABINET_VERBS = (DecisionOutcome.APPROVE_WITH_OBSERVATIONS, DecisionOutcome.APPROVE, DecisionOutcome.NOTE)

@@ -15,14 +15,14 @@ from typing import Final
 from sqlalchemy import bindparam, or_, select
 from sqlalchemy.orm import Session
 
-from engine import DueDateCalendar, SpelledDueDates, Variables
-from workflows.core.calendar import SAME_DAY, CalendarPeriod, CountedDate, Unit, day_of, end_of, read_period
-from workflows.core.form_values import day as day_in
-from workflows.core.form_values import text
-from workflows.plans.models import Cycle, CycleDue
-from workflows.plans.schedule.imposed_dates import last_day_of_notice, resubmission_deadline
-from workflows.processes.calendar_steps import CALENDAR
-from workflows.processes.cycle_dates import CycleDate, read_cycle_date
+from saanphaen.engine import DueDateCalendar, SpelledDueDates, Variables
+from saanphaen.workflows.core.calendar import SAME_DAY, CalendarPeriod, CountedDate, Unit, day_of, end_of, read_period
+from saanphaen.workflows.core.form_values import day as day_in
+from saanphaen.workflows.core.form_values import text
+from saanphaen.workflows.plans.models import Cycle, CycleDue
+from saanphaen.workflows.plans.schedule.imposed_dates import last_day_of_notice, resubmission_deadline
+from saanphaen.workflows.processes.calendar_steps import CALENDAR
+from saanphaen.workflows.processes.cycle_dates import CycleDate, read_cycle_date
 
 FALLBACK_PERIOD: Final = CalendarPeriod(10, Unit.WORKING)
 """The period for a task whose calendar step has no date yet. A task without a due date would be overlooked."""

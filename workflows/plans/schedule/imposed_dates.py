@@ -9,10 +9,10 @@ from typing import Final
 from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.models import IS_CURRENT_DECISION, Cycle, Decision, Document
-from workflows.plans.records import standing_decisions
-from workflows.plans.states import NATIONAL_BODIES, DocumentState
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.models import IS_CURRENT_DECISION, Cycle, Decision, Document
+from saanphaen.workflows.plans.records import standing_decisions
+from saanphaen.workflows.plans.states import NATIONAL_BODIES, DocumentState
 
 _RETURN_DATES: Final = (
     select(Document.plan_key, Decision.fix_by)

@@ -9,12 +9,12 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import DaysOff
-from workflows.organization.geography import NATION, clusters
-from workflows.organization.structure.installation_scope import served_at
-from workflows.plans.models import Cycle
-from workflows.plans.rules.steps import calendar_row, calendar_steps_for
-from workflows.processes.calendar_steps import CALENDAR, CalendarStep
+from saanphaen.workflows.core.calendar import DaysOff
+from saanphaen.workflows.organization.geography import NATION, clusters
+from saanphaen.workflows.organization.structure.installation_scope import served_at
+from saanphaen.workflows.plans.models import Cycle
+from saanphaen.workflows.plans.rules.steps import calendar_row, calendar_steps_for
+from saanphaen.workflows.processes.calendar_steps import CALENDAR, CalendarStep
 
 _NATIONAL_STEPS: Final = frozenset({"central_screening", "regional_review", "policy_committee", "cabinet"})
 _ALWAYS_DATED_STEPS: Final = frozenset({"cluster_inputs", "notification", "announcement"})

@@ -10,15 +10,15 @@ from typing import Final
 from sqlalchemy import ColumnElement, func, select
 from sqlalchemy.orm import Session
 
-from engine import Task
-from workflows.core.form_values import as_day, mapping, rows, text
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.plans.editions.lifecycle import find_document, find_edition
-from workflows.plans.editions.required_files import SIGN_SUBMISSION_STEP
-from workflows.plans.models import IS_CURRENT_DECISION, Consultation, Cycle, Decision, Document, Invitation
-from workflows.plans.rules.paper_source import paper_record_of_latest_step
-from workflows.plans.schedule.cycles import find_cycle, find_cycle_due
-from workflows.plans.states import DecisionSubject
+from saanphaen.engine import Task
+from saanphaen.workflows.core.form_values import as_day, mapping, rows, text
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.plans.editions.lifecycle import find_document, find_edition
+from saanphaen.workflows.plans.editions.required_files import SIGN_SUBMISSION_STEP
+from saanphaen.workflows.plans.models import IS_CURRENT_DECISION, Consultation, Cycle, Decision, Document, Invitation
+from saanphaen.workflows.plans.rules.paper_source import paper_record_of_latest_step
+from saanphaen.workflows.plans.schedule.cycles import find_cycle, find_cycle_due
+from saanphaen.workflows.plans.states import DecisionSubject
 
 PLAN_DAY: Final = "plan:"
 """The prefix of the names that refer to a plan's milestone dates."""

@@ -14,16 +14,21 @@ from typing import Final
 from sqlalchemy import Select, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import CalendarPeriod, end_of, period_due_moment, read_calendar
-from workflows.core.hooks import Hook
-from workflows.organization.structure.calendar_areas import areas_of
-from workflows.plans.errors import CalendarNotBinding, CalendarRefused, CancelledPlanRescheduled, DateUnchanged
-from workflows.plans.models import Cycle, CycleDue, CycleRescheduling, CycleUnit, Document, PlanStep
-from workflows.plans.rules.steps import calendar_steps_for
-from workflows.plans.schedule.cycles import find_cycle_due
-from workflows.plans.states import CycleState, DocumentState, StepState
-from workflows.processes.calendar_steps import CALENDAR_NAMES
-from workflows.processes.cycle_dates import CYCLE_DUE, read_cycle_date
+from saanphaen.workflows.core.calendar import CalendarPeriod, end_of, period_due_moment, read_calendar
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.plans.errors import (
+    CalendarNotBinding,
+    CalendarRefused,
+    CancelledPlanRescheduled,
+    DateUnchanged,
+)
+from saanphaen.workflows.plans.models import Cycle, CycleDue, CycleRescheduling, CycleUnit, Document, PlanStep
+from saanphaen.workflows.plans.rules.steps import calendar_steps_for
+from saanphaen.workflows.plans.schedule.cycles import find_cycle_due
+from saanphaen.workflows.plans.states import CycleState, DocumentState, StepState
+from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES
+from saanphaen.workflows.processes.cycle_dates import CYCLE_DUE, read_cycle_date
 
 
 @dataclass(frozen=True, slots=True)

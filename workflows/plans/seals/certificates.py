@@ -10,8 +10,8 @@ from cryptography.exceptions import UnsupportedAlgorithm
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, rsa
 
-from workflows.plans.seals.errors import CertificateRefused
-from workflows.plans.seals.models import SealCertificate
+from saanphaen.workflows.plans.seals.errors import CertificateRefused
+from saanphaen.workflows.plans.seals.models import SealCertificate
 
 MAX_CERTIFICATE_BYTES: Final = 64 * 1024
 _MIN_RSA_BITS: Final = 2048

@@ -15,17 +15,17 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from workflows.core.calendar import day_of
-from workflows.core.database.payloads import load_payload
-from workflows.organization.approvals.commands import ChangeCommand, require_valid
-from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, day, text
-from workflows.organization.approvals.models import ChangeRequest, RequestState
-from workflows.organization.geography import clusters, provinces
-from workflows.plans.seals import register
-from workflows.plans.seals.models import SealCertificate
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.payloads import load_payload
+from saanphaen.workflows.organization.approvals.commands import ChangeCommand, require_valid
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue, day, text
+from saanphaen.workflows.organization.approvals.models import ChangeRequest, RequestState
+from saanphaen.workflows.organization.geography import clusters, provinces
+from saanphaen.workflows.plans.seals import register
+from saanphaen.workflows.plans.seals.models import SealCertificate
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,7 +54,7 @@ class RegisterCertificate(ChangeCommand[None]):
         register.add_certificate(uow, self.unit, self._certificate(uow.now))
 
     def _certificate(self, now: dt.datetime) -> SealCertificate:
-        from workflows.plans.seals.certificates import read_certificate  # The X.509 library loads slowly.
+        from saanphaen.workflows.plans.seals.certificates import read_certificate  # The X.509 library loads slowly.
 
         return read_certificate(self.pem.encode(), now)
 

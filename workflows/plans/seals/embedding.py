@@ -20,8 +20,8 @@ from pypdf.generic import (
     TextStringObject,
 )
 
-from workflows.plans.seals.errors import DocumentTooLarge, DocumentUnreadable
-from workflows.plans.seals.statement import EmbeddedData
+from saanphaen.workflows.plans.seals.errors import DocumentTooLarge, DocumentUnreadable
+from saanphaen.workflows.plans.seals.statement import EmbeddedData
 
 MAX_DATA_BYTES: Final = 64 * 1024**2
 _PDFA_PART_NUMBER: Final = re.compile(rb"(?<=<pdfaid:part>)2(?=</pdfaid:part>)")

@@ -12,7 +12,7 @@ from cryptography.exceptions import UnsupportedAlgorithm
 from cryptography.hazmat.primitives.asymmetric.types import PrivateKeyTypes
 from cryptography.hazmat.primitives.serialization import load_der_private_key, load_pem_private_key, pkcs7, pkcs12
 
-from workflows.plans.seals.errors import KeyRefused
+from saanphaen.workflows.plans.seals.errors import KeyRefused
 
 KeyOrCertificate: TypeAlias = PrivateKeyTypes | x509.Certificate
 _Reader: TypeAlias = Callable[[bytes, bytes | None], Sequence[KeyOrCertificate]]

@@ -8,7 +8,7 @@ from pathlib import Path
 from subprocess import TimeoutExpired
 from typing import Final
 
-from workflows.core.files.limited_process import LimitedScript
+from saanphaen.workflows.core.files.limited_process import LimitedScript
 
 _TIMEOUT_SECONDS: Final = 40
 _COMPARISON: Final = LimitedScript(
@@ -33,7 +33,7 @@ def later_changes(pdf: bytes, sealed_length: int) -> LaterChanges:
     """Compare a file with its first `sealed_length` bytes."""
     if not pdf[sealed_length:].strip():  # Some mail programs add a line break.
         return LaterChanges.NONE
-    from workflows.plans.seals.pades import signatures_in
+    from saanphaen.workflows.plans.seals.pades import signatures_in
 
     intact_ranges = json.dumps([signature.byte_range for signature in signatures_in(pdf) if signature.is_intact])
     try:

@@ -8,9 +8,9 @@ from typing import Final
 
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base
-from workflows.core.database.columns import Key, Moment, Txt
-from workflows.core.database.running_command import FromRequest
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import Key, Moment, Txt
+from saanphaen.workflows.core.database.running_command import FromRequest
 
 OWN_INSTALLATION: Final = ""
 """The unit of this installation's own certificates, which seal for every unit that it serves."""

@@ -20,9 +20,9 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.asymmetric.types import PrivateKeyTypes
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
-from workflows.plans.seals.certificates import can_seal
-from workflows.plans.seals.errors import KeyRefused
-from workflows.plans.seals.key_files import KeyOrCertificate, read_key_file
+from saanphaen.workflows.plans.seals.certificates import can_seal
+from saanphaen.workflows.plans.seals.errors import KeyRefused
+from saanphaen.workflows.plans.seals.key_files import KeyOrCertificate, read_key_file
 
 LIFETIME: Final = dt.timedelta(days=3653)
 _CLOCK_DIFFERENCE: Final = dt.timedelta(days=1)  # A recipient's clock may be behind ours.

@@ -19,10 +19,10 @@ from pyhanko.sign.signers.pdf_signer import PdfSignatureMetadata, PdfSigner, Pdf
 from pyhanko_certvalidator.registry import SimpleCertificateStore
 from typing_extensions import override
 
-from workflows.plans.seals.office_key import OfficeKey
-from workflows.plans.seals.signed_data import digest_of, is_signed
-from workflows.plans.seals.statement import CATALOG_KEY, SealStatement
-from workflows.plans.seals.timestamp_tokens import CheckingTimeStamper
+from saanphaen.workflows.plans.seals.office_key import OfficeKey
+from saanphaen.workflows.plans.seals.signed_data import digest_of, is_signed
+from saanphaen.workflows.plans.seals.statement import CATALOG_KEY, SealStatement
+from saanphaen.workflows.plans.seals.timestamp_tokens import CheckingTimeStamper
 
 _TIMESTAMPED_SIGNATURE_BYTES: Final = 32_000
 """The space for a signature with its certificates and timestamp. PDF/A limits a string to 32,767 bytes."""

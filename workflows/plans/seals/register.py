@@ -13,15 +13,15 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
-from workflows.core.thai import to_arabic_digits
-from workflows.organization.geography import clusters, containing_units, provinces
-from workflows.organization.safeguards.last_administrator import lock_administration
-from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
-from workflows.plans.seals.errors import CertificateKnown, CertificateNotFound, CertificateOfAnotherUnit
-from workflows.plans.seals.models import OWN_INSTALLATION, KeyChange, KeyState, SealCertificate
+from saanphaen.workflows.core.thai import to_arabic_digits
+from saanphaen.workflows.organization.geography import clusters, containing_units, provinces
+from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
+from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from saanphaen.workflows.plans.seals.errors import CertificateKnown, CertificateNotFound, CertificateOfAnotherUnit
+from saanphaen.workflows.plans.seals.models import OWN_INSTALLATION, KeyChange, KeyState, SealCertificate
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 # The name of the action that needs the approval of a second administrator.
 ACTION: Final = "seal_certificate"

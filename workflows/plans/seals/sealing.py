@@ -10,17 +10,17 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from workflows.organization.structure.installation_scope import served_unit_code
-from workflows.plans.seals.errors import KeyRefused
-from workflows.plans.seals.models import KeyState
-from workflows.plans.seals.register import default_name, own_certificate, record_key_change, record_own
-from workflows.plans.seals.statement import EmbeddedData, SealStatement
+from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
+from saanphaen.workflows.plans.seals.errors import KeyRefused
+from saanphaen.workflows.plans.seals.models import KeyState
+from saanphaen.workflows.plans.seals.register import default_name, own_certificate, record_key_change, record_own
+from saanphaen.workflows.plans.seals.statement import EmbeddedData, SealStatement
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
-    from workflows.plans.seals.office_key import OfficeKey
+    from saanphaen.engine import ProcessEngine
+    from saanphaen.workflows.plans.seals.office_key import OfficeKey
 
-log = logging.getLogger("workflows.seals")
+log = logging.getLogger(__name__)
 
 TimestampService = Callable[[bytes], bytes]
 """Answers an RFC 3161 request, or raises `OSError`."""
@@ -38,8 +38,8 @@ class Sealer:
         """Embed the data, if any, and seal the PDF. If the timestamp service fails, the seal has no timestamp."""
         from pyhanko.sign.timestamps import TimestampRequestError
 
-        from workflows.plans.seals import pades
-        from workflows.plans.seals.embedding import embed
+        from saanphaen.workflows.plans.seals import pades
+        from saanphaen.workflows.plans.seals.embedding import embed
 
         if data is not None:
             pdf = embed(pdf, data, self.now)
@@ -66,8 +66,8 @@ class OfficeSeal:
         """Return the sealer, or None if the key is missing, damaged, expired or withdrawn."""
         if not os.access(self.key_file, os.F_OK):
             return None
-        from workflows.plans.seals.certificates import certificate_row
-        from workflows.plans.seals.office_key import OfficeKey
+        from saanphaen.workflows.plans.seals.certificates import certificate_row
+        from saanphaen.workflows.plans.seals.office_key import OfficeKey
 
         try:
             key = OfficeKey.read(self.key_file)
@@ -88,7 +88,7 @@ class OfficeSeal:
 
     def create(self, name: str = "", *, operator: str = "") -> OfficeKey:
         """Install a new self-signed key. Its default name states the unit that the installation serves."""
-        from workflows.plans.seals.office_key import OfficeKey
+        from saanphaen.workflows.plans.seals.office_key import OfficeKey
 
         with self.engine.reading() as read:
             key = OfficeKey.generate(name or default_name(served_unit_code(read.session)), read.now)
@@ -101,7 +101,7 @@ class OfficeSeal:
         Raises:
             KeyRefused: Its certificate is not valid today, or has been withdrawn.
         """
-        from workflows.plans.seals.certificates import certificate_row
+        from saanphaen.workflows.plans.seals.certificates import certificate_row
 
         with self.engine.unit_of_work() as uow:
             state = record_own(uow, certificate_row(key.certificate, uow.now))

@@ -14,7 +14,7 @@ from asn1crypto import tsp
 from pyhanko.sign.timestamps import TimeStamper, TimestampRequestError
 from typing_extensions import override
 
-from workflows.plans.seals.signed_data import is_signed
+from saanphaen.workflows.plans.seals.signed_data import is_signed
 
 _STATUSES_WITH_TOKEN: Final = frozenset({"granted", "granted_with_mods"})  # RFC 3161, 2.4.2
 

@@ -17,15 +17,15 @@ from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy.orm import Session
 
-from workflows.plans.seals import errors
-from workflows.plans.seals.commands import units_awaiting_approval
-from workflows.plans.seals.later_changes import LaterChanges, later_changes
-from workflows.plans.seals.models import OWN_INSTALLATION, KeyState, SealCertificate
-from workflows.plans.seals.register import registrations
-from workflows.plans.seals.statement import CATALOG_KEY, EmbeddedData, SealStatement
+from saanphaen.workflows.plans.seals import errors
+from saanphaen.workflows.plans.seals.commands import units_awaiting_approval
+from saanphaen.workflows.plans.seals.later_changes import LaterChanges, later_changes
+from saanphaen.workflows.plans.seals.models import OWN_INSTALLATION, KeyState, SealCertificate
+from saanphaen.workflows.plans.seals.register import registrations
+from saanphaen.workflows.plans.seals.statement import CATALOG_KEY, EmbeddedData, SealStatement
 
 if TYPE_CHECKING:
-    from workflows.plans.seals.pades import EmbeddedSignature
+    from saanphaen.workflows.plans.seals.pades import EmbeddedSignature
 
 MAX_PDF_BYTES: Final = 50 * 1024**2
 _ENCRYPTED: Final = re.compile(rb"/Encrypt\s{0,9}(?:\d{1,10} \d{1,5} R|<<)")
@@ -144,7 +144,7 @@ def _find_seal(session: Session, pdf: bytes) -> EmbeddedSignature:
     """Return the first signature with a known certificate, if it is intact."""
     signatures: list[EmbeddedSignature] = []
     if b"/ByteRange" in pdf:
-        from workflows.plans.seals.pades import signatures_in
+        from saanphaen.workflows.plans.seals.pades import signatures_in
 
         signatures.extend(signature for signature in signatures_in(pdf) if not signature.is_timestamp)
     seal = next((signature for signature in signatures if registrations(session, signature.fingerprint)), None)
@@ -167,7 +167,7 @@ def _read_revision(
     from pyhanko.pdf_utils.generic import parse_pdf_date
     from pypdf import PdfReader
 
-    from workflows.plans.seals.embedding import embedded_data
+    from saanphaen.workflows.plans.seals.embedding import embedded_data
 
     reader = PdfReader(io.BytesIO(sealed_bytes))
     catalog: Any = reader.root_object

@@ -14,30 +14,38 @@ from typing import TYPE_CHECKING, Final, Self
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.richtext.walk import texts
-from workflows.core.search.models import SearchEntry
-from workflows.core.search.queries import ReadableEntries, SearchHit, find_entries
-from workflows.core.search.sources import Changes, IndexableEntry, IndexSource
-from workflows.core.search.terms import SearchTerms, bare_name, correct_typing
-from workflows.imports.readers.values.areas import thai_area_name
-from workflows.organization.directory.search_scope import unit_keywords
-from workflows.plans.access.edition_access import Reader
-from workflows.plans.content.models import ContentObject
-from workflows.plans.content.objects.issue_numbers import item_label
-from workflows.plans.content.objects.kinds import Activity, AnnualBasis, Body, Issue, Project, ProjectSet, Section
-from workflows.plans.content.objects.rows import item_from_row, read_file
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.ownership.assigned_parts import assigned_parts
-from workflows.plans.content.ownership.office_shares import OfficeShare
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.change_log import erased_names
-from workflows.plans.content.storage.sealing import sealed_bytes
-from workflows.plans.models import Document, PlanFile
-from workflows.plans.search.scope import ReadableFiles, VisiblePlan, newest_files, readable_files
-from workflows.plans.states import FINAL_STATES
+from saanphaen.workflows.core.richtext.walk import texts
+from saanphaen.workflows.core.search.models import SearchEntry
+from saanphaen.workflows.core.search.queries import ReadableEntries, SearchHit, find_entries
+from saanphaen.workflows.core.search.sources import Changes, IndexableEntry, IndexSource
+from saanphaen.workflows.core.search.terms import SearchTerms, bare_name, correct_typing
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.organization.directory.search_scope import unit_keywords
+from saanphaen.workflows.plans.access.edition_access import Reader
+from saanphaen.workflows.plans.content.models import ContentObject
+from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
+from saanphaen.workflows.plans.content.objects.kinds import (
+    Activity,
+    AnnualBasis,
+    Body,
+    Issue,
+    Project,
+    ProjectSet,
+    Section,
+)
+from saanphaen.workflows.plans.content.objects.rows import item_from_row, read_file
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.ownership.assigned_parts import assigned_parts
+from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.change_log import erased_names
+from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
+from saanphaen.workflows.plans.models import Document, PlanFile
+from saanphaen.workflows.plans.search.scope import ReadableFiles, VisiblePlan, newest_files, readable_files
+from saanphaen.workflows.plans.states import FINAL_STATES
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 PROJECT: Final = "project"
 PASSAGE: Final = "passage"

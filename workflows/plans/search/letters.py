@@ -9,21 +9,21 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import ColumnElement, false, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of
-from workflows.core.form_values import day, text
-from workflows.core.search.models import SearchEntry
-from workflows.core.search.queries import ReadableEntries
-from workflows.core.search.sources import Changes, IndexableEntry, IndexSource
-from workflows.organization.directory.search_scope import unit_keywords
-from workflows.plans.access.edition_access import Reader
-from workflows.plans.documents.official_letters.facts import printed_number
-from workflows.plans.documents.official_letters.printing import list_plan_letters, may_read_letter
-from workflows.plans.documents.rendering.letter_kinds import LETTER_DEFINITIONS
-from workflows.plans.models import Document, PaperRecord, PaperRecordKind
-from workflows.plans.search.scope import VisiblePlan
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.form_values import day, text
+from saanphaen.workflows.core.search.models import SearchEntry
+from saanphaen.workflows.core.search.queries import ReadableEntries
+from saanphaen.workflows.core.search.sources import Changes, IndexableEntry, IndexSource
+from saanphaen.workflows.organization.directory.search_scope import unit_keywords
+from saanphaen.workflows.plans.access.edition_access import Reader
+from saanphaen.workflows.plans.documents.official_letters.facts import printed_number
+from saanphaen.workflows.plans.documents.official_letters.printing import list_plan_letters, may_read_letter
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import LETTER_DEFINITIONS
+from saanphaen.workflows.plans.models import Document, PaperRecord, PaperRecordKind
+from saanphaen.workflows.plans.search.scope import VisiblePlan
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def readable_letters(plans: Collection[VisiblePlan]) -> ReadableEntries:

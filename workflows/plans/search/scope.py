@@ -14,12 +14,12 @@ from typing import Final, NamedTuple
 from sqlalchemy import Executable, Select, bindparam, func, select
 from sqlalchemy.orm import Session
 
-from workflows.core.search.queries import NEAR_SCOPES
-from workflows.core.search.statements import constant
-from workflows.plans.access.edition_access import READERS_BY_STAGE, PlanMilestones, Reader, classify_reader
-from workflows.plans.access.visibility import Sight
-from workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Edition, PlanFile
-from workflows.plans.states import VOID_STATES, EditionState, FileRole
+from saanphaen.workflows.core.search.queries import NEAR_SCOPES
+from saanphaen.workflows.core.search.statements import constant
+from saanphaen.workflows.plans.access.edition_access import READERS_BY_STAGE, PlanMilestones, Reader, classify_reader
+from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Edition, PlanFile
+from saanphaen.workflows.plans.states import VOID_STATES, EditionState, FileRole
 
 _NEAR_PLANS: Final = 3 * NEAR_SCOPES  # Some plans have no edition yet.
 _MAX_IDS_IN_QUERY: Final = 200

@@ -13,11 +13,11 @@ from typing import TYPE_CHECKING
 from sqlalchemy import Select, func
 from sqlalchemy.orm import Session
 
-from workflows.core.form_values import text
-from workflows.organization.safeguards.account_status import ACCOUNT_ACCESS_GRANTS
+from saanphaen.workflows.core.form_values import text
+from saanphaen.workflows.organization.safeguards.account_status import ACCOUNT_ACCESS_GRANTS
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 
 @dataclass(frozen=True, slots=True)

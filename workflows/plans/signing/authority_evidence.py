@@ -14,14 +14,14 @@ from enum import StrEnum
 from sqlalchemy import ColumnElement, or_, select
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Actor
-from workflows.core.form_values import rows, text
-from workflows.organization.approvals.authors import authors_of_changes, authors_of_terms
-from workflows.organization.models import ActingOrder, PositionAppointment, RegisterCorrection, covers
-from workflows.organization.positions.capacities import split_capacity
-from workflows.organization.positions.term_history import TermDates, TermHistory, is_term_change
-from workflows.organization.roles import ADMIN
-from workflows.plans.signing.account_access import AccountAccessEvent, access_events_of, read_access_event
+from saanphaen.engine import SYSTEM, Actor
+from saanphaen.workflows.core.form_values import rows, text
+from saanphaen.workflows.organization.approvals.authors import authors_of_changes, authors_of_terms
+from saanphaen.workflows.organization.models import ActingOrder, PositionAppointment, RegisterCorrection, covers
+from saanphaen.workflows.organization.positions.capacities import split_capacity
+from saanphaen.workflows.organization.positions.term_history import TermDates, TermHistory, is_term_change
+from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.plans.signing.account_access import AccountAccessEvent, access_events_of, read_access_event
 
 
 class GrantOrigin(StrEnum):

@@ -9,15 +9,15 @@ from typing import Final
 from sqlalchemy import ColumnElement, Select, SQLColumnExpression, Text, bindparam, func, select
 from sqlalchemy.orm import Session
 
-from engine import Task
-from workflows.core.database.read_cache import once_per_reading
-from workflows.organization.bodies import DecisionBody
-from workflows.organization.safeguards.barred_signers import includes_signer
-from workflows.plans.editions.lifecycle import planner_group_of
-from workflows.plans.models import Document, Edition, PlanFile, PlanStep, Sending
-from workflows.plans.records import UNIT_PLANS
-from workflows.plans.states import FINAL_STATES, StepState
-from workflows.plans.tracking.progress import PLAN_OF_TASK
+from saanphaen.engine import Task
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.organization.bodies import DecisionBody
+from saanphaen.workflows.organization.safeguards.barred_signers import includes_signer
+from saanphaen.workflows.plans.editions.lifecycle import planner_group_of
+from saanphaen.workflows.plans.models import Document, Edition, PlanFile, PlanStep, Sending
+from saanphaen.workflows.plans.records import UNIT_PLANS
+from saanphaen.workflows.plans.states import FINAL_STATES, StepState
+from saanphaen.workflows.plans.tracking.progress import PLAN_OF_TASK
 
 # Given a person's ID, returns the SQL condition that they changed an edition's content.
 ChangedBy = Callable[[ColumnElement[str]], ColumnElement[bool]]

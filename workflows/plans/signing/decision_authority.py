@@ -11,18 +11,18 @@ from collections.abc import Mapping, Sequence
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Actor, DecidedByOthers
-from workflows.core.errors import N_
-from workflows.core.form_values import text
-from workflows.organization.bodies import DecisionBody
-from workflows.organization.geography import NATION
-from workflows.organization.models import Person
-from workflows.organization.positions.capacities import Directory, split_capacity
-from workflows.organization.roles import split_group
-from workflows.plans.models import CycleUnit, Decision, Document, PlanStep
-from workflows.plans.rules.paper_source import RECORD_LETTER
-from workflows.plans.states import ADVANCING_OUTCOMES, NATIONAL_BODIES, DecisionSubject
-from workflows.processes.decision_tasks import SHIPPED_DECISIONS
+from saanphaen.engine import SYSTEM, Actor, DecidedByOthers
+from saanphaen.workflows.core.errors import N_
+from saanphaen.workflows.core.form_values import text
+from saanphaen.workflows.organization.bodies import DecisionBody
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.organization.positions.capacities import Directory, split_capacity
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.plans.models import CycleUnit, Decision, Document, PlanStep
+from saanphaen.workflows.plans.rules.paper_source import RECORD_LETTER
+from saanphaen.workflows.plans.states import ADVANCING_OUTCOMES, NATIONAL_BODIES, DecisionSubject
+from saanphaen.workflows.processes.decision_tasks import SHIPPED_DECISIONS
 
 
 class NoAuthority(DecidedByOthers):

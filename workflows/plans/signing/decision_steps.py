@@ -15,7 +15,7 @@ from typing import Final
 from sqlalchemy import ColumnElement, select, update
 from sqlalchemy.orm import Session
 
-from engine import (
+from saanphaen.engine import (
     ElementKind,
     LeftOut,
     Obstacle,
@@ -25,17 +25,17 @@ from engine import (
     RepairVerdict,
     Variables,
 )
-from workflows.core.form_values import mapping, rows, text
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.organization.positions.capacities import holders_of_any
-from workflows.plans.models import Document, PlanStep, SkippedPlanStep
-from workflows.plans.rules.paper_source import RECORD_LETTER
-from workflows.plans.rules.steps import ANSWER_REJECTION_STEP
-from workflows.plans.states import DocumentState
-from workflows.plans.subjects import messages_of, subjects_of
-from workflows.processes.decision_tasks import IDENTIFIER, decision_variables, last_steps_before
+from saanphaen.workflows.core.form_values import mapping, rows, text
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.organization.positions.capacities import holders_of_any
+from saanphaen.workflows.plans.models import Document, PlanStep, SkippedPlanStep
+from saanphaen.workflows.plans.rules.paper_source import RECORD_LETTER
+from saanphaen.workflows.plans.rules.steps import ANSWER_REJECTION_STEP
+from saanphaen.workflows.plans.states import DocumentState
+from saanphaen.workflows.plans.subjects import messages_of, subjects_of
+from saanphaen.workflows.processes.decision_tasks import IDENTIFIER, decision_variables, last_steps_before
 
 DECISION_MESSAGES: Final = frozenset({"plan-submitted", "review-outcome", "bundle-formed"})
 """The messages between processes that carry a decision or present plans to a body."""

@@ -13,19 +13,19 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Actor
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.editions.files import Upload, with_successors
-from workflows.plans.editions.lifecycle import files_of, hash_files
-from workflows.plans.editions.printed_documents import list_generated_documents
-from workflows.plans.editions.submission_package import plan_level_files
-from workflows.plans.errors import DecisionOnItsWay
-from workflows.plans.models import Decision, Delivery, Document, Edition, PaperRecord, PlanFile
-from workflows.plans.rules.paper_source import paper_audit_details
-from workflows.plans.states import DocumentState
+from saanphaen.engine import Actor
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.editions.files import Upload, with_successors
+from saanphaen.workflows.plans.editions.lifecycle import files_of, hash_files
+from saanphaen.workflows.plans.editions.printed_documents import list_generated_documents
+from saanphaen.workflows.plans.editions.submission_package import plan_level_files
+from saanphaen.workflows.plans.errors import DecisionOnItsWay
+from saanphaen.workflows.plans.models import Decision, Delivery, Document, Edition, PaperRecord, PlanFile
+from saanphaen.workflows.plans.rules.paper_source import paper_audit_details
+from saanphaen.workflows.plans.states import DocumentState
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 # The kinds of audit entry.
 EDITION_SENT: Final = "edition_sent"
@@ -86,7 +86,7 @@ def attest_printed_documents(uow: UnitOfWork, file: PlanFile) -> None:
 
 def authority_details(session: Session, actor: Actor, now: dt.datetime) -> dict[str, object]:
     """Return a snapshot of the actor's authority, because no hash protects the staff register itself."""
-    from workflows.plans.signing.authority_evidence import authority_evidence_of
+    from saanphaen.workflows.plans.signing.authority_evidence import authority_evidence_of
 
     return {AUTHORITY: authority_evidence_of(session, actor, now).to_audit_details()}
 

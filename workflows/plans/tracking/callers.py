@@ -8,8 +8,8 @@ from typing import Final, NamedTuple
 from sqlalchemy import Executable, bindparam, func, select
 from sqlalchemy.orm import Session
 
-from engine import EngineTables
-from workflows.core.database.registers import Register
+from saanphaen.engine import EngineTables
+from saanphaen.workflows.core.database.registers import Register
 
 _BATCH: Final = 64  # For a much longer list of IDs, PostgreSQL may scan the whole table.
 

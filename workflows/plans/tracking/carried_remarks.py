@@ -12,12 +12,12 @@ from typing import Final
 from sqlalchemy import ColumnElement, exists, or_, select
 from sqlalchemy.orm import Session
 
-from engine import Actor
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.errors import ObservationClosed, ObservationNotDue, ReasonRequired
-from workflows.plans.models import Carrying, Cycle, Decision, Document, Observation
-from workflows.plans.rules.plan_types import cycle_kind_of, remarks_in_family
-from workflows.plans.states import FINAL_STATES, CarriedBy, ObservationState
+from saanphaen.engine import Actor
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.errors import ObservationClosed, ObservationNotDue, ReasonRequired
+from saanphaen.workflows.plans.models import Carrying, Cycle, Decision, Document, Observation
+from saanphaen.workflows.plans.rules.plan_types import cycle_kind_of, remarks_in_family
+from saanphaen.workflows.plans.states import FINAL_STATES, CarriedBy, ObservationState
 
 CONSULTATION_PROMISE_BODY: Final = "consultation"
 """The `body` of a remark that records a promise from a consultation report."""

@@ -16,19 +16,19 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Actor
-from workflows.core.database.entry_notes.models import EntryNote
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.notifications.muting import withdraw
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.organization.geography import NATION
-from workflows.organization.positions.capacities import holders_of_any, split_capacity
-from workflows.organization.roles import group
-from workflows.organization.structure.installation_scope import served_unit_code
-from workflows.plans.editions.edition_status import last_rejection
-from workflows.plans.editions.lifecycle import planner_group_of, signer_of
-from workflows.plans.models import (
+from saanphaen.engine import Actor
+from saanphaen.workflows.core.database.entry_notes.models import EntryNote
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.notifications.muting import withdraw
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.positions.capacities import holders_of_any, split_capacity
+from saanphaen.workflows.organization.roles import group
+from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
+from saanphaen.workflows.plans.editions.edition_status import last_rejection
+from saanphaen.workflows.plans.editions.lifecycle import planner_group_of, signer_of
+from saanphaen.workflows.plans.models import (
     Carrying,
     ClusterInput,
     Cycle,
@@ -39,9 +39,16 @@ from workflows.plans.models import (
     PaperRecord,
     PaperRecordKind,
 )
-from workflows.plans.rules.correction_notes import CORRECTION_ADDED, original_of_decision, plans_of_original
-from workflows.plans.states import NATIONAL_BODIES, CarriedBy, DecisionSubject, DocumentState, InputState, PlanLevel
-from workflows.plans.tracking.skipped_reviews import finished_with_skips
+from saanphaen.workflows.plans.rules.correction_notes import CORRECTION_ADDED, original_of_decision, plans_of_original
+from saanphaen.workflows.plans.states import (
+    NATIONAL_BODIES,
+    CarriedBy,
+    DecisionSubject,
+    DocumentState,
+    InputState,
+    PlanLevel,
+)
+from saanphaen.workflows.plans.tracking.skipped_reviews import finished_with_skips
 
 
 class NextAction(StrEnum):

@@ -10,18 +10,22 @@ import datetime as dt
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-import engine
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.notifications.muting import withdraw
-from workflows.organization.bodies import SIGNERS, DecisionOutcome
-from workflows.organization.positions.capacities import holders_of_any, split_capacity
-from workflows.organization.roles import group, split_group
-from workflows.plans.editions.lifecycle import signer_of
-from workflows.plans.editions.required_files import SIGN_INVITATION_STEP, SIGN_SUBMISSION_STEP, SIGNING_STEP_IDS
-from workflows.plans.models import Document, PaperRecord, PaperRecordKind, PlanStep
-from workflows.plans.rules.paper_source import paper_record_of_task
-from workflows.plans.tracking.decision_notifications import NextAction
+from saanphaen import engine
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.notifications.muting import withdraw
+from saanphaen.workflows.organization.bodies import SIGNERS, DecisionOutcome
+from saanphaen.workflows.organization.positions.capacities import holders_of_any, split_capacity
+from saanphaen.workflows.organization.roles import group, split_group
+from saanphaen.workflows.plans.editions.lifecycle import signer_of
+from saanphaen.workflows.plans.editions.required_files import (
+    SIGN_INVITATION_STEP,
+    SIGN_SUBMISSION_STEP,
+    SIGNING_STEP_IDS,
+)
+from saanphaen.workflows.plans.models import Document, PaperRecord, PaperRecordKind, PlanStep
+from saanphaen.workflows.plans.rules.paper_source import paper_record_of_task
+from saanphaen.workflows.plans.tracking.decision_notifications import NextAction
 
 
 def notify_signed_on_behalf(session: Session, event: object, now: dt.datetime) -> None:

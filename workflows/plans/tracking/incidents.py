@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final
 
-from engine import Incident, Instance, InstanceState, JobState, UnitOfWork
+from saanphaen.engine import Incident, Instance, InstanceState, JobState, UnitOfWork
 
 _WAITING_TOKEN_KINDS: Final = frozenset({"user_task", "timer", "job", "message", "signal", "child", "condition"})
 

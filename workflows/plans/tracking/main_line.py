@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from typing import Final
 
-from engine import Cache, ElementKind, EventKind, Process, Task, UnitOfWork, walk_from
-from workflows.core.process_ids import PLAN_PROCESSES
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.rules.paper_source import RECORD_LETTER
-from workflows.plans.tracking.callers import with_callers
-from workflows.processes.deploy_rules.paths import ProcessGraph
+from saanphaen.engine import Cache, ElementKind, EventKind, Process, Task, UnitOfWork, walk_from
+from saanphaen.workflows.core.process_ids import PLAN_PROCESSES
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.rules.paper_source import RECORD_LETTER
+from saanphaen.workflows.plans.tracking.callers import with_callers
+from saanphaen.workflows.processes.deploy_rules.paths import ProcessGraph
 
 _FINAL_ACTIONS: Final = frozenset({"plan.announce", "plan.keep_unchanged", "plan.end"})
 _side_elements: Final = Cache[int, tuple[Process, set[str]]](64)

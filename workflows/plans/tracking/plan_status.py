@@ -28,11 +28,11 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import Session, aliased
 
-from workflows.core.calendar import day_of, is_late_in_sql, late_from, urgency_sort_key
-from workflows.core.fiscal_years import fiscal_year_start
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.editions.edition_status import last_outcomes
-from workflows.plans.models import (
+from saanphaen.workflows.core.calendar import day_of, is_late_in_sql, late_from, urgency_sort_key
+from saanphaen.workflows.core.fiscal_years import fiscal_year_start
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.editions.edition_status import last_outcomes
+from saanphaen.workflows.plans.models import (
     IS_CURRENT_DECISION,
     Consultation,
     Cycle,
@@ -42,10 +42,10 @@ from workflows.plans.models import (
     Document,
     PlanStep,
 )
-from workflows.plans.records import CYCLE_DUES
-from workflows.plans.rules.paper_source import RECORD_LETTER
-from workflows.plans.rules.steps import ANSWER_REJECTION_STEP, display_stage_of
-from workflows.plans.states import (
+from saanphaen.workflows.plans.records import CYCLE_DUES
+from saanphaen.workflows.plans.rules.paper_source import RECORD_LETTER
+from saanphaen.workflows.plans.rules.steps import ANSWER_REJECTION_STEP, display_stage_of
+from saanphaen.workflows.plans.states import (
     ACTION_SUFFIX,
     FINAL_STATES,
     NATIONAL_BODIES,
@@ -54,7 +54,7 @@ from workflows.plans.states import (
     ReviewStage,
     StepState,
 )
-from workflows.plans.tracking.skipped_reviews import finished_with_skips
+from saanphaen.workflows.plans.tracking.skipped_reviews import finished_with_skips
 
 RESOLVED: Final = "resolved"  # the plan has passed the Cabinet, and its unit awaits the circular
 UPCOMING: Final = "upcoming"  # the plan is announced, but its period has not started

@@ -13,12 +13,12 @@ from typing import Any, Final
 from sqlalchemy import BindParameter, bindparam, func, insert, literal, null, or_, select, union_all, update
 from sqlalchemy.orm import Session
 
-import engine
-from engine import Prepared
-from workflows.core.calendar import late_from, was_overdue_on_arrival
-from workflows.plans.models import Consultation, Cycle, CycleDue, Document, PlanStep
-from workflows.plans.states import StepState
-from workflows.processes.cycle_dates import CYCLE_DUE
+from saanphaen import engine
+from saanphaen.engine import Prepared
+from saanphaen.workflows.core.calendar import late_from, was_overdue_on_arrival
+from saanphaen.workflows.plans.models import Consultation, Cycle, CycleDue, Document, PlanStep
+from saanphaen.workflows.plans.states import StepState
+from saanphaen.workflows.processes.cycle_dates import CYCLE_DUE
 
 WorkingDays = Callable[[Session, dt.datetime, dt.datetime, str], int]
 """Counts a unit's working days after the first moment's day up to the second's, or 0 if that is not later."""

@@ -11,9 +11,9 @@ from typing import Final
 from sqlalchemy import ColumnElement, and_, exists, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.models import Consultation, Decision, Document, SkippedPlanStep
-from workflows.plans.states import DecisionSubject, DocumentState, ReviewStage
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.models import Consultation, Decision, Document, SkippedPlanStep
+from saanphaen.workflows.plans.states import DecisionSubject, DocumentState, ReviewStage
 
 _NEXT: Final = Decision.__table__.alias("next_decision").c
 _STILL_SKIPPED: Final = and_(

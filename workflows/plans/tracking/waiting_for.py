@@ -11,14 +11,14 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import ColumnElement, select, true
 from sqlalchemy.orm import Session
 
-from workflows.core.form_values import mapping, rows, text
-from workflows.plans.models import Cycle, Document, PlanStep
-from workflows.plans.rules.paper_source import RECORD_LETTER
-from workflows.plans.states import FINAL_STATES, CycleState, DocumentState, PlanLevel, ReviewStage, StepState
-from workflows.plans.tracking.incidents import find_stuck_instance
+from saanphaen.workflows.core.form_values import mapping, rows, text
+from saanphaen.workflows.plans.models import Cycle, Document, PlanStep
+from saanphaen.workflows.plans.rules.paper_source import RECORD_LETTER
+from saanphaen.workflows.plans.states import FINAL_STATES, CycleState, DocumentState, PlanLevel, ReviewStage, StepState
+from saanphaen.workflows.plans.tracking.incidents import find_stuck_instance
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 NATIONAL_REVIEW_PROCESS: Final = "national-review"
 _CLUSTER_INPUTS_STAGE: Final = (

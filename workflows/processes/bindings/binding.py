@@ -15,18 +15,18 @@ from typing import Any, Final, Generic, TypeVar
 from sqlalchemy import select
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
-import engine
-from engine import Instance, Task, TaskFilter, TaskState, UnitOfWork
-from workflows.core.database.handler_context import ActorContext
-from workflows.core.thai import shortened
-from workflows.organization.custom_cases import MAX_SUBJECT_LENGTH, case_business_key
-from workflows.organization.geography import clusters
-from workflows.organization.instance_trees import cancel_tree, lock_running_tree
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.organization.units import get_unit
-from workflows.processes.contracts import Action, Contract
-from workflows.processes.definitions import bundle
-from workflows.processes.shipped.commands import deploy_if_missing
+from saanphaen import engine
+from saanphaen.engine import Instance, Task, TaskFilter, TaskState, UnitOfWork
+from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.core.thai import shortened
+from saanphaen.workflows.organization.custom_cases import MAX_SUBJECT_LENGTH, case_business_key
+from saanphaen.workflows.organization.geography import clusters
+from saanphaen.workflows.organization.instance_trees import cancel_tree, lock_running_tree
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.organization.units import get_unit
+from saanphaen.workflows.processes.contracts import Action, Contract
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.shipped.commands import deploy_if_missing
 
 Record = TypeVar("Record")
 STARTING_RECORD_KEY: Final = "starting_record"

@@ -13,15 +13,15 @@ from typing import Any, Final
 
 from sqlalchemy.orm import Session
 
-import engine
-from engine import Actor, EventListener, InstanceState, InvalidArgument, UnitOfWork
-from workflows.core.database.handler_context import ActorContext
-from workflows.core.process_listeners import dispatch_by_process, for_processes
-from workflows.organization.assignees import FEATURE_PROCESSES
-from workflows.processes.bindings.binding import STARTING_RECORD_KEY, ActionEffects, Binding, unit_variables
-from workflows.processes.bindings.missing_steps import report_missing_steps
-from workflows.processes.contracts import APPROVE, Action
-from workflows.processes.final_steps import Dependent, FinalReason, built_on
+from saanphaen import engine
+from saanphaen.engine import Actor, EventListener, InstanceState, InvalidArgument, UnitOfWork
+from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.core.process_listeners import dispatch_by_process, for_processes
+from saanphaen.workflows.organization.assignees import FEATURE_PROCESSES
+from saanphaen.workflows.processes.bindings.binding import STARTING_RECORD_KEY, ActionEffects, Binding, unit_variables
+from saanphaen.workflows.processes.bindings.missing_steps import report_missing_steps
+from saanphaen.workflows.processes.contracts import APPROVE, Action
+from saanphaen.workflows.processes.final_steps import Dependent, FinalReason, built_on
 
 _TASK_EVENTS: Final = (
     engine.events.TaskCreated,

@@ -10,9 +10,9 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any, Final
 
-from engine import HistoryEntry, Instance, InstanceState, UnitOfWork
-from workflows.processes.bindings.binding import Binding
-from workflows.processes.contracts import APPROVE, Action, Required
+from saanphaen.engine import HistoryEntry, Instance, InstanceState, UnitOfWork
+from saanphaen.workflows.processes.bindings.binding import Binding
+from saanphaen.workflows.processes.contracts import APPROVE, Action, Required
 
 STEP_MISSING: Final = "step_missing"
 _STEP_NAME_IN_MESSAGE: Final = re.compile("has not passed the step “(.+)”")

@@ -12,13 +12,13 @@ from collections.abc import Container, Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from engine import Actor, ElementKind, Instance, InstanceState, JobKind, Task, TaskFilter, UnitOfWork
-from workflows.processes.bindings.binding import Binding, Record
-from workflows.processes.bindings.missing_steps import STEP_MISSING, answers_of, missing_step_in
-from workflows.processes.contracts import Action, Contract
+from saanphaen.engine import Actor, ElementKind, Instance, InstanceState, JobKind, Task, TaskFilter, UnitOfWork
+from saanphaen.workflows.processes.bindings.binding import Binding, Record
+from saanphaen.workflows.processes.bindings.missing_steps import STEP_MISSING, answers_of, missing_step_in
+from saanphaen.workflows.processes.contracts import Action, Contract
 
 if TYPE_CHECKING:
-    from engine import Element, Process
+    from saanphaen.engine import Element, Process
 
 _MAX_TASKS: Final = 500
 _MAX_DECISIONS: Final = 50

@@ -18,13 +18,13 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-import engine
-from workflows.core.calendar import BANGKOK
-from workflows.core.database.read_cache import once_per_reading
-from workflows.processes.decision_tables.contracts import CONTRACTS, OutputRow
+from saanphaen import engine
+from saanphaen.workflows.core.calendar import BANGKOK
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.processes.decision_tables.contracts import CONTRACTS, OutputRow
 
 if TYPE_CHECKING:
-    from engine import Grid, GridRule
+    from saanphaen.engine import Grid, GridRule
 
 _DEFINITION: Final = engine.EngineTables.definitions.c
 _FILE: Final = engine.EngineTables.bundle_files.c

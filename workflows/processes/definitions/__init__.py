@@ -13,7 +13,7 @@ from typing import Final
 
 from lxml import etree
 
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 
 TABLES: Final = {"action-plan": ("saanphaen-eligibility", "saanphaen-readiness", "saanphaen-envelope")}
 """The decision tables that the application evaluates outside the steps of their process."""

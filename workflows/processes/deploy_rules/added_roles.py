@@ -8,16 +8,16 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from engine import Problem
-from workflows.organization.assignees import candidate_groups_of
-from workflows.organization.positions.role_names import renamings_of, role_names
-from workflows.organization.roles import is_custom_role
-from workflows.processes.deploy_rules.validation import UNKNOWN_ROLE, step_problem
+from saanphaen.engine import Problem
+from saanphaen.workflows.organization.assignees import candidate_groups_of
+from saanphaen.workflows.organization.positions.role_names import renamings_of, role_names
+from saanphaen.workflows.organization.roles import is_custom_role
+from saanphaen.workflows.processes.deploy_rules.validation import UNKNOWN_ROLE, step_problem
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
 
-    from engine import Element, Process
+    from saanphaen.engine import Element, Process
 
 
 def roles_of(step: Element) -> list[str]:

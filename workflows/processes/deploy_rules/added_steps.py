@@ -10,15 +10,15 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from engine import ElementKind, Problem, Rule, SequenceFlow, Severity
-from workflows.processes.conditional_steps import guards_of
-from workflows.processes.deploy_rules.moved_steps import nearest_neighbours
-from workflows.processes.deploy_rules.paths import Edge, ProcessGraph
+from saanphaen.engine import ElementKind, Problem, Rule, SequenceFlow, Severity
+from saanphaen.workflows.processes.conditional_steps import guards_of
+from saanphaen.workflows.processes.deploy_rules.moved_steps import nearest_neighbours
+from saanphaen.workflows.processes.deploy_rules.paths import Edge, ProcessGraph
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
 
-    from engine import Element, Process
+    from saanphaen.engine import Element, Process
 
 STEP_ON_SINGLE_PATH: Final = Rule(
     "step_on_one_way",

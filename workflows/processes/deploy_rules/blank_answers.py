@@ -10,15 +10,15 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Final
 
-from engine import FeelError, Rule, Severity, compile_expression
-from workflows.core.calendar import BANGKOK
-from workflows.processes.conditional_steps import guards_of
-from workflows.processes.deploy_rules.lost_results import expressions_read, names_read
-from workflows.processes.deploy_rules.outcomes import fields_of
-from workflows.processes.step_conditions import read_clauses
+from saanphaen.engine import FeelError, Rule, Severity, compile_expression
+from saanphaen.workflows.core.calendar import BANGKOK
+from saanphaen.workflows.processes.conditional_steps import guards_of
+from saanphaen.workflows.processes.deploy_rules.lost_results import expressions_read, names_read
+from saanphaen.workflows.processes.deploy_rules.outcomes import fields_of
+from saanphaen.workflows.processes.step_conditions import read_clauses
 
 if TYPE_CHECKING:
-    from engine import Element, Process
+    from saanphaen.engine import Element, Process
 
 ANSWER_MAY_BE_BLANK: Final = Rule(
     "answer_may_be_blank",

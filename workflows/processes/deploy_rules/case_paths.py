@@ -16,15 +16,15 @@ from collections.abc import Collection, Iterator, Mapping
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any, Final
 
-from engine import ElementKind, FeelError, compile_expression, walk_from
-from workflows.processes.contracts import APPROVE, Action, Contract
-from workflows.processes.deploy_rules.form_rules import read_forms
-from workflows.processes.deploy_rules.lost_results import StepResults, names_read
-from workflows.processes.deploy_rules.outcomes import outcome_field
-from workflows.processes.deploy_rules.paths import Edge, ProcessGraph
+from saanphaen.engine import ElementKind, FeelError, compile_expression, walk_from
+from saanphaen.workflows.processes.contracts import APPROVE, Action, Contract
+from saanphaen.workflows.processes.deploy_rules.form_rules import read_forms
+from saanphaen.workflows.processes.deploy_rules.lost_results import StepResults, names_read
+from saanphaen.workflows.processes.deploy_rules.outcomes import outcome_field
+from saanphaen.workflows.processes.deploy_rules.paths import Edge, ProcessGraph
 
 if TYPE_CHECKING:
-    from engine import Element, Process
+    from saanphaen.engine import Element, Process
 
 KnownValues = Mapping[str, object]
 """Values by variable name. The name of a part of a variable has a dot, as in `committee.outcome`."""

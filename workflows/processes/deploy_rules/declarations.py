@@ -14,10 +14,10 @@ from dataclasses import fields, is_dataclass
 from pathlib import Path
 from typing import Any, Final
 
-from engine import DefinitionRule
-from workflows.organization.roles import ROLES
-from workflows.processes.contracts import Action, Contract, FixedRole, Ground, NotFollowedBy, Reason, Required
-from workflows.processes.deploy_rules.validation import definition_rules
+from saanphaen.engine import DefinitionRule
+from saanphaen.workflows.organization.roles import ROLES
+from saanphaen.workflows.processes.contracts import Action, Contract, FixedRole, Ground, NotFollowedBy, Reason, Required
+from saanphaen.workflows.processes.deploy_rules.validation import definition_rules
 
 FILE: Final = Path(__file__).with_suffix(".json")
 _TYPE: Final = "$type"

@@ -14,9 +14,9 @@ from dataclasses import dataclass, field
 from functools import cache
 from typing import TYPE_CHECKING, Final
 
-from engine import Problem, Rule
-from workflows.organization.assignees import FEATURE_PROCESSES
-from workflows.processes.contracts import (
+from saanphaen.engine import Problem, Rule
+from saanphaen.workflows.organization.assignees import FEATURE_PROCESSES
+from saanphaen.workflows.processes.contracts import (
     ACTION,
     Action,
     Contract,
@@ -27,12 +27,12 @@ from workflows.processes.contracts import (
     Requirement,
     shipped_process,
 )
-from workflows.processes.definitions import bundle
-from workflows.processes.deploy_rules.case_paths import CasePaths
-from workflows.processes.deploy_rules.lost_results import answers_in, names_read
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.deploy_rules.case_paths import CasePaths
+from saanphaen.workflows.processes.deploy_rules.lost_results import answers_in, names_read
 
 if TYPE_CHECKING:
-    from engine import Definitions, Element, Process
+    from saanphaen.engine import Definitions, Element, Process
 
 NEEDED_STEP_MISSING: Final = Rule(
     "needed_step_missing",

@@ -12,13 +12,13 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
-from engine import Problem, Severity
-from workflows.processes.deploy_rules.outcomes import OUTCOME_WITHOUT_PATH, OUTCOMES_ALIKE
-from workflows.processes.deploy_rules.validation import outcomes_of
+from saanphaen.engine import Problem, Severity
+from saanphaen.workflows.processes.deploy_rules.outcomes import OUTCOME_WITHOUT_PATH, OUTCOMES_ALIKE
+from saanphaen.workflows.processes.deploy_rules.validation import outcomes_of
 
 if TYPE_CHECKING:
-    from engine import Element, Process, SequenceFlow
-    from workflows.processes.deploy_rules.lost_results import Version
+    from saanphaen.engine import Element, Process, SequenceFlow
+    from saanphaen.workflows.processes.deploy_rules.lost_results import Version
 
 _OUTCOME_VARIABLE: Final = re.compile(r"(?<![\w.])(\w+)\.outcome\b")
 

@@ -9,16 +9,16 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
-from engine import Problem, Rule, Severity
-from workflows.core.process_ids import SHIPPED
-from workflows.processes.conditional_steps import guards_of
-from workflows.processes.deploy_rules.form_rules import read_forms
-from workflows.processes.deploy_rules.lost_results import answers_in
-from workflows.processes.deploy_rules.outcomes import Form
-from workflows.processes.step_conditions import can_hold, read_clauses
+from saanphaen.engine import Problem, Rule, Severity
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.processes.conditional_steps import guards_of
+from saanphaen.workflows.processes.deploy_rules.form_rules import read_forms
+from saanphaen.workflows.processes.deploy_rules.lost_results import answers_in
+from saanphaen.workflows.processes.deploy_rules.outcomes import Form
+from saanphaen.workflows.processes.step_conditions import can_hold, read_clauses
 
 if TYPE_CHECKING:
-    from engine import Definitions, Element, Process
+    from saanphaen.engine import Definitions, Element, Process
 
 CONDITION_NEVER_HOLDS: Final = Rule(
     "condition_never_holds",

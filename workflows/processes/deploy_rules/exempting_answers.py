@@ -9,14 +9,14 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from typing import TYPE_CHECKING
 
-from workflows.processes.deploy_rules.exemptions import Exemptions
-from workflows.processes.deploy_rules.lost_results import StepResults, names_read
-from workflows.processes.deploy_rules.paths import ProcessGraph
-from workflows.processes.deploy_rules.required_steps import REQUIRED_STEP_EXEMPTED, laws_by_step
+from saanphaen.workflows.processes.deploy_rules.exemptions import Exemptions
+from saanphaen.workflows.processes.deploy_rules.lost_results import StepResults, names_read
+from saanphaen.workflows.processes.deploy_rules.paths import ProcessGraph
+from saanphaen.workflows.processes.deploy_rules.required_steps import REQUIRED_STEP_EXEMPTED, laws_by_step
 
 if TYPE_CHECKING:
-    from engine import Problem, Process
-    from workflows.processes.deploy_rules.lost_results import Version
+    from saanphaen.engine import Problem, Process
+    from saanphaen.workflows.processes.deploy_rules.lost_results import Version
 
 
 def exempting_answers(file: str, new: Version, in_force: Version) -> list[Problem]:

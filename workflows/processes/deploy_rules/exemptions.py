@@ -12,14 +12,14 @@ from collections.abc import Collection
 from functools import cache
 from typing import TYPE_CHECKING
 
-from engine import validate
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.processes.definitions import bundle
-from workflows.processes.deploy_rules.lost_results import names_read
-from workflows.processes.deploy_rules.paths import Edge, ProcessGraph
+from saanphaen.engine import validate
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.deploy_rules.lost_results import names_read
+from saanphaen.workflows.processes.deploy_rules.paths import Edge, ProcessGraph
 
 if TYPE_CHECKING:
-    from engine import Element
+    from saanphaen.engine import Element
 
 
 class Exemptions:

@@ -10,14 +10,14 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from functools import partial
 
-from engine import DecidedByOthers, HandlerContext, Process, TaskHandler
-from workflows.core.errors import DomainError
-from workflows.processes.bindings.missing_steps import missing_step_message
-from workflows.processes.contracts import Action, Contract, Required, shipped_process
-from workflows.processes.decision_tasks import DECISION_INPUTS, tasks_deciding
-from workflows.processes.definitions import bundle
-from workflows.processes.deploy_rules.case_paths import CasePaths
-from workflows.processes.deploy_rules.declared_steps import order_breach
+from saanphaen.engine import DecidedByOthers, HandlerContext, Process, TaskHandler
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.processes.bindings.missing_steps import missing_step_message
+from saanphaen.workflows.processes.contracts import Action, Contract, Required, shipped_process
+from saanphaen.workflows.processes.decision_tasks import DECISION_INPUTS, tasks_deciding
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.deploy_rules.case_paths import CasePaths
+from saanphaen.workflows.processes.deploy_rules.declared_steps import order_breach
 
 
 class StepMissing(Exception):

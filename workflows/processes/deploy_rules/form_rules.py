@@ -7,9 +7,9 @@ from collections.abc import Callable, Iterator, Mapping
 from decimal import Decimal, InvalidOperation
 from typing import Final
 
-from engine import Rule
-from workflows.core.form_values import mapping
-from workflows.processes.deploy_rules.form_patterns import SafePattern, UnsafePattern
+from saanphaen.engine import Rule
+from saanphaen.workflows.core.form_values import mapping
+from saanphaen.workflows.processes.deploy_rules.form_patterns import SafePattern, UnsafePattern
 
 FORM_SHAPE: Final = Rule(
     "form_shape",

@@ -6,9 +6,15 @@ from collections.abc import Collection, Mapping, Sequence
 from difflib import get_close_matches
 from typing import Final
 
-from engine import Definitions, Element, Problem, Rule, Severity
-from workflows.core.job_types import EXTERNAL_PREFIX, NOTIFY, PLAN_FACTS, PLAN_FACTS_PROCESSES, RESERVED_PREFIX
-from workflows.core.process_ids import SHIPPED
+from saanphaen.engine import Definitions, Element, Problem, Rule, Severity
+from saanphaen.workflows.core.job_types import (
+    EXTERNAL_PREFIX,
+    NOTIFY,
+    PLAN_FACTS,
+    PLAN_FACTS_PROCESSES,
+    RESERVED_PREFIX,
+)
+from saanphaen.workflows.core.process_ids import SHIPPED
 
 UNKNOWN_HANDLER: Final = Rule(
     "unknown_handler",

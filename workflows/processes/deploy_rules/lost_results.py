@@ -13,7 +13,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import TYPE_CHECKING, Final
 
-from engine import (
+from saanphaen.engine import (
     ONE_WORD,
     DecisionGrids,
     DeploymentRejected,
@@ -27,7 +27,7 @@ from engine import (
 )
 
 if TYPE_CHECKING:
-    from engine import Element, Process
+    from saanphaen.engine import Element, Process
 
     Version = tuple[Process, Mapping[str, bytes]]
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import TYPE_CHECKING
 
-from engine import walk_from
+from saanphaen.engine import walk_from
 
 if TYPE_CHECKING:
-    from engine import Process
+    from saanphaen.engine import Process
 
 
 def moved_steps(steps: Collection[str], old: Process, new: Process) -> list[str]:

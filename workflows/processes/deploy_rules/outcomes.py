@@ -17,13 +17,22 @@ from collections.abc import Container, Iterator, Mapping, Sequence
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any, Final
 
-from engine import ElementKind, Expression, FeelError, Rule, Severity, compile_expression, link_targets, walk_from
-from workflows.organization.assignees import has_task_per_role
-from workflows.organization.bodies import DecisionOutcome
-from workflows.processes.decision_tasks import DECISION_INPUTS
+from saanphaen.engine import (
+    ElementKind,
+    Expression,
+    FeelError,
+    Rule,
+    Severity,
+    compile_expression,
+    link_targets,
+    walk_from,
+)
+from saanphaen.workflows.organization.assignees import has_task_per_role
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.processes.decision_tasks import DECISION_INPUTS
 
 if TYPE_CHECKING:
-    from engine import Element, Process
+    from saanphaen.engine import Element, Process
 
 OUTCOMES_ALIKE: Final = Rule(
     "outcomes_alike",

@@ -6,16 +6,16 @@ import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
-from engine import Problem, Rule, Severity, walk_from
-from workflows.core.form_values import rows
-from workflows.core.process_ids import SHIPPED
-from workflows.organization.safeguards.excluded_people import excluded_steps
-from workflows.processes.contracts import shipped_process
-from workflows.processes.deploy_rules.form_rules import read_forms
-from workflows.processes.deploy_rules.outcomes import fields_of
+from saanphaen.engine import Problem, Rule, Severity, walk_from
+from saanphaen.workflows.core.form_values import rows
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.organization.safeguards.excluded_people import excluded_steps
+from saanphaen.workflows.processes.contracts import shipped_process
+from saanphaen.workflows.processes.deploy_rules.form_rules import read_forms
+from saanphaen.workflows.processes.deploy_rules.outcomes import fields_of
 
 if TYPE_CHECKING:
-    from engine import Definitions, Element, Process
+    from saanphaen.engine import Definitions, Element, Process
 
 OWN_REQUEST: Final = Rule(
     "own_request",

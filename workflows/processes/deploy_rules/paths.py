@@ -11,10 +11,10 @@ from collections import defaultdict, deque
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
-from engine import ElementKind, begins_alone, link_targets, walk_from
+from saanphaen.engine import ElementKind, begins_alone, link_targets, walk_from
 
 if TYPE_CHECKING:
-    from engine import Element, Process, SequenceFlow
+    from saanphaen.engine import Element, Process, SequenceFlow
 
 _CHOOSING: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.INCLUSIVE_GATEWAY})
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Mapping, Sequence
 from typing import Final
 
-from engine import Cache, DefinitionRule, Definitions, Problem
+from saanphaen.engine import Cache, DefinitionRule, Definitions, Problem
 
 _MAX_CACHED_RESULTS: Final = 4
 _MAX_CACHED_RESOURCE_BYTES: Final = 1_000_000  # bytes

@@ -15,18 +15,18 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
-from engine import ElementKind, Problem, Rule, Severity
-from workflows.organization.assignees import UNIT_VARIABLE, fixed_to_a_unit
-from workflows.processes.definitions import flows_of, legally_required_steps
-from workflows.processes.deploy_rules.exemptions import Exemptions, shipped_graph
-from workflows.processes.deploy_rules.moved_steps import moved_steps
-from workflows.processes.deploy_rules.paths import Edge, ProcessGraph
-from workflows.processes.deploy_rules.recent_findings import RecentFindings
+from saanphaen.engine import ElementKind, Problem, Rule, Severity
+from saanphaen.workflows.organization.assignees import UNIT_VARIABLE, fixed_to_a_unit
+from saanphaen.workflows.processes.definitions import flows_of, legally_required_steps
+from saanphaen.workflows.processes.deploy_rules.exemptions import Exemptions, shipped_graph
+from saanphaen.workflows.processes.deploy_rules.moved_steps import moved_steps
+from saanphaen.workflows.processes.deploy_rules.paths import Edge, ProcessGraph
+from saanphaen.workflows.processes.deploy_rules.recent_findings import RecentFindings
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
 
-    from engine import Element, Process
+    from saanphaen.engine import Element, Process
 
 REQUIRED_STEP_GONE: Final = Rule(
     "required_step_gone",

@@ -6,10 +6,10 @@ from collections import deque
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
-from engine import ElementKind, Rule, Severity, link_targets
+from saanphaen.engine import ElementKind, Rule, Severity, link_targets
 
 if TYPE_CHECKING:
-    from engine import Element, Process
+    from saanphaen.engine import Element, Process
 
 RESULT_SHARED: Final = Rule(
     "result_shared",

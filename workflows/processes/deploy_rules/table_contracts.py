@@ -19,13 +19,13 @@ from difflib import get_close_matches
 from functools import lru_cache
 from typing import TYPE_CHECKING, Final
 
-from engine import GATE_RULES, DecisionGrids, DeploymentRejected, Problem, Rule, Severity
-from workflows.processes.decision_tables.contracts import CONTRACTS, contracts_of
-from workflows.processes.decision_tables.evaluation import CompiledDecisionTable, compile_decision_table
-from workflows.processes.deploy_rules.lost_results import StepResults, names_read
+from saanphaen.engine import GATE_RULES, DecisionGrids, DeploymentRejected, Problem, Rule, Severity
+from saanphaen.workflows.processes.decision_tables.contracts import CONTRACTS, contracts_of
+from saanphaen.workflows.processes.decision_tables.evaluation import CompiledDecisionTable, compile_decision_table
+from saanphaen.workflows.processes.deploy_rules.lost_results import StepResults, names_read
 
 if TYPE_CHECKING:
-    from engine import Definitions, Grid, GridColumn, GridRule, Process
+    from saanphaen.engine import Definitions, Grid, GridColumn, GridRule, Process
 
 TABLE_INPUT_MISSPELT: Final = Rule(
     "table_input_misspelt",

@@ -15,10 +15,10 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
-from engine import DefinitionRule, ElementKind, Problem, Rule, Severity
-from workflows.core.fiscal_years import to_common_year
-from workflows.core.job_types import NOTIFY
-from workflows.organization.assignees import (
+from saanphaen.engine import DefinitionRule, ElementKind, Problem, Rule, Severity
+from saanphaen.workflows.core.fiscal_years import to_common_year
+from saanphaen.workflows.core.job_types import NOTIFY
+from saanphaen.workflows.organization.assignees import (
     candidate_groups_of,
     fixed_to_a_unit,
     has_instances_per_unit,
@@ -27,22 +27,22 @@ from workflows.organization.assignees import (
     roles_at_variables,
     unit_kinds_of,
 )
-from workflows.organization.bodies import SIGNERS
-from workflows.organization.directory.vacancies import filter_existing_positions
-from workflows.organization.roles import READ_ONLY_ROLES, find_role, is_custom_role, role_of, split_group
-from workflows.processes.calendar_steps import CALENDAR_NAMES
-from workflows.processes.contracts import Contract
-from workflows.processes.cycle_dates import read_cycle_date
-from workflows.processes.decision_tasks import deciding_bodies
-from workflows.processes.deploy_rules.added_steps import STEP_ON_SINGLE_PATH
-from workflows.processes.deploy_rules.blank_answers import ANSWER_MAY_BE_BLANK, blank_answers
-from workflows.processes.deploy_rules.declared_steps import DECLARED_STEP_RULES, DeclaredSteps
-from workflows.processes.deploy_rules.dialog_steps import (
+from saanphaen.workflows.organization.bodies import SIGNERS
+from saanphaen.workflows.organization.directory.vacancies import filter_existing_positions
+from saanphaen.workflows.organization.roles import READ_ONLY_ROLES, find_role, is_custom_role, role_of, split_group
+from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES
+from saanphaen.workflows.processes.contracts import Contract
+from saanphaen.workflows.processes.cycle_dates import read_cycle_date
+from saanphaen.workflows.processes.decision_tasks import deciding_bodies
+from saanphaen.workflows.processes.deploy_rules.added_steps import STEP_ON_SINGLE_PATH
+from saanphaen.workflows.processes.deploy_rules.blank_answers import ANSWER_MAY_BE_BLANK, blank_answers
+from saanphaen.workflows.processes.deploy_rules.declared_steps import DECLARED_STEP_RULES, DeclaredSteps
+from saanphaen.workflows.processes.deploy_rules.dialog_steps import (
     CONDITION_NEVER_HOLDS,
     CORRECTION_WITHOUT_FIELDS,
     check_dialog_steps,
 )
-from workflows.processes.deploy_rules.form_rules import (
+from saanphaen.workflows.processes.deploy_rules.form_rules import (
     FORM_FIELD_KEY,
     FORM_FIELD_SETTING,
     FORM_FIELD_TWICE,
@@ -51,36 +51,36 @@ from workflows.processes.deploy_rules.form_rules import (
     form_problems,
     read_forms,
 )
-from workflows.processes.deploy_rules.job_types import (
+from saanphaen.workflows.processes.deploy_rules.job_types import (
     NOTICE_INCOMPLETE,
     SIMILAR_JOB_TYPE,
     TOTAL_WITHOUT_PLAN,
     UNKNOWN_HANDLER,
     KnownHandlers,
 )
-from workflows.processes.deploy_rules.lost_results import ANSWER_GONE, RESULT_GONE, answers_in
-from workflows.processes.deploy_rules.outcomes import (
+from saanphaen.workflows.processes.deploy_rules.lost_results import ANSWER_GONE, RESULT_GONE, answers_in
+from saanphaen.workflows.processes.deploy_rules.outcomes import (
     OUTCOME_NOT_RECORDABLE,
     OUTCOME_WITHOUT_PATH,
     OUTCOMES_ALIKE,
     Outcomes,
 )
-from workflows.processes.deploy_rules.own_requests import NOT_BY_UNKNOWN_STEP, OWN_REQUEST, check_own_requests
-from workflows.processes.deploy_rules.playable.findings import PLAYABLE_RULES
-from workflows.processes.deploy_rules.recent_findings import with_cached_findings
-from workflows.processes.deploy_rules.required_steps import LAW_RULES
-from workflows.processes.deploy_rules.shared_results import (
+from saanphaen.workflows.processes.deploy_rules.own_requests import NOT_BY_UNKNOWN_STEP, OWN_REQUEST, check_own_requests
+from saanphaen.workflows.processes.deploy_rules.playable.findings import PLAYABLE_RULES
+from saanphaen.workflows.processes.deploy_rules.recent_findings import with_cached_findings
+from saanphaen.workflows.processes.deploy_rules.required_steps import LAW_RULES
+from saanphaen.workflows.processes.deploy_rules.shared_results import (
     ANSWERS_NOT_COLLECTED,
     RESULT_SHARED,
     find_uncollected_answers,
     shared_results,
 )
-from workflows.processes.deploy_rules.table_contracts import TABLE_RULES, table_contracts
+from saanphaen.workflows.processes.deploy_rules.table_contracts import TABLE_RULES, table_contracts
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
 
-    from engine import Definitions, Element, Expression, Process
+    from saanphaen.engine import Definitions, Element, Expression, Process
 
 ROLE_WITHOUT_AUTHORITY: Final = Rule(
     "role_without_authority",

@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from engine import Draft, DraftChanged, DraftState, InvalidArgument, UnitOfWork
-from workflows.organization.approvals.notices import approvers
-from workflows.organization.safeguards.last_administrator import can_sign_in
-from workflows.organization.safeguards.two_person_rule import has_single_administrator
+from saanphaen.engine import Draft, DraftChanged, DraftState, InvalidArgument, UnitOfWork
+from saanphaen.workflows.organization.approvals.notices import approvers
+from saanphaen.workflows.organization.safeguards.last_administrator import can_sign_in
+from saanphaen.workflows.organization.safeguards.two_person_rule import has_single_administrator
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,12 +7,12 @@ from typing import Final
 
 from sqlalchemy import select, update
 
-from engine import Draft, DraftState, UnitOfWork
-from workflows.core.errors import N_, DomainError, ensure_possible
-from workflows.notifications.approval_requests import notify_of_proposal, settle_proposal
-from workflows.notifications.kinds import MessageKind
-from workflows.organization.approvals.notices import approvers
-from workflows.processes.drafts.models import DraftComment
+from saanphaen.engine import Draft, DraftState, UnitOfWork
+from saanphaen.workflows.core.errors import N_, DomainError, ensure_possible
+from saanphaen.workflows.notifications.approval_requests import notify_of_proposal, settle_proposal
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.organization.approvals.notices import approvers
+from saanphaen.workflows.processes.drafts.models import DraftComment
 
 MAX_COMMENTS: Final = 200
 

@@ -8,8 +8,8 @@ from typing import Final
 
 from sqlalchemy import delete, select
 
-from engine import UnitOfWork
-from workflows.processes.drafts.models import DraftPresence
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.processes.drafts.models import DraftPresence
 
 PRESENCE_TIMEOUT: Final = dt.timedelta(seconds=60)
 """How long a user counts as present after their last heartbeat. Pages send one every 20 seconds."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from workflows.processes.repairs.requests import (
+from saanphaen.workflows.processes.repairs.requests import (
     RepairRequested,
     approve_request,
     ask_for_repair,

@@ -5,8 +5,8 @@ from __future__ import annotations
 from sqlalchemy import ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column
 
-from workflows.core.database.columns import Ref, Txt
-from workflows.organization.approvals.models import Request
+from saanphaen.workflows.core.database.columns import Ref, Txt
+from saanphaen.workflows.organization.approvals.models import Request
 
 
 class RepairRequest(Request):

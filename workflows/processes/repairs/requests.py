@@ -17,17 +17,17 @@ from sqlalchemy import RowMapping, select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import InstanceState, NotAuthorized, RepairPlan, RepairVerdict, UnitOfWork
-from workflows.organization.approvals.changes import RequesterNotAuthorized
-from workflows.organization.approvals.lifecycle import RequestNotFound, RequestQueue, as_requester
-from workflows.organization.approvals.models import RequestState
-from workflows.organization.safeguards.two_person_rule import (
+from saanphaen.engine import InstanceState, NotAuthorized, RepairPlan, RepairVerdict, UnitOfWork
+from saanphaen.workflows.organization.approvals.changes import RequesterNotAuthorized
+from saanphaen.workflows.organization.approvals.lifecycle import RequestNotFound, RequestQueue, as_requester
+from saanphaen.workflows.organization.approvals.models import RequestState
+from saanphaen.workflows.organization.safeguards.two_person_rule import (
     ALWAYS_TWO_PERSON,
     actions_needing_approval,
     is_exempt_from_approval,
 )
-from workflows.processes.repairs.models import RepairRequest
-from workflows.processes.repairs.task_reassignment import offer_unassignable_tasks
+from saanphaen.workflows.processes.repairs.models import RepairRequest
+from saanphaen.workflows.processes.repairs.task_reassignment import offer_unassignable_tasks
 
 _REQUEST_COLUMNS: Final = RepairRequest.__table__.c
 _RESUBMISSION_WINDOW: Final = dt.timedelta(minutes=2)

@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from engine import FeelError, TaskFilter, compile_expression
-from workflows.core.calendar import BANGKOK
-from workflows.core.errors import N_, DomainError
-from workflows.organization.positions.capacities import capacities_of
-from workflows.organization.roles import READ_ONLY_ROLES, split_group
+from saanphaen.engine import FeelError, TaskFilter, compile_expression
+from saanphaen.workflows.core.calendar import BANGKOK
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.organization.positions.capacities import capacities_of
+from saanphaen.workflows.organization.roles import READ_ONLY_ROLES, split_group
 
 if TYPE_CHECKING:
     import datetime as dt
     from collections.abc import Mapping
 
-    from engine import Element, UnitOfWork
+    from saanphaen.engine import Element, UnitOfWork
 
 _MAX_TASKS: Final = 500
 

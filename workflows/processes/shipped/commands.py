@@ -10,13 +10,19 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from engine import SYSTEM, Actor, DraftState
-from workflows.core.process_ids import SHIPPED
-from workflows.processes import definitions
-from workflows.processes.shipped.history import Files, UpdateDraft, find_update_drafts, mark_shipped, version_in_force
+from saanphaen.engine import SYSTEM, Actor, DraftState
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.processes import definitions
+from saanphaen.workflows.processes.shipped.history import (
+    Files,
+    UpdateDraft,
+    find_update_drafts,
+    mark_shipped,
+    version_in_force,
+)
 
 if TYPE_CHECKING:
-    from engine import Deployment, Draft, ProcessDefinition, ProcessEngine, UnitOfWork
+    from saanphaen.engine import Deployment, Draft, ProcessDefinition, ProcessEngine, UnitOfWork
 
 _TITLE: Final = "รุ่นใหม่ที่มากับระบบ: {name:.150}"
 

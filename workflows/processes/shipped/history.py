@@ -14,10 +14,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from workflows.core.models import Setting
+from saanphaen.workflows.core.models import Setting
 
 if TYPE_CHECKING:
-    from engine import Draft, ProcessDefinition, UnitOfWork
+    from saanphaen.engine import Draft, ProcessDefinition, UnitOfWork
 
 Files = Mapping[str, bytes]
 
@@ -128,7 +128,7 @@ def _find_parent_version(
 
 def _count_differences(before: Files, after: Files, diagram: str) -> int:
     """Count the diagram elements and other files that differ between two versions, ignoring layout."""
-    from engine import touched_parts
+    from saanphaen.engine import touched_parts
 
     elements = sum(not part.only_moved for part in touched_parts(before[diagram], after[diagram]))
     return elements + sum(before.get(name) != after.get(name) for name in {*before, *after} - {diagram})

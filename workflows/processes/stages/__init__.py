@@ -1,5 +1,5 @@
 """The stages into which a diagram is divided."""
 
-from workflows.processes.stages.division import DiagramStage, divide_into_stages
+from saanphaen.workflows.processes.stages.division import DiagramStage, divide_into_stages
 
 __all__ = ["DiagramStage", "divide_into_stages"]

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from engine import ElementKind, Process
-from workflows.processes.stages.division import DiagramStage
+from saanphaen.engine import ElementKind, Process
+from saanphaen.workflows.processes.stages.division import DiagramStage
 
 
 def called_processes(process: Process) -> dict[str, str]:

@@ -13,10 +13,10 @@ from dataclasses import dataclass
 from itertools import takewhile
 from typing import Final
 
-from engine import Element, ElementKind, Process
-from workflows.processes.conditional_steps import guards_of
-from workflows.processes.stages.marks import NEXT_STAGE_PREFIX, find_stage_marks
-from workflows.processes.stages.reading_order import reading_order
+from saanphaen.engine import Element, ElementKind, Process
+from saanphaen.workflows.processes.conditional_steps import guards_of
+from saanphaen.workflows.processes.stages.marks import NEXT_STAGE_PREFIX, find_stage_marks
+from saanphaen.workflows.processes.stages.reading_order import reading_order
 
 MAX_UNMARKED_STAGES: Final = 8
 _MAIN_STEPS: Final = frozenset(

@@ -10,8 +10,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Final
 
-from engine import Process
-from workflows.processes import definitions
+from saanphaen.engine import Process
+from saanphaen.workflows.processes import definitions
 
 NEXT_STAGE_PREFIX: Final = "before_"
 """The start of the ID of a step that was inserted before another one, and so belongs to that step's stage."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Collection, Mapping, Sequence
 
-from engine import Element, ElementKind, EventKind, Process
+from saanphaen.engine import Element, ElementKind, EventKind, Process
 
 
 def reading_order(process: Process) -> dict[str, list[str]]:

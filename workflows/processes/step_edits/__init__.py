@@ -1,21 +1,24 @@
 """Common edits of a draft, each as one function of its files: insert, read, change and remove a step."""
 
-from workflows.processes.step_conditions import Condition, read_conditions
-from workflows.processes.step_edits.assignees import (
+from saanphaen.workflows.processes.step_conditions import Condition, read_conditions
+from saanphaen.workflows.processes.step_edits.assignees import (
     candidate_group_of_task,
     first_role_in,
     group_templates_by_level,
     offered_roles,
 )
-from workflows.processes.step_edits.change import change_step
-from workflows.processes.step_edits.due_dates import read_due
-from workflows.processes.step_edits.edit import Edit, StepConditionRefused, StepEditRefused, unused_forms
-from workflows.processes.step_edits.insertion import insert_step
-from workflows.processes.step_edits.offered_returns import returns_for_existing_approval, returns_for_new_approval
-from workflows.processes.step_edits.outline import CORRECTION, SelectedStep
-from workflows.processes.step_edits.reading import StepSettings, has_refusal, read_step
-from workflows.processes.step_edits.removal import remove_step
-from workflows.processes.step_edits.settings import (
+from saanphaen.workflows.processes.step_edits.change import change_step
+from saanphaen.workflows.processes.step_edits.due_dates import read_due
+from saanphaen.workflows.processes.step_edits.edit import Edit, StepConditionRefused, StepEditRefused, unused_forms
+from saanphaen.workflows.processes.step_edits.insertion import insert_step
+from saanphaen.workflows.processes.step_edits.offered_returns import (
+    returns_for_existing_approval,
+    returns_for_new_approval,
+)
+from saanphaen.workflows.processes.step_edits.outline import CORRECTION, SelectedStep
+from saanphaen.workflows.processes.step_edits.reading import StepSettings, has_refusal, read_step
+from saanphaen.workflows.processes.step_edits.removal import remove_step
+from saanphaen.workflows.processes.step_edits.settings import (
     KEEP_DUE,
     MAX_CONDITIONS,
     MAX_DAYS,
@@ -26,8 +29,8 @@ from workflows.processes.step_edits.settings import (
     NewStep,
     UnitDue,
 )
-from workflows.processes.step_edits.subjects import TOTAL, UNIT, Subject, condition_subjects, unit_choices
-from workflows.processes.step_edits.templates import PLAN_FACTS_FRAGMENT
+from saanphaen.workflows.processes.step_edits.subjects import TOTAL, UNIT, Subject, condition_subjects, unit_choices
+from saanphaen.workflows.processes.step_edits.templates import PLAN_FACTS_FRAGMENT
 
 __all__ = [
     "CORRECTION",

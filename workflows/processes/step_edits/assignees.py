@@ -11,8 +11,8 @@ import re
 from collections.abc import Collection, Sequence
 from typing import Final
 
-from engine import Element, Expression, Process
-from workflows.organization.assignees import (
+from saanphaen.engine import Element, Expression, Process
+from saanphaen.workflows.organization.assignees import (
     AT_LEVEL,
     FEATURE_PROCESSES,
     OFFICE_VARIABLE,
@@ -25,12 +25,19 @@ from workflows.organization.assignees import (
     list_items,
     unit_kinds_of,
 )
-from workflows.organization.geography import NATION
-from workflows.organization.roles import IN_PROVINCES, READ_ONLY_ROLES, Role, UnitKind, find_role, is_custom_role
-from workflows.processes.step_edits.edit import ApproverMayNotRead, StepRoleRefused
-from workflows.processes.step_edits.outline import SelectedStep, setting_text
-from workflows.processes.step_edits.settings import MAX_ROLES
-from workflows.processes.step_edits.templates import RECIPIENTS
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.roles import (
+    IN_PROVINCES,
+    READ_ONLY_ROLES,
+    Role,
+    UnitKind,
+    find_role,
+    is_custom_role,
+)
+from saanphaen.workflows.processes.step_edits.edit import ApproverMayNotRead, StepRoleRefused
+from saanphaen.workflows.processes.step_edits.outline import SelectedStep, setting_text
+from saanphaen.workflows.processes.step_edits.settings import MAX_ROLES
+from saanphaen.workflows.processes.step_edits.templates import RECIPIENTS
 
 # Matches `"role@fixed-unit"` and `"role@" + variable`.
 _POSITION: Final = re.compile(r'"(?P<role>\w+)(?P<unit>@[\w-]+"|@"\s*\+\s*[\w.]+)')

@@ -5,21 +5,21 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import replace
 
-from engine import ChangeRefused
-from workflows.organization.positions.role_names import SHIPPED_ROLE_NAMES, RoleNames
-from workflows.processes.step_edits import templates
-from workflows.processes.step_edits.assignees import candidate_groups_for, require_readers
-from workflows.processes.step_edits.conditions import write_conditions
-from workflows.processes.step_edits.due_dates import write_due
-from workflows.processes.step_edits.edit import Edit, StepReturnRefused, StepRoleRefused
-from workflows.processes.step_edits.offered_returns import returns_for_existing_approval
-from workflows.processes.step_edits.outline import CORRECTION, SelectedStep, is_refusal, setting_text
-from workflows.processes.step_edits.reading import StepSettings, read_selected, return_flow_of
-from workflows.processes.step_edits.removal import edit_without_leftovers, remove_unreachable
-from workflows.processes.step_edits.requesters import exclude_requester, update_exclusions
-from workflows.processes.step_edits.settings import NewStep, checked_name, checked_notice
-from workflows.processes.step_edits.subjects import condition_subjects
-from workflows.processes.step_edits.writer import StepWriter
+from saanphaen.engine import ChangeRefused
+from saanphaen.workflows.organization.positions.role_names import SHIPPED_ROLE_NAMES, RoleNames
+from saanphaen.workflows.processes.step_edits import templates
+from saanphaen.workflows.processes.step_edits.assignees import candidate_groups_for, require_readers
+from saanphaen.workflows.processes.step_edits.conditions import write_conditions
+from saanphaen.workflows.processes.step_edits.due_dates import write_due
+from saanphaen.workflows.processes.step_edits.edit import Edit, StepReturnRefused, StepRoleRefused
+from saanphaen.workflows.processes.step_edits.offered_returns import returns_for_existing_approval
+from saanphaen.workflows.processes.step_edits.outline import CORRECTION, SelectedStep, is_refusal, setting_text
+from saanphaen.workflows.processes.step_edits.reading import StepSettings, read_selected, return_flow_of
+from saanphaen.workflows.processes.step_edits.removal import edit_without_leftovers, remove_unreachable
+from saanphaen.workflows.processes.step_edits.requesters import exclude_requester, update_exclusions
+from saanphaen.workflows.processes.step_edits.settings import NewStep, checked_name, checked_notice
+from saanphaen.workflows.processes.step_edits.subjects import condition_subjects
+from saanphaen.workflows.processes.step_edits.writer import StepWriter
 
 
 def change_step(

@@ -13,12 +13,12 @@ import json
 from collections.abc import Sequence
 from typing import Final
 
-from workflows.core.fiscal_years import to_common_year
-from workflows.core.typed_values.numbers import parse_number
-from workflows.processes.step_conditions import AND, ORDERINGS, Condition, can_hold, read_conditions
-from workflows.processes.step_edits.edit import ConditionNeverHolds, StepConditionRefused
-from workflows.processes.step_edits.settings import MAX_CONDITIONS, MAX_NAME, is_printable
-from workflows.processes.step_edits.subjects import TOTAL, Subject
+from saanphaen.workflows.core.fiscal_years import to_common_year
+from saanphaen.workflows.core.typed_values.numbers import parse_number
+from saanphaen.workflows.processes.step_conditions import AND, ORDERINGS, Condition, can_hold, read_conditions
+from saanphaen.workflows.processes.step_edits.edit import ConditionNeverHolds, StepConditionRefused
+from saanphaen.workflows.processes.step_edits.settings import MAX_CONDITIONS, MAX_NAME, is_printable
+from saanphaen.workflows.processes.step_edits.subjects import TOTAL, Subject
 
 _MAX_DIGITS: Final = 28
 _FIRST_BUDDHIST_YEAR: Final = 2400

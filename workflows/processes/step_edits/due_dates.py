@@ -6,13 +6,13 @@ import json
 import re
 from typing import Final
 
-from engine import Process
-from workflows.organization.assignees import PLANNING_PROCESSES
-from workflows.processes.calendar_steps import CALENDAR_NAMES
-from workflows.processes.cycle_dates import CYCLE_DUE
-from workflows.processes.step_edits.edit import StepEditRefused, UnitDueRefused
-from workflows.processes.step_edits.settings import DEFAULT_DUE, KEEP_DUE, MAX_UNIT_DUES, NewStep, UnitDue
-from workflows.processes.step_edits.subjects import unit_choices
+from saanphaen.engine import Process
+from saanphaen.workflows.organization.assignees import PLANNING_PROCESSES
+from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES
+from saanphaen.workflows.processes.cycle_dates import CYCLE_DUE
+from saanphaen.workflows.processes.step_edits.edit import StepEditRefused, UnitDueRefused
+from saanphaen.workflows.processes.step_edits.settings import DEFAULT_DUE, KEEP_DUE, MAX_UNIT_DUES, NewStep, UnitDue
+from saanphaen.workflows.processes.step_edits.subjects import unit_choices
 
 _DUE: Final = r"(?:working|calendar)-days:[1-9][0-9]{0,2}|cycle:\w+"
 _LITERAL: Final = rf'(?:"(?P<due>{_DUE})"|null)'

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from engine import DeploymentRejected, DiagramSteps, Step, form_ids
-from workflows.core.errors import N_, DomainError
+from saanphaen.engine import DeploymentRejected, DiagramSteps, Step, form_ids
+from saanphaen.workflows.core.errors import N_, DomainError
 
 
 class StepEditRefused(DomainError):

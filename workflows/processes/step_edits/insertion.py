@@ -8,23 +8,23 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from engine import ChangeRefused
-from workflows.organization.positions.role_names import SHIPPED_ROLE_NAMES, RoleNames
-from workflows.processes.deploy_rules.lost_results import names_read
-from workflows.processes.stages.marks import NEXT_STAGE_PREFIX
-from workflows.processes.step_edits import templates
-from workflows.processes.step_edits.assignees import (
+from saanphaen.engine import ChangeRefused
+from saanphaen.workflows.organization.positions.role_names import SHIPPED_ROLE_NAMES, RoleNames
+from saanphaen.workflows.processes.deploy_rules.lost_results import names_read
+from saanphaen.workflows.processes.stages.marks import NEXT_STAGE_PREFIX
+from saanphaen.workflows.processes.step_edits import templates
+from saanphaen.workflows.processes.step_edits.assignees import (
     candidate_group_of_task,
     candidate_groups_for,
     require_readers,
 )
-from workflows.processes.step_edits.due_dates import write_due
-from workflows.processes.step_edits.edit import Edit
-from workflows.processes.step_edits.offered_returns import return_of_new_approval
-from workflows.processes.step_edits.outline import CORRECTION, SelectedStep
-from workflows.processes.step_edits.requesters import exclude_requester, update_exclusions
-from workflows.processes.step_edits.settings import NewStep, checked_name, checked_notice
-from workflows.processes.step_edits.writer import StepWriter
+from saanphaen.workflows.processes.step_edits.due_dates import write_due
+from saanphaen.workflows.processes.step_edits.edit import Edit
+from saanphaen.workflows.processes.step_edits.offered_returns import return_of_new_approval
+from saanphaen.workflows.processes.step_edits.outline import CORRECTION, SelectedStep
+from saanphaen.workflows.processes.step_edits.requesters import exclude_requester, update_exclusions
+from saanphaen.workflows.processes.step_edits.settings import NewStep, checked_name, checked_notice
+from saanphaen.workflows.processes.step_edits.writer import StepWriter
 
 
 def insert_step(

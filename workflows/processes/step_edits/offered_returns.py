@@ -12,13 +12,13 @@ from dataclasses import replace
 from functools import partial
 from typing import Final
 
-from engine import Element, ElementKind, Process, SequenceFlow
-from workflows.processes.deploy_rules.exemptions import shipped_graph
-from workflows.processes.deploy_rules.paths import ProcessGraph
-from workflows.processes.deploy_rules.required_steps import weakened_steps
-from workflows.processes.step_edits.edit import StepReturnRefused
-from workflows.processes.step_edits.outline import CORRECTION, SelectedStep
-from workflows.processes.step_edits.reading import read_selected, return_flow_of
+from saanphaen.engine import Element, ElementKind, Process, SequenceFlow
+from saanphaen.workflows.processes.deploy_rules.exemptions import shipped_graph
+from saanphaen.workflows.processes.deploy_rules.paths import ProcessGraph
+from saanphaen.workflows.processes.deploy_rules.required_steps import weakened_steps
+from saanphaen.workflows.processes.step_edits.edit import StepReturnRefused
+from saanphaen.workflows.processes.step_edits.outline import CORRECTION, SelectedStep
+from saanphaen.workflows.processes.step_edits.reading import read_selected, return_flow_of
 
 # The IDs contain a space, so that no diagram has them.
 _GATEWAY: Final = "trial gateway"

@@ -11,15 +11,15 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from engine import ChangeRefused, DiagramSteps, Element, ElementKind, Expression, SequenceFlow, walk_from
-from workflows.core.job_types import NOTIFY, PLAN_FACTS
-from workflows.core.process_ids import SHIPPED
-from workflows.organization.assignees import is_standalone
-from workflows.processes.conditional_steps import SPLIT_PREFIX, guards_of
-from workflows.processes.deploy_rules.added_steps import repeating_flows
-from workflows.processes.deploy_rules.lost_results import StepResults, names_read
-from workflows.processes.deploy_rules.paths import ProcessGraph
-from workflows.processes.tasks.return_paths import is_return
+from saanphaen.engine import ChangeRefused, DiagramSteps, Element, ElementKind, Expression, SequenceFlow, walk_from
+from saanphaen.workflows.core.job_types import NOTIFY, PLAN_FACTS
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.organization.assignees import is_standalone
+from saanphaen.workflows.processes.conditional_steps import SPLIT_PREFIX, guards_of
+from saanphaen.workflows.processes.deploy_rules.added_steps import repeating_flows
+from saanphaen.workflows.processes.deploy_rules.lost_results import StepResults, names_read
+from saanphaen.workflows.processes.deploy_rules.paths import ProcessGraph
+from saanphaen.workflows.processes.tasks.return_paths import is_return
 
 CORRECTION: Final = "+"
 """As `return_to`, this adds a correction step that leads back to the approval."""

@@ -5,23 +5,23 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 
-from engine import SequenceFlow, expressions_in
-from workflows.core.job_types import NOTIFY
-from workflows.core.process_ids import SHIPPED
-from workflows.organization.assignees import candidate_groups_of, has_task_per_role
-from workflows.organization.safeguards.excluded_people import excluded_steps
-from workflows.processes.conditional_steps import SPLIT_PREFIX
-from workflows.processes.step_conditions import Condition, read_conditions
-from workflows.processes.step_edits import templates
-from workflows.processes.step_edits.assignees import read_roles
-from workflows.processes.step_edits.conditions import write_conditions
-from workflows.processes.step_edits.due_dates import read_due
-from workflows.processes.step_edits.edit import StepEditRefused
-from workflows.processes.step_edits.outline import CORRECTION, SelectedStep, is_refusal, setting_text
-from workflows.processes.step_edits.requesters import requesting_tasks
-from workflows.processes.step_edits.settings import NewStep
-from workflows.processes.step_edits.subjects import condition_subjects
-from workflows.processes.tasks.return_paths import is_return
+from saanphaen.engine import SequenceFlow, expressions_in
+from saanphaen.workflows.core.job_types import NOTIFY
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.organization.assignees import candidate_groups_of, has_task_per_role
+from saanphaen.workflows.organization.safeguards.excluded_people import excluded_steps
+from saanphaen.workflows.processes.conditional_steps import SPLIT_PREFIX
+from saanphaen.workflows.processes.step_conditions import Condition, read_conditions
+from saanphaen.workflows.processes.step_edits import templates
+from saanphaen.workflows.processes.step_edits.assignees import read_roles
+from saanphaen.workflows.processes.step_edits.conditions import write_conditions
+from saanphaen.workflows.processes.step_edits.due_dates import read_due
+from saanphaen.workflows.processes.step_edits.edit import StepEditRefused
+from saanphaen.workflows.processes.step_edits.outline import CORRECTION, SelectedStep, is_refusal, setting_text
+from saanphaen.workflows.processes.step_edits.requesters import requesting_tasks
+from saanphaen.workflows.processes.step_edits.settings import NewStep
+from saanphaen.workflows.processes.step_edits.subjects import condition_subjects
+from saanphaen.workflows.processes.tasks.return_paths import is_return
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 
-from engine import DiagramSteps, Step, walk_from
-from workflows.processes.conditional_steps import Guard
-from workflows.processes.step_edits.edit import Edit, unused_forms
-from workflows.processes.step_edits.outline import SelectedStep
-from workflows.processes.step_edits.requesters import update_exclusions
+from saanphaen.engine import DiagramSteps, Step, walk_from
+from saanphaen.workflows.processes.conditional_steps import Guard
+from saanphaen.workflows.processes.step_edits.edit import Edit, unused_forms
+from saanphaen.workflows.processes.step_edits.outline import SelectedStep
+from saanphaen.workflows.processes.step_edits.requesters import update_exclusions
 
 
 def remove_step(files: Mapping[str, bytes], file: str, step: str) -> Edit:

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 
-from engine import DiagramSteps, Element, ElementKind, walk_from
-from workflows.core.process_ids import SHIPPED
-from workflows.organization.assignees import candidate_groups_of
-from workflows.processes.step_edits.outline import SelectedStep
-from workflows.processes.step_edits.templates import result_key
-from workflows.processes.tasks.return_paths import is_return
+from saanphaen.engine import DiagramSteps, Element, ElementKind, walk_from
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.organization.assignees import candidate_groups_of
+from saanphaen.workflows.processes.step_edits.outline import SelectedStep
+from saanphaen.workflows.processes.step_edits.templates import result_key
+from saanphaen.workflows.processes.tasks.return_paths import is_return
 
 
 def requesting_tasks(approval: SelectedStep) -> list[Element]:

@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.core.files.xml_characters import INVALID_IN_XML
-from workflows.processes.step_conditions import Condition
-from workflows.processes.step_edits.edit import StepEditRefused
+from saanphaen.workflows.core.files.xml_characters import INVALID_IN_XML
+from saanphaen.workflows.processes.step_conditions import Condition
+from saanphaen.workflows.processes.step_edits.edit import StepEditRefused
 
 MAX_NAME: Final = 255
 MAX_DAYS: Final = 999

@@ -7,18 +7,18 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
-from engine import Element, Process
-from workflows.core.form_values import mapping
-from workflows.core.job_types import PLAN_FACTS_PROCESSES, PLAN_TOTAL
-from workflows.organization.assignees import PROCESSES_FOR_BOTH_LEVELS, UNIT_VARIABLE, unit_kinds_of
-from workflows.organization.geography import clusters, provinces, regions
-from workflows.organization.roles import UnitKind
-from workflows.processes.deploy_rules.form_rules import read_forms
-from workflows.processes.deploy_rules.lost_results import CONTEXT_ENTRY
-from workflows.processes.deploy_rules.outcomes import Form, fields_of
-from workflows.processes.step_conditions import ORDERINGS, VARIABLE_PATH, Condition
-from workflows.processes.step_edits.outline import SelectedStep
-from workflows.processes.step_edits.templates import result_key
+from saanphaen.engine import Element, Process
+from saanphaen.workflows.core.form_values import mapping
+from saanphaen.workflows.core.job_types import PLAN_FACTS_PROCESSES, PLAN_TOTAL
+from saanphaen.workflows.organization.assignees import PROCESSES_FOR_BOTH_LEVELS, UNIT_VARIABLE, unit_kinds_of
+from saanphaen.workflows.organization.geography import clusters, provinces, regions
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.processes.deploy_rules.form_rules import read_forms
+from saanphaen.workflows.processes.deploy_rules.lost_results import CONTEXT_ENTRY
+from saanphaen.workflows.processes.deploy_rules.outcomes import Form, fields_of
+from saanphaen.workflows.processes.step_conditions import ORDERINGS, VARIABLE_PATH, Condition
+from saanphaen.workflows.processes.step_edits.outline import SelectedStep
+from saanphaen.workflows.processes.step_edits.templates import result_key
 
 TOTAL: Final = PLAN_TOTAL
 UNIT: Final = UNIT_VARIABLE

@@ -7,10 +7,10 @@ import re
 from collections.abc import Sequence
 from typing import Final
 
-from engine import Element, Expression, MultiInstance
-from workflows.core.job_types import NOTIFY, PLAN_FACTS
-from workflows.processes.conditional_steps import SPLIT_PREFIX
-from workflows.processes.stages.marks import NEXT_STAGE_PREFIX
+from saanphaen.engine import Element, Expression, MultiInstance
+from saanphaen.workflows.core.job_types import NOTIFY, PLAN_FACTS
+from saanphaen.workflows.processes.conditional_steps import SPLIT_PREFIX
+from saanphaen.workflows.processes.stages.marks import NEXT_STAGE_PREFIX
 
 # Thai labels: "Approve", "Return for correction", "Correct according to the remarks" and "No".
 APPROVE: Final = "เห็นชอบ"

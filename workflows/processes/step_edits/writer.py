@@ -6,20 +6,20 @@ import hashlib
 from collections.abc import Mapping, Sequence
 from itertools import count
 
-from engine import DiagramSteps, Step
-from workflows.organization.positions.lane_roles import role_named
-from workflows.organization.positions.role_names import RoleNames
-from workflows.processes.step_conditions import Condition
-from workflows.processes.step_edits import templates
-from workflows.processes.step_edits.assignees import candidate_group_of_task, first_role_in
-from workflows.processes.step_edits.conditions import require_possible, write_conditions
-from workflows.processes.step_edits.outline import SelectedStep
-from workflows.processes.step_edits.reading import objection_flows
-from workflows.processes.step_edits.removal import remove_guard
-from workflows.processes.step_edits.requesters import requesting_tasks
-from workflows.processes.step_edits.settings import DEFAULT_DUE
-from workflows.processes.step_edits.subjects import TOTAL, condition_subjects
-from workflows.processes.tasks.return_paths import is_return
+from saanphaen.engine import DiagramSteps, Step
+from saanphaen.workflows.organization.positions.lane_roles import role_named
+from saanphaen.workflows.organization.positions.role_names import RoleNames
+from saanphaen.workflows.processes.step_conditions import Condition
+from saanphaen.workflows.processes.step_edits import templates
+from saanphaen.workflows.processes.step_edits.assignees import candidate_group_of_task, first_role_in
+from saanphaen.workflows.processes.step_edits.conditions import require_possible, write_conditions
+from saanphaen.workflows.processes.step_edits.outline import SelectedStep
+from saanphaen.workflows.processes.step_edits.reading import objection_flows
+from saanphaen.workflows.processes.step_edits.removal import remove_guard
+from saanphaen.workflows.processes.step_edits.requesters import requesting_tasks
+from saanphaen.workflows.processes.step_edits.settings import DEFAULT_DUE
+from saanphaen.workflows.processes.step_edits.subjects import TOTAL, condition_subjects
+from saanphaen.workflows.processes.tasks.return_paths import is_return
 
 
 class StepWriter:

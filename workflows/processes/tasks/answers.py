@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from engine import Task, TaskState, UnitOfWork
+from saanphaen.engine import Task, TaskState, UnitOfWork
 
 MAX_COMPLETIONS_READ: Final = 1_000  # The completed steps of an instance that are searched for a task's answers.
 

@@ -10,11 +10,11 @@ import json
 from collections.abc import Iterator, Mapping
 from typing import Final
 
-from engine import Task, TaskFilter, TaskState, UnitOfWork
-from workflows.core.form_values import mapping, rows, text
-from workflows.core.process_ids import SHIPPED
-from workflows.processes.deploy_rules.form_rules import is_outcome_field
-from workflows.processes.tasks.return_paths import returns_to, tasks_ahead
+from saanphaen.engine import Task, TaskFilter, TaskState, UnitOfWork
+from saanphaen.workflows.core.form_values import mapping, rows, text
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.processes.deploy_rules.form_rules import is_outcome_field
+from saanphaen.workflows.processes.tasks.return_paths import returns_to, tasks_ahead
 
 RETURN: Final = "return"
 _MAX_TASKS: Final = 100

@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from workflows.core.form_values import mapping, text
-from workflows.core.process_ids import SHIPPED
-from workflows.notifications.kinds import MessageKind, RequestChange
-from workflows.notifications.messages import Notice, notify
-from workflows.organization.positions.capacities import split_capacity
-from workflows.processes.rounds import WITHOUT_DECISION, runs_side_by_side
-from workflows.processes.tasks.return_paths import repeats_after_return
+from saanphaen.workflows.core.form_values import mapping, text
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.notifications.kinds import MessageKind, RequestChange
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.organization.positions.capacities import split_capacity
+from saanphaen.workflows.processes.rounds import WITHOUT_DECISION, runs_side_by_side
+from saanphaen.workflows.processes.tasks.return_paths import repeats_after_return
 
 if TYPE_CHECKING:
-    from engine import HistoryEntry, Process, Task, UnitOfWork
+    from saanphaen.engine import HistoryEntry, Process, Task, UnitOfWork
 
 _OBJECTIONS: Final = frozenset({"return", "reject", "refuse"})
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from engine import Actor, EngineError, InstanceNotActive, Task, TaskNotActive, UnitOfWork
-from workflows.core.errors import N_, DomainError
+from saanphaen.engine import Actor, EngineError, InstanceNotActive, Task, TaskNotActive, UnitOfWork
+from saanphaen.workflows.core.errors import N_, DomainError
 
 
 class NobodyToReleaseTo(DomainError):

@@ -15,9 +15,9 @@ from sqlalchemy import bindparam, delete, select
 from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
-from engine import NotAuthorized, Prepared, Task, TaskState, UnitOfWork
-from workflows.core.database.read_cache import once_per_reading
-from workflows.processes.tasks.models import TaskDraft
+from saanphaen.engine import NotAuthorized, Prepared, Task, TaskState, UnitOfWork
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.processes.tasks.models import TaskDraft
 
 _DELETE_DRAFT: Final = Prepared(delete(TaskDraft).where(TaskDraft.task_id == bindparam("task")))
 

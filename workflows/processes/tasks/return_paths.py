@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from engine import Process, SequenceFlow, walk_from
+from saanphaen.engine import Process, SequenceFlow, walk_from
 
 _NOT_RETURNED: Final = re.compile(r'!=\s*"return"|^\s*not\s*\(')
 

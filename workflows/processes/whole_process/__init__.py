@@ -4,6 +4,6 @@ It is derived on each request, so it follows every edit. Pages draw a step dashe
 follows the default flow of each gateway.
 """
 
-from workflows.processes.whole_process.columns import Column, ShownStep, WholeProcess, derive_whole_process
+from saanphaen.workflows.processes.whole_process.columns import Column, ShownStep, WholeProcess, derive_whole_process
 
 __all__ = ["Column", "ShownStep", "WholeProcess", "derive_whole_process"]

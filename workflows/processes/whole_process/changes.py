@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from engine import ChangeKind, Process, differences
-from workflows.processes.whole_process.routes import Routes
+from saanphaen.engine import ChangeKind, Process, differences
+from saanphaen.workflows.processes.whole_process.routes import Routes
 
 
 def changed_steps(earlier: Process, process: Process, steps: Collection[str]) -> set[str]:

@@ -6,16 +6,16 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
-from engine import Element, ElementKind, Process
-from workflows.core.job_types import NOTIFY
-from workflows.processes.contracts import Contract, Required
-from workflows.processes.deploy_rules.required_steps import laws_by_step
-from workflows.processes.stages import DiagramStage, divide_into_stages
-from workflows.processes.stages.calls import called_processes
-from workflows.processes.stages.division import alongside_stages
-from workflows.processes.stages.marks import declares_stages
-from workflows.processes.whole_process.roles import is_leaders_task
-from workflows.processes.whole_process.routes import Routes
+from saanphaen.engine import Element, ElementKind, Process
+from saanphaen.workflows.core.job_types import NOTIFY
+from saanphaen.workflows.processes.contracts import Contract, Required
+from saanphaen.workflows.processes.deploy_rules.required_steps import laws_by_step
+from saanphaen.workflows.processes.stages import DiagramStage, divide_into_stages
+from saanphaen.workflows.processes.stages.calls import called_processes
+from saanphaen.workflows.processes.stages.division import alongside_stages
+from saanphaen.workflows.processes.stages.marks import declares_stages
+from saanphaen.workflows.processes.whole_process.roles import is_leaders_task
+from saanphaen.workflows.processes.whole_process.routes import Routes
 
 MAX_CALLED_STEPS: Final = 20
 """A called process with more steps than this would not fit in a column, so its call is shown as one step."""

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from engine import Element
-from workflows.organization.assignees import candidate_groups_of
-from workflows.organization.roles import DECIDING_ROLES
+from saanphaen.engine import Element
+from saanphaen.workflows.organization.assignees import candidate_groups_of
+from saanphaen.workflows.organization.roles import DECIDING_ROLES
 
 # Matches the role in a candidate group such as `governor@TH-52`.
 _ROLE: Final = re.compile(r"(\w+)@")

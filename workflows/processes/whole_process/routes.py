@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from typing import Final
 
-from engine import Element, ElementKind, Process, walk_from
-from workflows.processes.deploy_rules.paths import ProcessGraph
-from workflows.processes.stages.reading_order import reading_order
+from saanphaen.engine import Element, ElementKind, Process, walk_from
+from saanphaen.workflows.processes.deploy_rules.paths import ProcessGraph
+from saanphaen.workflows.processes.stages.reading_order import reading_order
 
 _WAITS: Final = frozenset({ElementKind.RECEIVE_TASK, ElementKind.EVENT_BASED_GATEWAY})
 _CHOICES: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.EVENT_BASED_GATEWAY})

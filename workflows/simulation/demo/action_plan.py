@@ -10,26 +10,26 @@ import datetime as dt
 from dataclasses import replace
 from typing import Final
 
-from engine import ProcessEngine, TaskFilter, UnitOfWork
-from workflows.budget.action_plans.process.opening import action_cycle, open_action_plans
-from workflows.budget.action_plans.proposals.copy_projects import propose_from_plan
-from workflows.budget.action_plans.rules.checks import edition_checks
-from workflows.budget.action_plans.rules.overrides import override_rule
-from workflows.core.money import MILLION_BAHT
-from workflows.install import units_for_cycle
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.plans.content.objects.annual_values import Evidence, Request
-from workflows.plans.content.objects.kinds import Activity, Body, Project
-from workflows.plans.content.objects.rule_facts import Facts, Works
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.working_copy import edit_working_copy
-from workflows.plans.editions.lifecycle import get_document
-from workflows.simulation.demo.data_catalogue import UNIT
-from workflows.simulation.demo.nation import NEIGHBOURS
-from workflows.simulation.replay.fy2570 import NESDC
-from workflows.simulation.replay.people import office_holder
-from workflows.simulation.replay.sample_plans import Round, SamplePlan, SampleSpec, invented_uid, load_sample
+from saanphaen.engine import ProcessEngine, TaskFilter, UnitOfWork
+from saanphaen.workflows.budget.action_plans.process.opening import action_cycle, open_action_plans
+from saanphaen.workflows.budget.action_plans.proposals.copy_projects import propose_from_plan
+from saanphaen.workflows.budget.action_plans.rules.checks import edition_checks
+from saanphaen.workflows.budget.action_plans.rules.overrides import override_rule
+from saanphaen.workflows.core.money import MILLION_BAHT
+from saanphaen.workflows.install import units_for_cycle
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.plans.content.objects.annual_values import Evidence, Request
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
+from saanphaen.workflows.plans.content.objects.rule_facts import Facts, Works
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.simulation.demo.data_catalogue import UNIT
+from saanphaen.workflows.simulation.demo.nation import NEIGHBOURS
+from saanphaen.workflows.simulation.replay.fy2570 import NESDC
+from saanphaen.workflows.simulation.replay.people import office_holder
+from saanphaen.workflows.simulation.replay.sample_plans import Round, SamplePlan, SampleSpec, invented_uid, load_sample
 
 # a fiscal year of the Buddhist Era
 _YEAR: Final = 2571

@@ -12,28 +12,28 @@ from dataclasses import replace
 from decimal import Decimal
 from typing import Final
 
-from engine import ProcessEngine, UnitOfWork
-from workflows.budget.contracts.commands import record_contract
-from workflows.budget.ledger.contracts.values import ShareKey, Terms
-from workflows.budget.ledger.follow_up import first_day, last_day
-from workflows.budget.ledger.models import BudgetYear, YearActivity
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.states import Expense, ScreeningOutcome, StatementKind
-from workflows.budget.ledger.years import ActivityRow, ProjectRow, activities_of, open_year, set_screening
-from workflows.budget.monitoring.national.commands import set_targets
-from workflows.budget.monitoring.national.targets import TargetSlot, load_spending_targets
-from workflows.budget.monitoring.releases.commands import publish_year_progress
-from workflows.budget.monitoring.reports.recording import NewReport, Spending, record_reports
-from workflows.budget.monitoring.reports.states import Milestone, ReportSource
-from workflows.budget.monitoring.year_end.commands import release_leftover
-from workflows.core.calendar.local_time import day_of
-from workflows.core.fiscal_years import fiscal_year
-from workflows.core.money import MILLION_BAHT
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.plans.content.objects.issue_numbers import issue_at_position
-from workflows.simulation.demo.data_catalogue import UNIT
-from workflows.simulation.replay.people import office_holder
-from workflows.simulation.replay.sample_plans import Round, SampleSpec, invented_uid, load_sample, offices_of
+from saanphaen.engine import ProcessEngine, UnitOfWork
+from saanphaen.workflows.budget.contracts.commands import record_contract
+from saanphaen.workflows.budget.ledger.contracts.values import ShareKey, Terms
+from saanphaen.workflows.budget.ledger.follow_up import first_day, last_day
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearActivity
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.ledger.states import Expense, ScreeningOutcome, StatementKind
+from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow, activities_of, open_year, set_screening
+from saanphaen.workflows.budget.monitoring.national.commands import set_targets
+from saanphaen.workflows.budget.monitoring.national.targets import TargetSlot, load_spending_targets
+from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress
+from saanphaen.workflows.budget.monitoring.reports.recording import NewReport, Spending, record_reports
+from saanphaen.workflows.budget.monitoring.reports.states import Milestone, ReportSource
+from saanphaen.workflows.budget.monitoring.year_end.commands import release_leftover
+from saanphaen.workflows.core.calendar.local_time import day_of
+from saanphaen.workflows.core.fiscal_years import fiscal_year
+from saanphaen.workflows.core.money import MILLION_BAHT
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.plans.content.objects.issue_numbers import issue_at_position
+from saanphaen.workflows.simulation.demo.data_catalogue import UNIT
+from saanphaen.workflows.simulation.replay.people import office_holder
+from saanphaen.workflows.simulation.replay.sample_plans import Round, SampleSpec, invented_uid, load_sample, offices_of
 
 # "Invented data"
 _SOURCE: Final = "ข้อมูลสมมติ"

@@ -17,37 +17,37 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from workflows import install
-from workflows.core.calendar import BANGKOK, shipped_calendar
-from workflows.core.files.store import FileStore
-from workflows.core.models import Setting
-from workflows.core.personal_data.documents import DocumentCheck
-from workflows.organization.geography import NATION
-from workflows.plans import commands
-from workflows.plans.content.assignments.assign_parts import assign
-from workflows.plans.content.publication.searches import record_search, unsearched_files
-from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle
-from workflows.plans.states import CycleKind
-from workflows.processes.calendar_steps import CALENDAR
-from workflows.simulation.demo import data_catalogue, plan_book
-from workflows.simulation.demo.action_plan import add_action_plan
-from workflows.simulation.demo.budget import add_budget_year
-from workflows.simulation.demo.conversation import add_conversation
-from workflows.simulation.demo.history import last_year, with_claims
-from workflows.simulation.demo.marker import DEMO_SETTING, DemoRefused, is_demo
-from workflows.simulation.demo.nation import add_national_spending, add_neighbours
-from workflows.simulation.demo.paper_reply import record_reply
-from workflows.simulation.demo.registered_plan import register_plan
-from workflows.simulation.demo.visits import add_visits
-from workflows.simulation.replay import fy2570, opinions, plan_content
-from workflows.simulation.replay.clock import ScriptClock
-from workflows.simulation.replay.empty_database import holds_work
-from workflows.simulation.replay.participation.committees import add_meeting, add_planned_meeting
-from workflows.simulation.replay.participation.invitations import add_replies
-from workflows.simulation.replay.participation.partnerships import add_partnership
-from workflows.simulation.replay.participation.stakeholders import add_stakeholders
-from workflows.simulation.replay.participation.surveys import add_survey
-from workflows.simulation.replay.people import (
+from saanphaen.workflows import install
+from saanphaen.workflows.core.calendar import BANGKOK, shipped_calendar
+from saanphaen.workflows.core.files.store import FileStore
+from saanphaen.workflows.core.models import Setting
+from saanphaen.workflows.core.personal_data.documents import DocumentCheck
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.content.assignments.assign_parts import assign
+from saanphaen.workflows.plans.content.publication.searches import record_search, unsearched_files
+from saanphaen.workflows.plans.schedule.cycles import NewCycle, UnitOfCycle
+from saanphaen.workflows.plans.states import CycleKind
+from saanphaen.workflows.processes.calendar_steps import CALENDAR
+from saanphaen.workflows.simulation.demo import data_catalogue, plan_book
+from saanphaen.workflows.simulation.demo.action_plan import add_action_plan
+from saanphaen.workflows.simulation.demo.budget import add_budget_year
+from saanphaen.workflows.simulation.demo.conversation import add_conversation
+from saanphaen.workflows.simulation.demo.history import last_year, with_claims
+from saanphaen.workflows.simulation.demo.marker import DEMO_SETTING, DemoRefused, is_demo
+from saanphaen.workflows.simulation.demo.nation import add_national_spending, add_neighbours
+from saanphaen.workflows.simulation.demo.paper_reply import record_reply
+from saanphaen.workflows.simulation.demo.registered_plan import register_plan
+from saanphaen.workflows.simulation.demo.visits import add_visits
+from saanphaen.workflows.simulation.replay import fy2570, opinions, plan_content
+from saanphaen.workflows.simulation.replay.clock import ScriptClock
+from saanphaen.workflows.simulation.replay.empty_database import holds_work
+from saanphaen.workflows.simulation.replay.participation.committees import add_meeting, add_planned_meeting
+from saanphaen.workflows.simulation.replay.participation.invitations import add_replies
+from saanphaen.workflows.simulation.replay.participation.partnerships import add_partnership
+from saanphaen.workflows.simulation.replay.participation.stakeholders import add_stakeholders
+from saanphaen.workflows.simulation.replay.participation.surveys import add_survey
+from saanphaen.workflows.simulation.replay.people import (
     LOCAL_GOVERNMENT_ROLE,
     NU1,
     PROVINCES,
@@ -56,13 +56,13 @@ from workflows.simulation.replay.people import (
     office_holder,
     seed_invented_people,
 )
-from workflows.simulation.replay.player import Player
-from workflows.simulation.replay.sample_plans import Round, invented_uid, load_sample
-from workflows.simulation.replay.scenes import FILES_WITHOUT_FORMS, meeting_answers
-from workflows.simulation.replay.script import EditingScene, Scene, at
+from saanphaen.workflows.simulation.replay.player import Player
+from saanphaen.workflows.simulation.replay.sample_plans import Round, invented_uid, load_sample
+from saanphaen.workflows.simulation.replay.scenes import FILES_WITHOUT_FORMS, meeting_answers
+from saanphaen.workflows.simulation.replay.script import EditingScene, Scene, at
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 _LOADING = "loading"
 FISCAL_YEAR = 2571

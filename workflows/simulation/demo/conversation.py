@@ -5,14 +5,14 @@ from __future__ import annotations
 import datetime as dt
 from typing import TYPE_CHECKING
 
-from workflows.deadlines.conversation.commands import ask_colleague
-from workflows.deadlines.conversation.time_requests import request_time
-from workflows.deadlines.overview import Cause
-from workflows.organization.roles import group
-from workflows.simulation.replay.people import agency_position, office_holder
+from saanphaen.workflows.deadlines.conversation.commands import ask_colleague
+from saanphaen.workflows.deadlines.conversation.time_requests import request_time
+from saanphaen.workflows.deadlines.overview import Cause
+from saanphaen.workflows.organization.roles import group
+from saanphaen.workflows.simulation.replay.people import agency_position, office_holder
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 
 def add_conversation(engine: ProcessEngine, unit: str, *, until: dt.date) -> None:

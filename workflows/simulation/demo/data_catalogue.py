@@ -18,22 +18,22 @@ from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy.orm import Session
 
-from workflows.data.measures import MeasureDescription, add_measure, find_measure
-from workflows.data.models import Measure
-from workflows.data.observations import Observation, ObservationOrigin
-from workflows.data.periods import PeriodKind, first_day, is_fiscal, period_containing, shift_period
-from workflows.data.recording import record
-from workflows.data.releases.commands import release
-from workflows.data.releases.preview import default_terms
-from workflows.data.states import Channel, Direction, Status
-from workflows.organization.geography import NATION, provinces
-from workflows.plans.content.baselines.choices import fit_values_to_indicators, representative_values
-from workflows.plans.content.baselines.commands import add_indicator, set_baseline_from_catalogue
-from workflows.plans.content.objects.kinds import Indicator
-from workflows.simulation.replay.sample_plans import invented_uid
+from saanphaen.workflows.data.measures import MeasureDescription, add_measure, find_measure
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.data.observations import Observation, ObservationOrigin
+from saanphaen.workflows.data.periods import PeriodKind, first_day, is_fiscal, period_containing, shift_period
+from saanphaen.workflows.data.recording import record
+from saanphaen.workflows.data.releases.commands import release
+from saanphaen.workflows.data.releases.preview import default_terms
+from saanphaen.workflows.data.states import Channel, Direction, Status
+from saanphaen.workflows.organization.geography import NATION, provinces
+from saanphaen.workflows.plans.content.baselines.choices import fit_values_to_indicators, representative_values
+from saanphaen.workflows.plans.content.baselines.commands import add_indicator, set_baseline_from_catalogue
+from saanphaen.workflows.plans.content.objects.kinds import Indicator
+from saanphaen.workflows.simulation.replay.sample_plans import invented_uid
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 # Lampang
 UNIT: Final = "TH-52"

@@ -8,9 +8,9 @@ from functools import cache, lru_cache
 from pathlib import Path
 from typing import Final
 
-from workflows.core.thai import to_arabic_digits
-from workflows.organization.translations.catalogue import SHIPPED_CATALOGUE, has_thai, source_key
-from workflows.simulation.replay.people import PROVINCES
+from saanphaen.workflows.core.thai import to_arabic_digits
+from saanphaen.workflows.organization.translations.catalogue import SHIPPED_CATALOGUE, has_thai, source_key
+from saanphaen.workflows.simulation.replay.people import PROVINCES
 
 _THAI_LETTER: Final = re.compile("[ก-๎]")
 _PHRASE_END: Final = re.compile(r"[ก-๎]+|[0-9A-Za-z]+|\S")

@@ -12,11 +12,11 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import Final
 
-from workflows.core.calendar import day_of, shipped_calendar
-from workflows.organization.geography import NATION
-from workflows.simulation.replay import fy2570, opinions, plan_content
-from workflows.simulation.replay.scenes import FILES_WITHOUT_FORMS, PlanTimeline, meeting_answers
-from workflows.simulation.replay.script import Claim, EditingScene, ReschedulingScene, Scene, at
+from saanphaen.workflows.core.calendar import day_of, shipped_calendar
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.simulation.replay import fy2570, opinions, plan_content
+from saanphaen.workflows.simulation.replay.scenes import FILES_WITHOUT_FORMS, PlanTimeline, meeting_answers
+from saanphaen.workflows.simulation.replay.script import Claim, EditingScene, ReschedulingScene, Scene, at
 
 _CLUSTER_INPUT_DATES: Final = {"TH-50": "2025-06-24", "TH-51": "2025-06-26", "TH-52": "2025-06-27"}
 _WAITING_SHARE: Final = {

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from workflows.core.errors import DomainError
-from workflows.core.models import Setting
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.models import Setting
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 DEMO_SETTING: Final = "demo"
 

@@ -6,16 +6,16 @@ import datetime as dt
 import zlib
 from typing import Final
 
-from engine import SYSTEM, ProcessEngine
-from workflows.budget.monitoring.national.commands import record_report
-from workflows.budget.monitoring.national.figures import SpendingFigures
-from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import fiscal_month, fiscal_month_end, fiscal_year
-from workflows.core.money import MILLION_BAHT
-from workflows.organization.geography import NATION, clusters, provinces
-from workflows.organization.positions.appointments import ProposedAppointment, appoint_all, register_people
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.simulation.demo.data_catalogue import UNIT
+from saanphaen.engine import SYSTEM, ProcessEngine
+from saanphaen.workflows.budget.monitoring.national.commands import record_report
+from saanphaen.workflows.budget.monitoring.national.figures import SpendingFigures
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.fiscal_years import fiscal_month, fiscal_month_end, fiscal_year
+from saanphaen.workflows.core.money import MILLION_BAHT
+from saanphaen.workflows.organization.geography import NATION, clusters, provinces
+from saanphaen.workflows.organization.positions.appointments import ProposedAppointment, appoint_all, register_people
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.simulation.demo.data_catalogue import UNIT
 
 NEIGHBOURS: Final = tuple(f"TH-{number}" for number in (53, 54, 55, 56, 57, 60, 61, 62, 63, 64, 65, 66, 67))
 """The northern provinces outside the demo's cluster."""

@@ -6,17 +6,17 @@ from collections.abc import Mapping
 from io import BytesIO
 from typing import TYPE_CHECKING
 
-from engine import TaskFilter
-from workflows.core.calendar import day_of
-from workflows.core.files.store import FileStore
-from workflows.organization.approvals.commands import Attachment
-from workflows.organization.approvals.requests import submit
-from workflows.plans.paper_records.recording import Letter
-from workflows.plans.paper_records.task_letters import RecordReply
-from workflows.simulation.replay.player import sample_pdf
+from saanphaen.engine import TaskFilter
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.files.store import FileStore
+from saanphaen.workflows.organization.approvals.commands import Attachment
+from saanphaen.workflows.organization.approvals.requests import submit
+from saanphaen.workflows.plans.paper_records.recording import Letter
+from saanphaen.workflows.plans.paper_records.task_letters import RecordReply
+from saanphaen.workflows.simulation.replay.player import sample_pdf
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def record_reply(uow: UnitOfWork, key: str, *, office: str, answers: Mapping[str, object], store: FileStore) -> None:

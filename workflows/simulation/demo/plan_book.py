@@ -15,17 +15,17 @@ from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.richtext.blocks import Align, Block, BlockKind, Cell, NumberFormat, Run
-from workflows.core.richtext.grid import build_table
-from workflows.core.richtext.walk import map_blocks
-from workflows.plans.content.live.building import build_live_query, text_cell
-from workflows.plans.content.live.task_answers import unused_answer_blocks
-from workflows.plans.content.new_plan.default_chapters import numbered_chapters
-from workflows.plans.content.storage.working_copy import edit_working_copy
-from workflows.simulation.demo.data_catalogue import SOURCE, UNIT, measure_id
+from saanphaen.workflows.core.richtext.blocks import Align, Block, BlockKind, Cell, NumberFormat, Run
+from saanphaen.workflows.core.richtext.grid import build_table
+from saanphaen.workflows.core.richtext.walk import map_blocks
+from saanphaen.workflows.plans.content.live.building import build_live_query, text_cell
+from saanphaen.workflows.plans.content.live.task_answers import unused_answer_blocks
+from saanphaen.workflows.plans.content.new_plan.default_chapters import numbered_chapters
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
+from saanphaen.workflows.simulation.demo.data_catalogue import SOURCE, UNIT, measure_id
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _THAI_DIGITS: Final = str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙")
 

@@ -9,18 +9,18 @@ import datetime as dt
 from io import BytesIO
 from typing import TYPE_CHECKING, Final
 
-from workflows.core.files.store import FileStore
-from workflows.organization.approvals.commands import Attachment
-from workflows.organization.approvals.requests import confirm, submit
-from workflows.plans.content.imports.lines import ListKind
-from workflows.plans.registration.commands import RegisterPlan
-from workflows.plans.registration.lists import ListFile, read_lists
-from workflows.plans.registration.period import FiscalYearRange
-from workflows.simulation.replay.people import office_holder
-from workflows.simulation.replay.player import sample_pdf
+from saanphaen.workflows.core.files.store import FileStore
+from saanphaen.workflows.organization.approvals.commands import Attachment
+from saanphaen.workflows.organization.approvals.requests import confirm, submit
+from saanphaen.workflows.plans.content.imports.lines import ListKind
+from saanphaen.workflows.plans.registration.commands import RegisterPlan
+from saanphaen.workflows.plans.registration.lists import ListFile, read_lists
+from saanphaen.workflows.plans.registration.period import FiscalYearRange
+from saanphaen.workflows.simulation.replay.people import office_holder
+from saanphaen.workflows.simulation.replay.player import sample_pdf
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 _UNIT: Final = "TH-52"
 _PERIOD: Final = FiscalYearRange(2566, 2570)

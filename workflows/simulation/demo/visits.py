@@ -8,20 +8,20 @@ from typing import Final
 
 from sqlalchemy import select
 
-from engine import ProcessEngine
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.monitoring.reports.status import reported_statuses
-from workflows.budget.monitoring.visits.commands import NewVisit, assign_follow_up, record_visit
-from workflows.budget.monitoring.visits.photos import add_photo, approve_photo
-from workflows.core.calendar import read_calendar
-from workflows.core.calendar.local_time import day_of
-from workflows.core.files.photographs import read_photograph
-from workflows.core.files.store import FileStore
-from workflows.core.fiscal_years import fiscal_year
-from workflows.organization.geography import areas_or_nation
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.simulation.demo.data_catalogue import UNIT
-from workflows.simulation.replay.people import office_holder
+from saanphaen.engine import ProcessEngine
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.monitoring.reports.status import reported_statuses
+from saanphaen.workflows.budget.monitoring.visits.commands import NewVisit, assign_follow_up, record_visit
+from saanphaen.workflows.budget.monitoring.visits.photos import add_photo, approve_photo
+from saanphaen.workflows.core.calendar import read_calendar
+from saanphaen.workflows.core.calendar.local_time import day_of
+from saanphaen.workflows.core.files.photographs import read_photograph
+from saanphaen.workflows.core.files.store import FileStore
+from saanphaen.workflows.core.fiscal_years import fiscal_year
+from saanphaen.workflows.organization.geography import areas_or_nation
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.simulation.demo.data_catalogue import UNIT
+from saanphaen.workflows.simulation.replay.people import office_holder
 
 _VISITORS: Final = "คณะติดตามโครงการของจังหวัด (สมมติ)"
 

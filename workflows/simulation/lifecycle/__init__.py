@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Generator
 from pathlib import Path
 
-from workflows.simulation.lifecycle import planning, running_year
-from workflows.simulation.lifecycle.simulation import Simulation
-from workflows.simulation.replay.clock import ScriptClock
-from workflows.simulation.replay.empty_database import fresh_installation
-from workflows.simulation.replay.fy2570 import CYCLE_OPENED_AT
-from workflows.simulation.replay.report import ReplayResult, StepLine
+from saanphaen.workflows.simulation.lifecycle import planning, running_year
+from saanphaen.workflows.simulation.lifecycle.simulation import Simulation
+from saanphaen.workflows.simulation.replay.clock import ScriptClock
+from saanphaen.workflows.simulation.replay.empty_database import fresh_installation
+from saanphaen.workflows.simulation.replay.fy2570 import CYCLE_OPENED_AT
+from saanphaen.workflows.simulation.replay.report import ReplayResult, StepLine
 
 _STAGES = (
     planning.development_plan,

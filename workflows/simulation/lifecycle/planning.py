@@ -10,34 +10,34 @@ from dataclasses import replace
 from io import BytesIO
 from typing import Final
 
-from workflows.budget.action_plans.process.opening import action_cycle, open_action_plans
-from workflows.budget.action_plans.screening.commands import record_results
-from workflows.budget.action_plans.screening.results import Y1, result_for_full_request
-from workflows.budget.action_plans.screening.submission import get_submission
-from workflows.budget.evaluation.next_plan import answer_lesson, lessons_for
-from workflows.core.money import MILLION_BAHT
-from workflows.install import units_for_cycle
-from workflows.organization.approvals import requests
-from workflows.organization.approvals.commands import Attachment
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.organization.roles import ADMIN
-from workflows.organization.structure.installation_scope import set_served_unit
-from workflows.plans.commands import open_cycle
-from workflows.plans.content.new_plan.copying import carry_over
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.paper_records.external_decisions import RecordDecisions, ReportedDecision
-from workflows.plans.paper_records.recording import Letter
-from workflows.plans.rules.steps import usual_calendar
-from workflows.plans.schedule.cycles import NewCycle
-from workflows.plans.states import CycleKind
-from workflows.simulation.demo.action_plan import enter_sample_proposals
-from workflows.simulation.demo.data_catalogue import UNIT
-from workflows.simulation.lifecycle.simulation import SECRETARY, SOURCE, YEAR, Simulation
-from workflows.simulation.replay import fy2570
-from workflows.simulation.replay.player import sample_pdf
-from workflows.simulation.replay.sample_plans import load_sample
-from workflows.simulation.replay.scenes import plan_scenes
-from workflows.simulation.replay.script import Scene, at
+from saanphaen.workflows.budget.action_plans.process.opening import action_cycle, open_action_plans
+from saanphaen.workflows.budget.action_plans.screening.commands import record_results
+from saanphaen.workflows.budget.action_plans.screening.results import Y1, result_for_full_request
+from saanphaen.workflows.budget.action_plans.screening.submission import get_submission
+from saanphaen.workflows.budget.evaluation.next_plan import answer_lesson, lessons_for
+from saanphaen.workflows.core.money import MILLION_BAHT
+from saanphaen.workflows.install import units_for_cycle
+from saanphaen.workflows.organization.approvals import requests
+from saanphaen.workflows.organization.approvals.commands import Attachment
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.organization.structure.installation_scope import set_served_unit
+from saanphaen.workflows.plans.commands import open_cycle
+from saanphaen.workflows.plans.content.new_plan.copying import carry_over
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.paper_records.external_decisions import RecordDecisions, ReportedDecision
+from saanphaen.workflows.plans.paper_records.recording import Letter
+from saanphaen.workflows.plans.rules.steps import usual_calendar
+from saanphaen.workflows.plans.schedule.cycles import NewCycle
+from saanphaen.workflows.plans.states import CycleKind
+from saanphaen.workflows.simulation.demo.action_plan import enter_sample_proposals
+from saanphaen.workflows.simulation.demo.data_catalogue import UNIT
+from saanphaen.workflows.simulation.lifecycle.simulation import SECRETARY, SOURCE, YEAR, Simulation
+from saanphaen.workflows.simulation.replay import fy2570
+from saanphaen.workflows.simulation.replay.player import sample_pdf
+from saanphaen.workflows.simulation.replay.sample_plans import load_sample
+from saanphaen.workflows.simulation.replay.scenes import plan_scenes
+from saanphaen.workflows.simulation.replay.script import Scene, at
 
 PLAN: Final = f"{fy2570.CYCLE}/{UNIT}"
 ACTION_PLAN: Final = f"{action_cycle(YEAR).code}/{UNIT}"

@@ -10,26 +10,26 @@ import datetime as dt
 
 from sqlalchemy import select
 
-from engine import UnitOfWork
-from workflows.budget.evaluation.commands import conclude_evaluation, save_judgement, save_lesson
-from workflows.budget.evaluation.figures import OVERALL
-from workflows.budget.evaluation.scopes import EvaluationScope
-from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.states import StatementKind
-from workflows.budget.ledger.years import activities_of
-from workflows.budget.monitoring.reports.form_input import CHANGED
-from workflows.budget.monitoring.reports.queries import projects_for_request
-from workflows.budget.monitoring.reports.states import Milestone
-from workflows.budget.monitoring.reports.tasks import RECORD, REPORT
-from workflows.budget.monitoring.year_end.commands import settle_year
-from workflows.budget.project_changes.commands import send_change
-from workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
-from workflows.core.money import MILLION_BAHT
-from workflows.simulation.demo.data_catalogue import UNIT
-from workflows.simulation.lifecycle.simulation import SOURCE, YEAR, Simulation
-from workflows.simulation.replay.participation import partnerships
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.budget.evaluation.commands import conclude_evaluation, save_judgement, save_lesson
+from saanphaen.workflows.budget.evaluation.figures import OVERALL
+from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.budget.ledger.years import activities_of
+from saanphaen.workflows.budget.monitoring.reports.form_input import CHANGED
+from saanphaen.workflows.budget.monitoring.reports.queries import projects_for_request
+from saanphaen.workflows.budget.monitoring.reports.states import Milestone
+from saanphaen.workflows.budget.monitoring.reports.tasks import RECORD, REPORT
+from saanphaen.workflows.budget.monitoring.year_end.commands import settle_year
+from saanphaen.workflows.budget.project_changes.commands import send_change
+from saanphaen.workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
+from saanphaen.workflows.core.money import MILLION_BAHT
+from saanphaen.workflows.simulation.demo.data_catalogue import UNIT
+from saanphaen.workflows.simulation.lifecycle.simulation import SOURCE, YEAR, Simulation
+from saanphaen.workflows.simulation.replay.participation import partnerships
 
 
 def budget(simulation: Simulation) -> None:

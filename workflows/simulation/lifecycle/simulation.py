@@ -10,23 +10,23 @@ from typing import Final
 
 from sqlalchemy import select
 
-from engine import Actor, ProcessEngine, Task, UnitOfWork
-from workflows.core.calendar import day_of
-from workflows.core.files.store import FileStore
-from workflows.core.form_values import text
-from workflows.deadlines.due_dates.models import TaskDeadline
-from workflows.organization.models import Person
-from workflows.organization.positions.titles import position_titles
-from workflows.organization.roles import group
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.plans.documents.render_job import FormRenderer
-from workflows.simulation.demo.data_catalogue import UNIT
-from workflows.simulation.replay.clock import ScriptClock
-from workflows.simulation.replay.participation.committees import hold_meeting
-from workflows.simulation.replay.people import office_holder
-from workflows.simulation.replay.player import Player, SceneImpossible
-from workflows.simulation.replay.report import StepLine
-from workflows.simulation.replay.script import EditingScene, ReschedulingScene, Scene, at
+from saanphaen.engine import Actor, ProcessEngine, Task, UnitOfWork
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.files.store import FileStore
+from saanphaen.workflows.core.form_values import text
+from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.organization.positions.titles import position_titles
+from saanphaen.workflows.organization.roles import group
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.plans.documents.render_job import FormRenderer
+from saanphaen.workflows.simulation.demo.data_catalogue import UNIT
+from saanphaen.workflows.simulation.replay.clock import ScriptClock
+from saanphaen.workflows.simulation.replay.participation.committees import hold_meeting
+from saanphaen.workflows.simulation.replay.people import office_holder
+from saanphaen.workflows.simulation.replay.player import Player, SceneImpossible
+from saanphaen.workflows.simulation.replay.report import StepLine
+from saanphaen.workflows.simulation.replay.script import EditingScene, ReschedulingScene, Scene, at
 
 # a fiscal year of the Buddhist Era
 YEAR: Final = 2570

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from workflows.simulation.replay.fy2570 import replay
-from workflows.simulation.replay.report import ReplayResult, StepLine
+from saanphaen.workflows.simulation.replay.fy2570 import replay
+from saanphaen.workflows.simulation.replay.report import ReplayResult, StepLine
 
 __all__ = ["ReplayResult", "StepLine", "replay"]

@@ -10,15 +10,15 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy import func, select
 
-from workflows import install
-from workflows.core.errors import DomainError
-from workflows.core.files.store import DirectoryStore
-from workflows.plans.models import Cycle
-from workflows.simulation.replay.people import seed_invented_people
-from workflows.simulation.replay.plan_content import seed_references
+from saanphaen.workflows import install
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.plans.models import Cycle
+from saanphaen.workflows.simulation.replay.people import seed_invented_people
+from saanphaen.workflows.simulation.replay.plan_content import seed_references
 
 if TYPE_CHECKING:
-    from engine import Clock, ProcessEngine
+    from saanphaen.engine import Clock, ProcessEngine
 
 
 class NotFresh(DomainError):

@@ -18,15 +18,15 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from workflows import install
-from workflows.plans import commands
-from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle
-from workflows.plans.states import CycleKind
-from workflows.processes.calendar_steps import CALENDAR
-from workflows.simulation.replay import plan_content
-from workflows.simulation.replay.clock import ScriptClock
-from workflows.simulation.replay.empty_database import fresh_installation
-from workflows.simulation.replay.people import (
+from saanphaen.workflows import install
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.schedule.cycles import NewCycle, UnitOfCycle
+from saanphaen.workflows.plans.states import CycleKind
+from saanphaen.workflows.processes.calendar_steps import CALENDAR
+from saanphaen.workflows.simulation.replay import plan_content
+from saanphaen.workflows.simulation.replay.clock import ScriptClock
+from saanphaen.workflows.simulation.replay.empty_database import fresh_installation
+from saanphaen.workflows.simulation.replay.people import (
     LOCAL_GOVERNMENT_ROLE,
     NU1,
     PROVINCES,
@@ -34,10 +34,10 @@ from workflows.simulation.replay.people import (
     district_office_position,
     office_holder,
 )
-from workflows.simulation.replay.player import NATION, Player
-from workflows.simulation.replay.report import ReplayResult, StepLine
-from workflows.simulation.replay.sample_plans import Round, invented_uid, load_sample
-from workflows.simulation.replay.scenes import (
+from saanphaen.workflows.simulation.replay.player import NATION, Player
+from saanphaen.workflows.simulation.replay.report import ReplayResult, StepLine
+from saanphaen.workflows.simulation.replay.sample_plans import Round, invented_uid, load_sample
+from saanphaen.workflows.simulation.replay.scenes import (
     FILES_WITHOUT_FORMS,
     ConsultationDates,
     PlanTimeline,
@@ -46,10 +46,10 @@ from workflows.simulation.replay.scenes import (
     outcomes,
     plan_scenes,
 )
-from workflows.simulation.replay.script import EditingScene, PlanAction, ReschedulingScene, Scene, at
+from saanphaen.workflows.simulation.replay.script import EditingScene, PlanAction, ReschedulingScene, Scene, at
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 CYCLE = "FY2570-REV"
 # the position (role@unit) of the national planning agency

@@ -11,15 +11,19 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy import select
 
-from workflows.core.form_values import code, text
-from workflows.participation.opinions.answers import groups
-from workflows.participation.opinions.answers.effects import ConsultationDiff, add_effect, groups_without_effect
-from workflows.participation.opinions.rounds import get_round
-from workflows.plans.models import IS_ADMITTED, Effect, Opinion
-from workflows.plans.states import Disposition, EffectKind
+from saanphaen.workflows.core.form_values import code, text
+from saanphaen.workflows.participation.opinions.answers import groups
+from saanphaen.workflows.participation.opinions.answers.effects import (
+    ConsultationDiff,
+    add_effect,
+    groups_without_effect,
+)
+from saanphaen.workflows.participation.opinions.rounds import get_round
+from saanphaen.workflows.plans.models import IS_ADMITTED, Effect, Opinion
+from saanphaen.workflows.plans.states import Disposition, EffectKind
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def answer_remaining_opinions(uow: UnitOfWork, key: str, answer_fields: Mapping[str, object]) -> None:

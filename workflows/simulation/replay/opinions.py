@@ -15,24 +15,30 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import ColumnElement, select
 
-from workflows.core.calendar import day_of
-from workflows.core.personal_data.masking import SCREENING
-from workflows.participation.opinions.answers import agency_tasks, groups
-from workflows.participation.opinions.answers.effects import add_effect
-from workflows.participation.opinions.intake import manual_entry, moderation, public_submission, public_text, receipts
-from workflows.participation.opinions.intake.rate_limits import Doubt, SubmissionSource
-from workflows.participation.opinions.public_queries import find_draft
-from workflows.participation.opinions.register import NewOpinion
-from workflows.participation.opinions.rounds import Round, get_round
-from workflows.plans.editions.required_files import AMEND_DRAFT_STEP, ANSWER_OPINIONS_STEP
-from workflows.plans.models import Effect, Opinion
-from workflows.plans.states import Disposition, EffectKind, OpinionChannel
-from workflows.simulation.replay.people import agency_position
-from workflows.simulation.replay.sample_plans import SampleSpec, invented_uid, load_sample
-from workflows.simulation.replay.script import EditingScene, ReschedulingScene, Scene
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.personal_data.masking import SCREENING
+from saanphaen.workflows.participation.opinions.answers import agency_tasks, groups
+from saanphaen.workflows.participation.opinions.answers.effects import add_effect
+from saanphaen.workflows.participation.opinions.intake import (
+    manual_entry,
+    moderation,
+    public_submission,
+    public_text,
+    receipts,
+)
+from saanphaen.workflows.participation.opinions.intake.rate_limits import Doubt, SubmissionSource
+from saanphaen.workflows.participation.opinions.public_queries import find_draft
+from saanphaen.workflows.participation.opinions.register import NewOpinion
+from saanphaen.workflows.participation.opinions.rounds import Round, get_round
+from saanphaen.workflows.plans.editions.required_files import AMEND_DRAFT_STEP, ANSWER_OPINIONS_STEP
+from saanphaen.workflows.plans.models import Effect, Opinion
+from saanphaen.workflows.plans.states import Disposition, EffectKind, OpinionChannel
+from saanphaen.workflows.simulation.replay.people import agency_position
+from saanphaen.workflows.simulation.replay.sample_plans import SampleSpec, invented_uid, load_sample
+from saanphaen.workflows.simulation.replay.script import EditingScene, ReschedulingScene, Scene
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 # Chiang Mai
 UNIT: Final = "TH-50"

@@ -12,16 +12,16 @@ from typing import TYPE_CHECKING
 from sqlalchemy import select
 from typing_extensions import override
 
-from workflows.plans.documents.editable_forms import EditableFormRenderer
-from workflows.plans.documents.forms import Format, render_forms
-from workflows.plans.documents.models import Printing
-from workflows.plans.documents.print_data import FailureCallback, Manuscript, load_manuscript
-from workflows.plans.documents.render_job import FormRenderer
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.models import Document, PlanFile
+from saanphaen.workflows.plans.documents.editable_forms import EditableFormRenderer
+from saanphaen.workflows.plans.documents.forms import Format, render_forms
+from saanphaen.workflows.plans.documents.models import Printing
+from saanphaen.workflows.plans.documents.print_data import FailureCallback, Manuscript, load_manuscript
+from saanphaen.workflows.plans.documents.render_job import FormRenderer
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.models import Document, PlanFile
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 
 class ParallelRenderer(FormRenderer):

@@ -16,20 +16,20 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Actor
-from workflows.organization.errors import UnknownPerson
-from workflows.organization.geography import NATION, provinces
-from workflows.organization.models import Person
-from workflows.organization.positions.acting_orders import KIND_NAMES, ActingKind, issue_acting_order
-from workflows.organization.positions.appointments import ProposedAppointment, appoint_all, register_people
-from workflows.organization.positions.capacities import holders_of
-from workflows.organization.positions.titles import position_titles
-from workflows.organization.roles import ADMIN, UnitKind, group
-from workflows.organization.structure.districts import districts_of
-from workflows.organization.units import add_unit, seed_units
+from saanphaen.engine import SYSTEM, Actor
+from saanphaen.workflows.organization.errors import UnknownPerson
+from saanphaen.workflows.organization.geography import NATION, provinces
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.organization.positions.acting_orders import KIND_NAMES, ActingKind, issue_acting_order
+from saanphaen.workflows.organization.positions.appointments import ProposedAppointment, appoint_all, register_people
+from saanphaen.workflows.organization.positions.capacities import holders_of
+from saanphaen.workflows.organization.positions.titles import position_titles
+from saanphaen.workflows.organization.roles import ADMIN, UnitKind, group
+from saanphaen.workflows.organization.structure.districts import districts_of
+from saanphaen.workflows.organization.units import add_unit, seed_units
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 # a cluster, which is a group of provinces with a joint plan
 NU1: Final = "NU1"

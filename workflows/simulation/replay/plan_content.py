@@ -11,22 +11,22 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from workflows.organization.roles import UnitKind
-from workflows.organization.units import add_unit
-from workflows.plans.content.new_plan.copying import can_carry_over, carry_over
-from workflows.plans.content.new_plan.default_chapters import begin_with_chapters, chapters_for
-from workflows.plans.content.objects.kinds import Project, Section
-from workflows.plans.content.objects.tree import ObjectOrigin
-from workflows.plans.content.offers.answering import take_from_edition
-from workflows.plans.content.offers.follow_up import acknowledge
-from workflows.plans.content.offers.record import open_disagreements
-from workflows.plans.content.offers.sending import offer_projects
-from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.handover.seal_on_send import last_submitted_number
-from workflows.plans.references.importing import TreeHeading, import_tree, read_nodes
-from workflows.simulation.replay.people import PROVINCES
-from workflows.simulation.replay.sample_plans import (
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.units import add_unit
+from saanphaen.workflows.plans.content.new_plan.copying import can_carry_over, carry_over
+from saanphaen.workflows.plans.content.new_plan.default_chapters import begin_with_chapters, chapters_for
+from saanphaen.workflows.plans.content.objects.kinds import Project, Section
+from saanphaen.workflows.plans.content.objects.tree import ObjectOrigin
+from saanphaen.workflows.plans.content.offers.answering import take_from_edition
+from saanphaen.workflows.plans.content.offers.follow_up import acknowledge
+from saanphaen.workflows.plans.content.offers.record import open_disagreements
+from saanphaen.workflows.plans.content.offers.sending import offer_projects
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_number
+from saanphaen.workflows.plans.references.importing import TreeHeading, import_tree, read_nodes
+from saanphaen.workflows.simulation.replay.people import PROVINCES
+from saanphaen.workflows.simulation.replay.sample_plans import (
     REGIONAL_TARGETS_TREE,
     SAMPLE_PLANS_FOLDER,
     Round,
@@ -39,7 +39,7 @@ from workflows.simulation.replay.sample_plans import (
 if TYPE_CHECKING:
     import datetime as dt
 
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def seed_references(session: Session, now: dt.datetime) -> None:

@@ -14,36 +14,36 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy import select
 
-from engine import Actor, Task
-from workflows.core.calendar import OFFICE_OPENS, day_of, moment_of
-from workflows.core.errors import DomainError
-from workflows.core.files.store import FileStore
-from workflows.core.form_values import mapping, rows, text
-from workflows.notifications.new_tasks import OWN_TASK_DELAY
-from workflows.organization.roles import split_group
-from workflows.plans import commands
-from workflows.plans.content.queries import edition_content
-from workflows.plans.editions.lifecycle import get_document, planner_group_of
-from workflows.plans.editions.required_files import (
+from saanphaen.engine import Actor, Task
+from saanphaen.workflows.core.calendar import OFFICE_OPENS, day_of, moment_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.files.store import FileStore
+from saanphaen.workflows.core.form_values import mapping, rows, text
+from saanphaen.workflows.notifications.new_tasks import OWN_TASK_DELAY
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.content.queries import edition_content
+from saanphaen.workflows.plans.editions.lifecycle import get_document, planner_group_of
+from saanphaen.workflows.plans.editions.required_files import (
     AMEND_DRAFT_STEP,
     ANSWER_OPINIONS_STEP,
     PUBLISH_ANSWERS_STEP,
     UNIT_DECISION_STEPS,
 )
-from workflows.plans.models import Pin, PlanStep
-from workflows.plans.queries import subjects
-from workflows.plans.review.pinned_remarks import add_pin
-from workflows.plans.schedule.cycles import find_cycle_due, get_cycle
-from workflows.plans.states import FileRole
-from workflows.simulation.replay.clock import ScriptClock
-from workflows.simulation.replay.opinion_answers import answer_remaining_opinions, record_missing_effects
-from workflows.simulation.replay.parallel_rendering import ParallelRenderer
-from workflows.simulation.replay.people import Performer
-from workflows.simulation.replay.report import StepLine
-from workflows.simulation.replay.script import Claim, EditingScene, ReschedulingScene, Scene
+from saanphaen.workflows.plans.models import Pin, PlanStep
+from saanphaen.workflows.plans.queries import subjects
+from saanphaen.workflows.plans.review.pinned_remarks import add_pin
+from saanphaen.workflows.plans.schedule.cycles import find_cycle_due, get_cycle
+from saanphaen.workflows.plans.states import FileRole
+from saanphaen.workflows.simulation.replay.clock import ScriptClock
+from saanphaen.workflows.simulation.replay.opinion_answers import answer_remaining_opinions, record_missing_effects
+from saanphaen.workflows.simulation.replay.parallel_rendering import ParallelRenderer
+from saanphaen.workflows.simulation.replay.people import Performer
+from saanphaen.workflows.simulation.replay.report import StepLine
+from saanphaen.workflows.simulation.replay.script import Claim, EditingScene, ReschedulingScene, Scene
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 NATION = "TH"
 _WORKER_TIMES = (dt.time(0, 5), OFFICE_OPENS)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime as dt
 from dataclasses import dataclass
 
-from workflows.core.calendar import BANGKOK
+from saanphaen.workflows.core.calendar import BANGKOK
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -16,10 +16,10 @@ from functools import cache
 from pathlib import Path
 from typing import Any, Final
 
-from workflows.core.money import MILLION_BAHT
-from workflows.imports.readers.values.areas import AreaLookup
-from workflows.organization.geography import provinces, provinces_overlapping
-from workflows.plans.content.objects.kinds import (
+from saanphaen.workflows.core.money import MILLION_BAHT
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup
+from saanphaen.workflows.organization.geography import provinces, provinces_overlapping
+from saanphaen.workflows.plans.content.objects.kinds import (
     Activity,
     Body,
     Guideline,
@@ -31,8 +31,8 @@ from workflows.plans.content.objects.kinds import (
     Section,
     Target,
 )
-from workflows.plans.content.objects.tree import Item, PlanFrame
-from workflows.plans.content.objects.values import (
+from saanphaen.workflows.plans.content.objects.tree import Item, PlanFrame
+from saanphaen.workflows.plans.content.objects.values import (
     Alignment,
     Baseline,
     Block,
@@ -46,7 +46,7 @@ from workflows.plans.content.objects.values import (
     Run,
     YearValue,
 )
-from workflows.plans.content.storage.working_copy import derive_uid
+from saanphaen.workflows.plans.content.storage.working_copy import derive_uid
 
 SAMPLE_PLANS_FOLDER: Final = Path(__file__).with_name("plans")
 # the code of the hierarchy of regional targets with which plans align

@@ -9,8 +9,8 @@ import datetime as dt
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 
-from workflows.plans.states import FileRole
-from workflows.simulation.replay.script import Scene, at
+from saanphaen.workflows.plans.states import FileRole
+from saanphaen.workflows.simulation.replay.script import Scene, at
 
 ALL_PLAN_FILES = (FileRole.PLAN, FileRole.FORMS, FileRole.MINUTES, FileRole.SURVEY)
 # The files to upload for a plan with structured content. Its forms are generated from that content.

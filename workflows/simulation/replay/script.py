@@ -10,11 +10,11 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from workflows.core.calendar import BANGKOK
-from workflows.plans.states import FileRole
+from saanphaen.workflows.core.calendar import BANGKOK
+from saanphaen.workflows.plans.states import FileRole
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 PlanAction = Callable[["UnitOfWork", str], object]
 """A function that changes the plan with the given key."""

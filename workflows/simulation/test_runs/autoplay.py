@@ -7,11 +7,25 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
-from engine import Awaited, ElementKind, PathStep, Process
-from workflows.simulation.test_runs.environment import TrialRunEnvironment
-from workflows.simulation.test_runs.runner import MAX_MOVES, MoveRefused, RefusalReason, Trial, noon_of, play_script
-from workflows.simulation.test_runs.script import AdvanceClock, AdvanceToLastDay, MessageMove, Move, Script, TaskAnswer
-from workflows.simulation.test_runs.stubs import MESSAGES
+from saanphaen.engine import Awaited, ElementKind, PathStep, Process
+from saanphaen.workflows.simulation.test_runs.environment import TrialRunEnvironment
+from saanphaen.workflows.simulation.test_runs.runner import (
+    MAX_MOVES,
+    MoveRefused,
+    RefusalReason,
+    Trial,
+    noon_of,
+    play_script,
+)
+from saanphaen.workflows.simulation.test_runs.script import (
+    AdvanceClock,
+    AdvanceToLastDay,
+    MessageMove,
+    Move,
+    Script,
+    TaskAnswer,
+)
+from saanphaen.workflows.simulation.test_runs.stubs import MESSAGES
 
 FillForm = Callable[[Trial, TaskAnswer], TaskAnswer]
 """Adds sample values to those that an answer already has, or raises `MoveRefused`."""

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from engine import Element, ElementKind, Process, walk_from
-from workflows.simulation.test_runs.outcomes import TrialRunOutcome
+from saanphaen.engine import Element, ElementKind, Process, walk_from
+from saanphaen.workflows.simulation.test_runs.outcomes import TrialRunOutcome
 
 
 def unreached_elements(process: Process, outcomes: Sequence[TrialRunOutcome]) -> list[Element]:

@@ -9,11 +9,11 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Collection
 
-from engine import Draft, UnitOfWork
-from workflows.core.errors import N_, DomainError, ensure_possible
-from workflows.organization.safeguards.two_person_rule import has_single_administrator
-from workflows.processes.drafts.comments import why_comments_block
-from workflows.simulation.test_runs.scenarios import hash_files, remove_changed_scenarios, scenarios_of
+from saanphaen.engine import Draft, UnitOfWork
+from saanphaen.workflows.core.errors import N_, DomainError, ensure_possible
+from saanphaen.workflows.organization.safeguards.two_person_rule import has_single_administrator
+from saanphaen.workflows.processes.drafts.comments import why_comments_block
+from saanphaen.workflows.simulation.test_runs.scenarios import hash_files, remove_changed_scenarios, scenarios_of
 
 
 class ScenariosChanged(DomainError):

@@ -12,11 +12,11 @@ from dataclasses import dataclass
 
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork, Variables
-from workflows.core.calendar import DueDates, UnitCalendar
-from workflows.organization.geography import areas_or_nation
-from workflows.organization.structure.calendar_areas import areas_of
-from workflows.plans.schedule.due_dates import CycleDueDates
+from saanphaen.engine import UnitOfWork, Variables
+from saanphaen.workflows.core.calendar import DueDates, UnitCalendar
+from saanphaen.workflows.organization.geography import areas_or_nation
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.plans.schedule.due_dates import CycleDueDates
 
 
 class InstallationDueDates:

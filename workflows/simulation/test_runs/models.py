@@ -5,8 +5,8 @@ from __future__ import annotations
 from sqlalchemy import ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base
-from workflows.core.database.columns import Key, Moment, Ref, Txt
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import Key, Moment, Ref, Txt
 
 
 class TrialRun(Base):

@@ -12,7 +12,7 @@ from dataclasses import asdict, dataclass
 from enum import StrEnum
 from typing import TypeAlias
 
-from engine import read_variables, write_variables
+from saanphaen.engine import read_variables, write_variables
 
 Path: TypeAlias = tuple[tuple[str, str], ...]
 

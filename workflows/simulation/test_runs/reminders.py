@@ -11,17 +11,17 @@ from dataclasses import dataclass
 
 from sqlalchemy.orm import Session
 
-import engine
-from workflows.core.calendar import late_from, read_calendar
-from workflows.deadlines.due_dates import read_escalation_policies
-from workflows.deadlines.due_dates.escalation_policy import POSITION, ROLE, next_step
-from workflows.deadlines.due_dates.escalation_policy_lookup import PolicyTarget
-from workflows.deadlines.due_dates.escalation_recipients import Ownership, positions_of_audience
-from workflows.deadlines.due_dates.listener import POLICY_ATTRIBUTE, role_of
-from workflows.notifications.new_tasks.office_requests import waiting_planner
-from workflows.organization.directory.position_holders import CachedPositions, OrganizationPositions
-from workflows.organization.roles import unit_of
-from workflows.organization.structure.calendar_areas import areas_of
+from saanphaen import engine
+from saanphaen.workflows.core.calendar import late_from, read_calendar
+from saanphaen.workflows.deadlines.due_dates import read_escalation_policies
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import POSITION, ROLE, next_step
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import PolicyTarget
+from saanphaen.workflows.deadlines.due_dates.escalation_recipients import Ownership, positions_of_audience
+from saanphaen.workflows.deadlines.due_dates.listener import POLICY_ATTRIBUTE, role_of
+from saanphaen.workflows.notifications.new_tasks.office_requests import waiting_planner
+from saanphaen.workflows.organization.directory.position_holders import CachedPositions, OrganizationPositions
+from saanphaen.workflows.organization.roles import unit_of
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 
 
 @dataclass(frozen=True, slots=True)

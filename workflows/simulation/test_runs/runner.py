@@ -18,8 +18,8 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-import engine
-from engine import (
+from saanphaen import engine
+from saanphaen.engine import (
     AdHocChoice,
     Awaited,
     ElementKind,
@@ -36,11 +36,11 @@ from engine import (
     UnitOfWork,
     walk_from,
 )
-from workflows.core.calendar import day_of, moment_of
-from workflows.install import config
-from workflows.processes.definitions import messages
-from workflows.simulation.test_runs.environment import TrialRunEnvironment
-from workflows.simulation.test_runs.script import (
+from saanphaen.workflows.core.calendar import day_of, moment_of
+from saanphaen.workflows.install import config
+from saanphaen.workflows.processes.definitions import messages
+from saanphaen.workflows.simulation.test_runs.environment import TrialRunEnvironment
+from saanphaen.workflows.simulation.test_runs.script import (
     AdvanceClock,
     AdvanceToLastDay,
     MessageMove,
@@ -49,7 +49,7 @@ from workflows.simulation.test_runs.script import (
     Script,
     TaskAnswer,
 )
-from workflows.simulation.test_runs.stubs import StepNotice, StubHandlers
+from saanphaen.workflows.simulation.test_runs.stubs import StepNotice, StubHandlers
 
 MAX_MOVES: Final = 200
 MAX_SIMULATED_TIME: Final = dt.timedelta(days=10 * 366)

@@ -17,16 +17,16 @@ from typing import Any, Final
 from sqlalchemy import Row, delete, func, insert, select, update
 from sqlalchemy.orm import Session
 
-from engine import Draft, DraftState, UnitOfWork
-from workflows.core.calendar import day_of
-from workflows.core.errors import N_, DomainError
-from workflows.simulation.test_runs.environment import (
+from saanphaen.engine import Draft, DraftState, UnitOfWork
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.simulation.test_runs.environment import (
     TrialRunEnvironment,
     environment_for_draft,
     environment_for_version,
 )
-from workflows.simulation.test_runs.models import TrialScenario
-from workflows.simulation.test_runs.outcomes import (
+from saanphaen.workflows.simulation.test_runs.models import TrialScenario
+from saanphaen.workflows.simulation.test_runs.outcomes import (
     OutcomeDifference,
     TaskDueDate,
     TrialRunOutcome,
@@ -34,8 +34,8 @@ from workflows.simulation.test_runs.outcomes import (
     read_outcome,
     serialize_outcome,
 )
-from workflows.simulation.test_runs.runner import TIMEOUT_SECONDS, Trial, play_script
-from workflows.simulation.test_runs.script import Script, read_script, serialize_script
+from saanphaen.workflows.simulation.test_runs.runner import TIMEOUT_SECONDS, Trial, play_script
+from saanphaen.workflows.simulation.test_runs.script import Script, read_script, serialize_script
 
 MAX_SCENARIOS: Final = 20
 """The limit for one draft. It is low, because all scenarios are replayed while a user waits."""

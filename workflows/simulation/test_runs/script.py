@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, Final, TypeAlias
 
-from engine import read_variables, write_variables
+from saanphaen.engine import read_variables, write_variables
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

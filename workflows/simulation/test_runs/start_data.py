@@ -8,16 +8,16 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import OFFICE_OPENS, moment_of, read_calendar
-from workflows.organization.assignees import FEATURE_PROCESSES, OFFICE_VARIABLE
-from workflows.organization.geography import NATION, cluster_of, clusters, provinces, regions
-from workflows.organization.models import Unit
-from workflows.organization.roles import UnitKind, group
-from workflows.organization.structure.calendar_areas import areas_of
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.plans.schedule.cycles import USUAL_NOTICE_DAYS, find_cycle, plan_key
-from workflows.plans.schedule.local_calendar import proposed_calendar
-from workflows.plans.states import CycleKind, PlanLevel
+from saanphaen.workflows.core.calendar import OFFICE_OPENS, moment_of, read_calendar
+from saanphaen.workflows.organization.assignees import FEATURE_PROCESSES, OFFICE_VARIABLE
+from saanphaen.workflows.organization.geography import NATION, cluster_of, clusters, provinces, regions
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.roles import UnitKind, group
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.plans.schedule.cycles import USUAL_NOTICE_DAYS, find_cycle, plan_key
+from saanphaen.workflows.plans.schedule.local_calendar import proposed_calendar
+from saanphaen.workflows.plans.states import CycleKind, PlanLevel
 
 # the placeholder code for a test run without a planning cycle
 NO_CYCLE: Final = "TRIAL"

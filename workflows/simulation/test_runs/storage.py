@@ -11,8 +11,8 @@ from sqlalchemy import select, update
 from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
-from workflows.simulation.test_runs.models import TrialRun
-from workflows.simulation.test_runs.script import Script, read_script, serialize_script
+from saanphaen.workflows.simulation.test_runs.models import TrialRun
+from saanphaen.workflows.simulation.test_runs.script import Script, read_script, serialize_script
 
 MAX_SCRIPT_LENGTH: Final = 1_000_000  # characters
 _COLUMNS: Final = TrialRun.__table__.c

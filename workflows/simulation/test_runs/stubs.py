@@ -11,14 +11,14 @@ import datetime as dt
 from collections.abc import Callable, Mapping
 from typing import Final, NamedTuple
 
-from engine import HandlerContext, TaskHandler, Variables
-from workflows.budget.action_plans.process.handlers import position_variables
-from workflows.core.form_values import text
-from workflows.core.job_types import NOTIFY, PLAN_FACTS, PLAN_TOTAL
-from workflows.notifications.notify_step import recipient_positions
-from workflows.organization.geography import clusters
-from workflows.plans.models import Document
-from workflows.plans.states import PlanLevel
+from saanphaen.engine import HandlerContext, TaskHandler, Variables
+from saanphaen.workflows.budget.action_plans.process.handlers import position_variables
+from saanphaen.workflows.core.form_values import text
+from saanphaen.workflows.core.job_types import NOTIFY, PLAN_FACTS, PLAN_TOTAL
+from saanphaen.workflows.notifications.notify_step import recipient_positions
+from saanphaen.workflows.organization.geography import clusters
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.states import PlanLevel
 
 # Lampang
 PROVINCE: Final = "TH-52"

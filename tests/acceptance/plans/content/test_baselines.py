@@ -7,18 +7,18 @@ from decimal import Decimal
 
 import pytest
 
+from saanphaen.workflows.data.errors import DataChanged, MeasureNotFound
+from saanphaen.workflows.data.models import Batch
+from saanphaen.workflows.plans.content import commands, queries
+from saanphaen.workflows.plans.content.baselines import choices
+from saanphaen.workflows.plans.content.baselines.commands import add_indicator, set_baseline_from_catalogue
+from saanphaen.workflows.plans.content.checks import finding_responses
+from saanphaen.workflows.plans.content.checks.blocking_rules import FindingsBlock
+from saanphaen.workflows.plans.content.history.undo import undo
+from saanphaen.workflows.plans.content.models import ContentChange
+from saanphaen.workflows.plans.content.objects.kinds import Indicator
 from tests.support.data.catalogue import NAME, SOURCE, UNIT
 from tests.support.plans.editions import Plan
-from workflows.data.errors import DataChanged, MeasureNotFound
-from workflows.data.models import Batch
-from workflows.plans.content import commands, queries
-from workflows.plans.content.baselines import choices
-from workflows.plans.content.baselines.commands import add_indicator, set_baseline_from_catalogue
-from workflows.plans.content.checks import finding_responses
-from workflows.plans.content.checks.blocking_rules import FindingsBlock
-from workflows.plans.content.history.undo import undo
-from workflows.plans.content.models import ContentChange
-from workflows.plans.content.objects.kinds import Indicator
 
 
 @pytest.fixture

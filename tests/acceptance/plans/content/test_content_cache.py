@@ -7,17 +7,17 @@ from dataclasses import replace
 
 from sqlalchemy import update
 
+from saanphaen.workflows.plans.content import queries
+from saanphaen.workflows.plans.content.checks.findings import list_open_findings
+from saanphaen.workflows.plans.content.models import ContentObject
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project, ProjectSet, Section
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Kind, Link, Money
+from saanphaen.workflows.plans.content.projects.summaries import summary_of
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
 from tests.acceptance.story import Story
 from tests.support.plans.editions import LAMPANG
 from tests.unit.plans.content.plans import WHOLE
-from workflows.plans.content import queries
-from workflows.plans.content.checks.findings import list_open_findings
-from workflows.plans.content.models import ContentObject
-from workflows.plans.content.objects.kinds import Activity, Project, ProjectSet, Section
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Kind, Link, Money
-from workflows.plans.content.projects.summaries import summary_of
-from workflows.plans.content.storage.working_copy import edit_working_copy
 
 CHANGES = (
     lambda copy: [copy.add(replace(one, unseen=True)) for one in WHOLE],

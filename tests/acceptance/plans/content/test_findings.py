@@ -4,17 +4,17 @@ from __future__ import annotations
 
 import pytest
 
+from saanphaen.workflows.plans.content import commands, queries
+from saanphaen.workflows.plans.content.checks import finding_responses
+from saanphaen.workflows.plans.content.checks.blocking_rules import FindingsBlock, change_rule, open_findings
+from saanphaen.workflows.plans.content.checks.findings import Gap
+from saanphaen.workflows.plans.content.objects.kinds import Issue
+from saanphaen.workflows.plans.content.objects.values import Alignment
+from saanphaen.workflows.plans.editions.required_files import Demand, SendingStep
+from saanphaen.workflows.plans.references.importing import TreeHeading, import_tree, read_nodes
+from saanphaen.workflows.plans.references.trees import all_versions, search_nodes
 from tests.acceptance.story import Story
 from tests.support.plans.editions import LAMPANG, doing
-from workflows.plans.content import commands, queries
-from workflows.plans.content.checks import finding_responses
-from workflows.plans.content.checks.blocking_rules import FindingsBlock, change_rule, open_findings
-from workflows.plans.content.checks.findings import Gap
-from workflows.plans.content.objects.kinds import Issue
-from workflows.plans.content.objects.values import Alignment
-from workflows.plans.editions.required_files import Demand, SendingStep
-from workflows.plans.references.importing import TreeHeading, import_tree, read_nodes
-from workflows.plans.references.trees import all_versions, search_nodes
 
 
 @pytest.mark.both_databases

@@ -7,32 +7,32 @@ from dataclasses import replace
 
 import pytest
 
+from saanphaen.workflows.core.charts import from_json, standalone_svg
+from saanphaen.workflows.core.richtext.blocks import Block, Run
+from saanphaen.workflows.core.richtext.grid import build_table
+from saanphaen.workflows.core.richtext.walk import full_text
+from saanphaen.workflows.data.releases.commands import withdraw
+from saanphaen.workflows.plans.commands import begin_edition
+from saanphaen.workflows.plans.content import commands, queries
+from saanphaen.workflows.plans.content.checks import finding_responses
+from saanphaen.workflows.plans.content.checks.blocking_rules import FindingsBlock
+from saanphaen.workflows.plans.content.checks.live_findings import live_findings
+from saanphaen.workflows.plans.content.history.point_in_time import content_file_at
+from saanphaen.workflows.plans.content.history.undo import undo
+from saanphaen.workflows.plans.content.live.drafting import add_task_answers, draft_data_chapter
+from saanphaen.workflows.plans.content.live.plan_blocks import PLAN_QUERIES
+from saanphaen.workflows.plans.content.live.series import DATA_QUERIES
+from saanphaen.workflows.plans.content.models import ContentChange
+from saanphaen.workflows.plans.content.new_plan import copying
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Issue, Project, Section
+from saanphaen.workflows.plans.content.objects.values import Kind, Link, Money, Party, Place, Stage
+from saanphaen.workflows.plans.content.publication.editions import find_public_content
+from saanphaen.workflows.plans.editions.lifecycle import get_document
 from tests.acceptance.story import MEETING
 from tests.support.data.catalogue import NAME, SOURCE
 from tests.support.plans.approval_steps import announce, approve, screen
 from tests.support.plans.editions import LAMPANG, Plan, doing
 from tests.support.plans.live_blocks import live, recorded, rows_of
-from workflows.core.charts import from_json, standalone_svg
-from workflows.core.richtext.blocks import Block, Run
-from workflows.core.richtext.grid import build_table
-from workflows.core.richtext.walk import full_text
-from workflows.data.releases.commands import withdraw
-from workflows.plans.commands import begin_edition
-from workflows.plans.content import commands, queries
-from workflows.plans.content.checks import finding_responses
-from workflows.plans.content.checks.blocking_rules import FindingsBlock
-from workflows.plans.content.checks.live_findings import live_findings
-from workflows.plans.content.history.point_in_time import content_file_at
-from workflows.plans.content.history.undo import undo
-from workflows.plans.content.live.drafting import add_task_answers, draft_data_chapter
-from workflows.plans.content.live.plan_blocks import PLAN_QUERIES
-from workflows.plans.content.live.series import DATA_QUERIES
-from workflows.plans.content.models import ContentChange
-from workflows.plans.content.new_plan import copying
-from workflows.plans.content.objects.kinds import Activity, Issue, Project, Section
-from workflows.plans.content.objects.values import Kind, Link, Money, Party, Place, Stage
-from workflows.plans.content.publication.editions import find_public_content
-from workflows.plans.editions.lifecycle import get_document
 
 
 class LivePlan(Plan):

@@ -10,29 +10,29 @@ import pytest
 from sqlalchemy import func, select, text
 from sqlalchemy.exc import DBAPIError
 
-from tests.acceptance.story import MEETING, NESDC, UNITS, Story
-from tests.support.plans.approval_steps import announce, approve, screen
-from tests.support.plans.editions import LAMPANG, at_once, doing, edition
-from workflows.plans import commands as plans
-from workflows.plans.content import commands, queries
-from workflows.plans.content.commands import StaleRevision
-from workflows.plans.content.errors import ContentBegun, ContentHasParts, ContentMisplaced, ContentRefused
-from workflows.plans.content.models import ContentChange, ContentFile
-from workflows.plans.content.new_plan import copying
-from workflows.plans.content.objects.kinds import Activity, Indicator, Issue, Project, ProjectSet, Section
-from workflows.plans.content.objects.tree import ObjectOrigin
-from workflows.plans.content.objects.values import Kind, Link, Money, Stage, YearValue
-from workflows.plans.content.offers.answering import take_from_edition
-from workflows.plans.content.storage.change_log import Log
-from workflows.plans.errors import PlanClosed, PlanNotFound, ReasonRequired
-from workflows.plans.handover.shown_content import (
+from saanphaen.workflows.plans import commands as plans
+from saanphaen.workflows.plans.content import commands, queries
+from saanphaen.workflows.plans.content.commands import StaleRevision
+from saanphaen.workflows.plans.content.errors import ContentBegun, ContentHasParts, ContentMisplaced, ContentRefused
+from saanphaen.workflows.plans.content.models import ContentChange, ContentFile
+from saanphaen.workflows.plans.content.new_plan import copying
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Indicator, Issue, Project, ProjectSet, Section
+from saanphaen.workflows.plans.content.objects.tree import ObjectOrigin
+from saanphaen.workflows.plans.content.objects.values import Kind, Link, Money, Stage, YearValue
+from saanphaen.workflows.plans.content.offers.answering import take_from_edition
+from saanphaen.workflows.plans.content.storage.change_log import Log
+from saanphaen.workflows.plans.errors import PlanClosed, PlanNotFound, ReasonRequired
+from saanphaen.workflows.plans.handover.shown_content import (
     ShownChanged,
     editions_shown_by_task,
     ensure_shown_editions_unchanged,
     selectable_editions,
 )
-from workflows.plans.schedule.cycles import NewCycle
-from workflows.plans.states import CycleKind
+from saanphaen.workflows.plans.schedule.cycles import NewCycle
+from saanphaen.workflows.plans.states import CycleKind
+from tests.acceptance.story import MEETING, NESDC, UNITS, Story
+from tests.support.plans.approval_steps import announce, approve, screen
+from tests.support.plans.editions import LAMPANG, at_once, doing, edition
 
 
 @pytest.mark.both_databases

@@ -7,14 +7,13 @@ from decimal import Decimal
 
 import pytest
 
-from tests.acceptance.story import Story
-from workflows.plans.access.visibility import Sight
-from workflows.plans.content import queries
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Money, Place
-from workflows.plans.content.projects.project_index import rebuild
-from workflows.plans.content.projects.project_search import (
+from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.content import queries
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Money, Place
+from saanphaen.workflows.plans.content.projects.project_index import rebuild
+from saanphaen.workflows.plans.content.projects.project_search import (
     ProjectFilter,
     ProjectSearch,
     ProjectTally,
@@ -22,11 +21,12 @@ from workflows.plans.content.projects.project_search import (
     find_unindexed_editions,
     get_search_scope,
 )
-from workflows.plans.content.projects.summaries import summary_of
-from workflows.plans.content.similarity.similar_names import find_similar_in_sealed
-from workflows.plans.content.storage.working_copy import edit_working_copy
-from workflows.plans.editions.lifecycle import get_document, last_edition, seal_edition
-from workflows.plans.states import EditionState
+from saanphaen.workflows.plans.content.projects.summaries import summary_of
+from saanphaen.workflows.plans.content.similarity.similar_names import find_similar_in_sealed
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
+from saanphaen.workflows.plans.editions.lifecycle import get_document, last_edition, seal_edition
+from saanphaen.workflows.plans.states import EditionState
+from tests.acceptance.story import Story
 
 PLACES = {
     "TH-52": (Place(area="520108", latitude=Decimal("18.29"), longitude=Decimal("99.49")), Place(area="5205")),

@@ -5,13 +5,13 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
+from saanphaen.workflows.plans.content.objects.kinds import Indicator
 from tests.support.data.catalogue import NAME, SOURCE
 from tests.support.pages.browser import flaws, served, sign_in
 from tests.support.plans.drafting import open_drafting
 from tests.support.plans.working_copy import FINDINGS
 from tests.support.plans.writing import DESK, WRITERS, add_content_object, save
 from tests.support.plans.writing_pages import record
-from workflows.plans.content.objects.kinds import Indicator
 
 pytestmark = pytest.mark.browser
 

@@ -15,17 +15,17 @@ import pytest
 from PIL import Image
 from playwright.sync_api import Page, expect
 
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind, NumberFormat, Run
+from saanphaen.workflows.core.richtext.grid import build_table
+from saanphaen.workflows.core.richtext.numbering import list_labels
+from saanphaen.workflows.core.richtext.walk import run_text
+from saanphaen.workflows.plans.content.objects.kinds import Section
 from tests.support.pages.browser import ConsoleErrors, assert_accessible, overflow, served
 from tests.support.plans.chapter_editor import Editor, cell_texts, paste
 from tests.support.plans.drafting import LAMPANG, open_drafting
 from tests.support.plans.rich_chapter import budget_table, numbered, paragraph, rich_blocks
 from tests.support.plans.word_chapter import map_png
 from tests.support.plans.writing import add_content_object, save
-from workflows.core.richtext.blocks import Block, BlockKind, NumberFormat, Run
-from workflows.core.richtext.grid import build_table
-from workflows.core.richtext.numbering import list_labels
-from workflows.core.richtext.walk import run_text
-from workflows.plans.content.objects.kinds import Section
 
 pytestmark = pytest.mark.browser
 

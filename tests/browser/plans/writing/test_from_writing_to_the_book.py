@@ -9,6 +9,9 @@ import pytest
 from openpyxl import load_workbook
 from playwright.sync_api import Page, expect
 
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Issue, Project
+from saanphaen.workflows.plans.content.objects.values import Money, Party
+from saanphaen.workflows.plans.documents.book_jobs import BookRenderer
 from tests.support.files.letters import docx_text
 from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.pages.browser import ConsoleErrors, assert_accessible, open_detail, served, sign_in
@@ -27,9 +30,6 @@ from tests.support.plans.writing import (
 )
 from tests.support.plans.writing_pages import AGRI, two
 from tests.support.product import Product
-from workflows.plans.content.objects.kinds import Activity, Issue, Project
-from workflows.plans.content.objects.values import Money, Party
-from workflows.plans.documents.book_jobs import BookRenderer
 
 pytestmark = pytest.mark.browser
 

@@ -7,6 +7,9 @@ from dataclasses import replace
 import pytest
 from playwright.sync_api import expect
 
+from saanphaen.workflows.plans.content.live.task_answers import SWOT, _analysis_blocks, _survey_blocks
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project, Section
+from saanphaen.workflows.plans.content.objects.values import Money
 from tests.support.data.catalogue import NAME
 from tests.support.pages.browser import assert_accessible, flaws, served, sign_in
 from tests.support.participation.opinions import publish_draft
@@ -15,9 +18,6 @@ from tests.support.plans.live_blocks import live, recorded
 from tests.support.plans.working_copy import FINDINGS
 from tests.support.plans.writing import DESK, WRITERS, add_content_object, content_of, save
 from tests.support.plans.writing_pages import PUBLIC
-from workflows.plans.content.live.task_answers import SWOT, _analysis_blocks, _survey_blocks
-from workflows.plans.content.objects.kinds import Activity, Project, Section
-from workflows.plans.content.objects.values import Money
 
 pytestmark = pytest.mark.browser
 

@@ -5,13 +5,13 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.tree import Item
 from tests.benchmarks.workloads.content_plans import objects
 from tests.support.pages.browser import ConsoleErrors, assert_accessible, flaws, sign_in
 from tests.support.pages.drafting_site import PLANNER, product, site
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing_pages import plan
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.tree import Item
 
 __all__ = ["product", "site"]
 

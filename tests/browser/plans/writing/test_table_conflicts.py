@@ -7,12 +7,12 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
+from saanphaen.workflows.core.richtext.walk import full_text
+from saanphaen.workflows.plans.content.objects.kinds import Section
 from tests.support.pages.browser import assert_accessible, served, sign_in
 from tests.support.plans.drafting import open_drafting
 from tests.support.plans.rich_chapter import budget_table
 from tests.support.plans.writing import DESK, WRITERS, add_content_object, content_of, save
-from workflows.core.richtext.walk import full_text
-from workflows.plans.content.objects.kinds import Section
 
 pytestmark = pytest.mark.browser
 

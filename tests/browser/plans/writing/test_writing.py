@@ -9,6 +9,9 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
+from saanphaen.workflows.core.richtext.blocks import TEXT_KINDS
+from saanphaen.workflows.plans.content.objects.kinds import Guideline, Indicator, Issue, Need
+from saanphaen.workflows.plans.content.objects.values import Baseline, Direction, YearValue
 from tests.support.pages.browser import ConsoleErrors, assert_accessible, served, sign_in
 from tests.support.plans.chapter_editor import paste
 from tests.support.plans.drafting import open_drafting
@@ -23,9 +26,6 @@ from tests.support.plans.writing import (
     type_after,
 )
 from tests.support.plans.writing_pages import AGRI, two
-from workflows.core.richtext.blocks import TEXT_KINDS
-from workflows.plans.content.objects.kinds import Guideline, Indicator, Issue, Need
-from workflows.plans.content.objects.values import Baseline, Direction, YearValue
 
 pytestmark = pytest.mark.browser
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.offices import add_office
 from tests.support.pages.browser import assert_accessible, flaws, open_editor, select_element, sign_in
 from tests.support.plans.signing_files import LAMPANG
 from tests.support.processes.drafts import ADMIN, FILE
 from tests.support.product import Product
-from workflows.organization.roles import UnitKind
-from workflows.organization.structure.offices import add_office
 
 pytestmark = pytest.mark.browser
 JUSTICE, PRISON = "สำนักงานยุติธรรมจังหวัดลำปาง", "เรือนจำกลางลำปาง"

@@ -7,17 +7,17 @@ import pytest
 from lxml import html
 from playwright.sync_api import expect
 
+from saanphaen.workflows.budget.project_changes.contract import CONTRACT, REGIONAL
+from saanphaen.workflows.participation.committees import agenda, meetings
+from saanphaen.workflows.participation.committees.quorum_and_votes import Rules
+from saanphaen.workflows.participation.committees.seats import save_committee
+from saanphaen.workflows.processes.definitions import bundle
 from tests.acceptance.story import A_PDF
 from tests.support.budget.project_changes import ChangeOffice
 from tests.support.pages.browser import assert_accessible, open_editor, select_element, served
 from tests.support.participation.committees import SIX_SEATS, TODAY, MeetingInSession
 from tests.support.participation.partnerships import proposed
 from tests.support.web import PASSWORD
-from workflows.budget.project_changes.contract import CONTRACT, REGIONAL
-from workflows.participation.committees import agenda, meetings
-from workflows.participation.committees.quorum_and_votes import Rules
-from workflows.participation.committees.seats import save_committee
-from workflows.processes.definitions import bundle
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 APPROVAL = "ผู้ว่าราชการจังหวัดให้ความเห็นชอบระเบียบวาระและหนังสือนัดประชุมก่อนส่งถึงกรรมการ"

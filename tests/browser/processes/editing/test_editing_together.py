@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
-from engine import SYSTEM, Actor, DiagramSteps, with_layout
+from saanphaen.engine import SYSTEM, Actor, DiagramSteps, with_layout
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import open_editor, sign_in, violations
 from tests.support.pages.diagram_editor import RENAME

@@ -7,15 +7,15 @@ import re
 import pytest
 from playwright.sync_api import Page, expect
 
-from engine import SYSTEM, DiagramSteps, InstanceState, validate, with_layout
+from saanphaen.engine import SYSTEM, DiagramSteps, InstanceState, validate, with_layout
+from saanphaen.workflows.install import rules
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.drafts.new_process import new_diagram
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import edit_new_draft, overflow, select_element, sign_in, violations
 from tests.support.pages.diagram_editor import open_more
 from tests.support.processes.building_block_runs import play_pieces
 from tests.support.web import PLANNERS, Office
-from workflows.install import rules
-from workflows.processes.definitions import bundle
-from workflows.processes.drafts.new_process import new_diagram
 
 pytestmark = pytest.mark.browser
 

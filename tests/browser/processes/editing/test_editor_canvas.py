@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
+from saanphaen.workflows.processes.definitions import bundle
 from tests.support.pages.browser import assert_accessible, edit_new_draft
 from tests.support.pages.diagram_editor import choose_stage
 from tests.support.web import Office
-from workflows.processes.definitions import bundle
 
 pytestmark = pytest.mark.browser
 ZOOM = "() => window.saanphaenEditor.modeler.get('canvas').zoom()"

@@ -5,14 +5,14 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
-from engine import SYSTEM, with_layout
+from saanphaen.engine import SYSTEM, with_layout
+from saanphaen.workflows.organization.translations.catalogue import has_thai
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.drafts.new_process import new_diagram
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import open_editor, select_element, violations
 from tests.support.pages.diagram_editor import new_draft_in_english
 from tests.support.web import PLANNERS
-from workflows.organization.translations.catalogue import has_thai
-from workflows.processes.definitions import bundle
-from workflows.processes.drafts.new_process import new_diagram
 
 pytestmark = pytest.mark.browser
 FORM = {"note.form": b'{"id": "note", "type": "default", "components": []}'}

@@ -8,10 +8,10 @@ import pytest
 from lxml import etree
 from playwright.sync_api import Page, expect
 
+from saanphaen.workflows.processes.definitions import bundle
 from tests.support.pages.browser import click_to_sign_in, edit_new_draft, open_detail, select_element, wait_until
 from tests.support.pages.diagram_editor import open_more
 from tests.support.web import Office
-from workflows.processes.definitions import bundle
 
 pytestmark = pytest.mark.browser
 IS_LOGO_UNCOVERED = """() => {

@@ -5,11 +5,11 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
-from engine import DiagramSteps
+from saanphaen.engine import DiagramSteps
+from saanphaen.workflows.organization.translations.catalogue import has_thai
+from saanphaen.workflows.processes.definitions import bundle
 from tests.support.pages.browser import violations
 from tests.support.pages.diagram_editor import new_draft_in_english
-from workflows.organization.translations.catalogue import has_thai
-from workflows.processes.definitions import bundle
 
 pytestmark = pytest.mark.browser
 

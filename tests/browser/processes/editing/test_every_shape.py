@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page
 
-from engine import with_layout
-from engine.validation import validate
+from saanphaen.engine import with_layout
+from saanphaen.engine.validation import validate
 from tests.support.engine.every_shape import every_shape
 from tests.support.pages.browser import ConsoleErrors, edit_new_draft
 from tests.support.pages.diagram_editor import LATIN, NOT_OURS

@@ -5,12 +5,12 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from engine import with_layout
+from saanphaen.engine import with_layout
+from saanphaen.workflows.processes.definitions import bundle
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import ConsoleErrors, edit_new_draft, select_element, violations
 from tests.support.pages.diagram_editor import LATIN
 from tests.support.web import PLANNERS, Office
-from workflows.processes.definitions import bundle
 
 pytestmark = pytest.mark.browser
 FLOW = "must_review_to_unchanged_2"

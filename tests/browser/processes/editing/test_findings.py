@@ -10,8 +10,20 @@ import pytest
 from lxml import etree
 from playwright.sync_api import Page, expect
 
-from engine import Problem, with_layout
-from engine.validation import Known, validate
+from saanphaen.engine import Problem, with_layout
+from saanphaen.engine.validation import Known, validate
+from saanphaen.web.processes.editor.quick_fixes import REMEDIES, with_remedies
+from saanphaen.web.processes.text.findings import describe_problems
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.install import rules
+from saanphaen.workflows.processes.definitions import bundle, messages
+from saanphaen.workflows.processes.deploy_rules.added_steps import find_bypassed_steps
+from saanphaen.workflows.processes.deploy_rules.declared_steps import DECLARED_STEP_RULES
+from saanphaen.workflows.processes.deploy_rules.lost_results import lost_results
+from saanphaen.workflows.processes.deploy_rules.playable.findings import PLAYABLE_RULES, playable_findings
+from saanphaen.workflows.processes.deploy_rules.validation import DOMAIN_RULES, known_offices
+from saanphaen.workflows.processes.drafts.new_process import new_diagram
+from saanphaen.workflows.processes.step_edits import NewStep, insert_step
 from tests.support.engine.bpmn_xml import bpmn_file, line
 from tests.support.pages.browser import assert_accessible, edit_new_draft
 from tests.support.processes.invalid_diagrams import E, S
@@ -25,18 +37,6 @@ from tests.support.processes.quick_fix_cases import (
 )
 from tests.support.speedups.sampling import is_sampled, sample_cases
 from tests.support.web import Office
-from web.processes.editor.quick_fixes import REMEDIES, with_remedies
-from web.processes.text.findings import describe_problems
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.install import rules
-from workflows.processes.definitions import bundle, messages
-from workflows.processes.deploy_rules.added_steps import find_bypassed_steps
-from workflows.processes.deploy_rules.declared_steps import DECLARED_STEP_RULES
-from workflows.processes.deploy_rules.lost_results import lost_results
-from workflows.processes.deploy_rules.playable.findings import PLAYABLE_RULES, playable_findings
-from workflows.processes.deploy_rules.validation import DOMAIN_RULES, known_offices
-from workflows.processes.drafts.new_process import new_diagram
-from workflows.processes.step_edits import NewStep, insert_step
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 KNOWN = Known(

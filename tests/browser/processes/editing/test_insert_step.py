@@ -5,12 +5,12 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
-from engine import DiagramSteps, with_layout
+from saanphaen.engine import DiagramSteps, with_layout
+from saanphaen.workflows.processes.definitions import bundle
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import edit_new_draft
 from tests.support.pages.diagram_editor import MIDDLE, has_room
 from tests.support.web import GOVERNOR, PLANNERS, Office
-from workflows.processes.definitions import bundle
 
 pytestmark = pytest.mark.browser
 

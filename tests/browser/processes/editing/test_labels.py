@@ -8,14 +8,14 @@ from typing import Any
 import pytest
 from playwright.sync_api import Page
 
+from saanphaen.web.processes.editor.building_blocks import READY_BLOCKS
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.organization.roles import ROLES
+from saanphaen.workflows.processes import definitions
+from saanphaen.workflows.processes.calendar_steps import CALENDAR
+from saanphaen.workflows.processes.drafts.new_process import new_diagram
 from tests.support.pages.browser import edit_new_draft
 from tests.support.web import Office
-from web.processes.editor.building_blocks import READY_BLOCKS
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.organization.roles import ROLES
-from workflows.processes import definitions
-from workflows.processes.calendar_steps import CALENDAR
-from workflows.processes.drafts.new_process import new_diagram
 
 pytestmark = pytest.mark.browser
 DRAWN = """(labels) => {

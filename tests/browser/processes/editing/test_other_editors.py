@@ -8,12 +8,12 @@ import pytest
 from lxml import etree
 from playwright.sync_api import Page, expect
 
-from engine import InstanceState, Rehearsal, validate
+from saanphaen.engine import InstanceState, Rehearsal, validate
+from saanphaen.workflows.install import rules
 from tests.support.engine.camunda_modeler import DIAGRAM, FORM
 from tests.support.pages.browser import sign_in
 from tests.support.pages.diagram_editor import open_more
 from tests.support.web import Office
-from workflows.install import rules
 
 pytestmark = pytest.mark.browser
 RENAME = """() => {

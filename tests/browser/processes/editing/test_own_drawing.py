@@ -5,11 +5,11 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
-from engine import DiagramSteps, validate
+from saanphaen.engine import DiagramSteps, validate
+from saanphaen.workflows.processes.drafts.new_process import new_diagram
 from tests.support.pages.browser import ConsoleErrors, assert_accessible, edit_new_draft
 from tests.support.pages.diagram_editor import choose_stage, open_more
 from tests.support.web import Office
-from workflows.processes.drafts.new_process import new_diagram
 
 pytestmark = pytest.mark.browser
 XML = "async () => (await window.saanphaenEditor.modeler.saveXML()).xml"

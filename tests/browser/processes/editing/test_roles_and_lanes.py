@@ -7,12 +7,12 @@ import base64
 import pytest
 from playwright.sync_api import Page, expect
 
-from engine import SYSTEM, DiagramSteps
+from saanphaen.engine import SYSTEM, DiagramSteps
+from saanphaen.workflows.processes.definitions import bundle
 from tests.support.pages.browser import ConsoleErrors, edit_new_draft, select_element, violations
 from tests.support.pages.diagram_editor import open_more
 from tests.support.pages.edit_forms import send_edit_form
 from tests.support.web import Office
-from workflows.processes.definitions import bundle
 
 pytestmark = pytest.mark.browser
 FILE = "provincial-plan.bpmn"

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
-from engine import DiagramSteps, with_layout
+from saanphaen.engine import DiagramSteps, with_layout
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import assert_accessible, open_editor, select_element, sign_in
 from tests.support.processes.statutory_step import FIRST

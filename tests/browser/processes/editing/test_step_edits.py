@@ -3,13 +3,13 @@
 import pytest
 from playwright.sync_api import expect
 
-from engine import DiagramSteps, with_layout
+from saanphaen.engine import DiagramSteps, with_layout
+from saanphaen.web.processes.editor.building_blocks import BUILDING_BLOCKS
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.step_edits import TOTAL, UNIT, Condition, UnitDue, read_step
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import assert_accessible, edit_new_draft, open_editor, select_element, sign_in
 from tests.support.web import DECIDE_FILE, GOVERNOR, PLANNERS
-from web.processes.editor.building_blocks import BUILDING_BLOCKS
-from workflows.processes.definitions import bundle
-from workflows.processes.step_edits import TOTAL, UNIT, Condition, UnitDue, read_step
 
 pytestmark = pytest.mark.browser
 REVIEW = "ตรวจสอบทางกฎหมาย"

@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 import pytest
 from playwright.sync_api import Page, expect
 
-from engine import SYSTEM, DiagramSteps, Step
+from saanphaen.engine import SYSTEM, DiagramSteps, Step
 from tests.support.pages.browser import HOME, ConsoleErrors, open_editor, overflow, sign_in, violations
 from tests.support.web import Office
 

@@ -8,11 +8,11 @@ from functools import partial
 import pytest
 from playwright.sync_api import expect
 
-from engine import SYSTEM, Ports, with_layout
+from saanphaen.engine import SYSTEM, Ports, with_layout
+from saanphaen.workflows.processes.definitions import bundle
 from tests.support.engine.stuck_paths import provincial_plan_with_dead_join
 from tests.support.pages.browser import assert_accessible, open_editor, sign_in
 from tests.support.web import Office
-from workflows.processes.definitions import bundle
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 FOCUS = ".path-stuck.path-focus[data-element-id=injected]"

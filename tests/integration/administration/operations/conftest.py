@@ -20,15 +20,15 @@ from click.testing import CliRunner, Result
 from sqlalchemy import Connection, text
 from typing_extensions import override
 
-from engine import ProcessEngine, SigningKey, SystemClock, open_database
+from saanphaen.engine import ProcessEngine, SigningKey, SystemClock, open_database
+from saanphaen.web.administration.backups.data_folder import DataFolder, identity_at
+from saanphaen.web.administration.operations.worker import HeartbeatWriter
+from saanphaen.web.cli import cli
+from saanphaen.workflows.core.calendar import seed_holidays
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.plans.seals.office_key import OfficeKey
 from tests.support.engine.bpmn import process
 from tests.support.servers.fake_dns import refusing_port
-from web.administration.backups.data_folder import DataFolder, identity_at
-from web.administration.operations.worker import HeartbeatWriter
-from web.cli import cli
-from workflows.core.calendar import seed_holidays
-from workflows.install import open_engine
-from workflows.plans.seals.office_key import OfficeKey
 
 
 @pytest.fixture(autouse=True)
@@ -41,7 +41,7 @@ def known_hosts(monkeypatch: pytest.MonkeyPatch) -> dict[str, tuple[str, int]]:
             raise OSError("nobody knows it")
         return [known[host]]
 
-    monkeypatch.setattr("web.core.outbound.http_client.resolve_host", look_up)
+    monkeypatch.setattr("saanphaen.web.core.outbound.http_client.resolve_host", look_up)
     return known
 
 
@@ -98,7 +98,7 @@ class Installation:
 
     def rows(self) -> dict[str, int]:
         """Count what there is; nothing where there is no table."""
-        from web.administration.backups.stores import count_rows_by_table
+        from saanphaen.web.administration.backups.stores import count_rows_by_table
 
         engine = open_database(self.url)
         with engine.connect() as connection:

@@ -10,8 +10,8 @@ from typing import Any
 import orjson
 from sqlalchemy import Connection, delete, insert, select, update
 
-from engine.audit.trail import GENESIS, ChainEntry, digest
-from engine.store import HistoryRow, InstanceRow
+from saanphaen.engine.audit.trail import GENESIS, ChainEntry, digest
+from saanphaen.engine.store import HistoryRow, InstanceRow
 
 Row = dict[str, Any]
 _H = HistoryRow.__table__

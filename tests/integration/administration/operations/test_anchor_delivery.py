@@ -13,19 +13,19 @@ from pathlib import Path
 import pytest
 from sqlalchemy import text
 
-from engine import Ports, ProcessEngine, PublicKey, SignedAnchor, SigningKey, open_database
+from saanphaen.engine import Ports, ProcessEngine, PublicKey, SignedAnchor, SigningKey, open_database
+from saanphaen.web.administration.audit.anchors.delivery import Deliveries, anchor_delivery_channels
+from saanphaen.web.administration.audit.anchors.latest import count_undelivered_anchors
+from saanphaen.web.administration.audit.anchors.models import AnchorDelivery
+from saanphaen.web.administration.audit.anchors.signing_record import SigningRecord
+from saanphaen.web.administration.audit.anchors.worker import Anchoring
+from saanphaen.web.core.config.settings import Settings
 from tests.integration.administration.operations.conftest import Installation
 from tests.support.administration.audit import outsider
 from tests.support.clock import ManualClock
 from tests.support.core.conversions import run_conversion
 from tests.support.engine.bpmn import process
 from tests.support.servers.scripted_smtp import ScriptedSmtp, scripted_smtp_server
-from web.administration.audit.anchors.delivery import Deliveries, anchor_delivery_channels
-from web.administration.audit.anchors.latest import count_undelivered_anchors
-from web.administration.audit.anchors.models import AnchorDelivery
-from web.administration.audit.anchors.signing_record import SigningRecord
-from web.administration.audit.anchors.worker import Anchoring
-from web.core.config.settings import Settings
 
 
 @pytest.fixture

@@ -12,13 +12,22 @@ import pytest
 from sqlalchemy import text
 from sqlalchemy.exc import DBAPIError
 
-from engine import Anchor, AnchorSeries, ProcessEngine, SignedAnchor, SigningKey, file_name, open_database, read_anchors
+from saanphaen.engine import (
+    Anchor,
+    AnchorSeries,
+    ProcessEngine,
+    SignedAnchor,
+    SigningKey,
+    file_name,
+    open_database,
+    read_anchors,
+)
+from saanphaen.web.administration.audit.anchors.delivery import write_anchor
 from tests.integration.administration.operations.conftest import Installation, unguard
 from tests.integration.administration.operations.forging import WITH_HASHES, WITHOUT_HASHES, Forger
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
 from tests.support.speedups.sampling import rounds
-from web.administration.audit.anchors.delivery import write_anchor
 
 TAMPERINGS = {"sqlite": rounds(200, 1_000), "postgresql": rounds(40, 130)}
 

@@ -11,11 +11,11 @@ from pathlib import Path
 
 import pytest
 
-from engine import open_database
+from saanphaen.engine import open_database
+from saanphaen.web.core.config.databases import create_sqlite_folder
+from saanphaen.workflows.install import open_engine
 from tests.integration.administration.operations.conftest import Installation
 from tests.soak.harness.oracle import examine
-from web.core.config.databases import create_sqlite_folder
-from workflows.install import open_engine
 
 
 @pytest.fixture

@@ -11,8 +11,8 @@ from contextlib import closing
 import pytest
 from sqlalchemy import text
 
+from saanphaen.web.administration.backups import postgresql_clients
 from tests.integration.administration.operations.conftest import Installation
-from web.administration.backups import postgresql_clients
 
 
 def install(folder, version, **scripts):

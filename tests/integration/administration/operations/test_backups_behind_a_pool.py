@@ -2,9 +2,9 @@
 
 from sqlalchemy import make_url
 
+from saanphaen.web.cli.init.proxies import pgbouncer_file
+from saanphaen.web.core.config.settings import Settings
 from tests.integration.administration.operations.conftest import Installation
-from web.cli.init.proxies import pgbouncer_file
-from web.core.config.settings import Settings
 
 
 def test_the_named_server_is_asked_and_the_pool_is_not(postgres_url, tmp_path):

@@ -9,23 +9,23 @@ import threading
 import pytest
 from sqlalchemy import select, text
 
-from engine import SystemClock, Worker, open_database, upgrade
+from saanphaen.engine import SystemClock, Worker, open_database, upgrade
+from saanphaen.web.administration.backups.models import OperatorAction
+from saanphaen.web.administration.operations.clock_jumps import find_clock_jump
+from saanphaen.web.administration.operations.deletion_guard import may_delete
+from saanphaen.web.administration.privacy.worker import DailyPurge
+from saanphaen.web.cli.init.administrator import FirstAdministrator, make_administrator
+from saanphaen.web.cli.language import use_language
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.text.notifications import describe_clock_jump
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.files.erasure import erase_files
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.notifications.models import Delivery, Notification
 from tests.integration.administration.operations.conftest import checks
-from web.administration.backups.models import OperatorAction
-from web.administration.operations.clock_jumps import find_clock_jump
-from web.administration.operations.deletion_guard import may_delete
-from web.administration.privacy.worker import DailyPurge
-from web.cli.init.administrator import FirstAdministrator, make_administrator
-from web.cli.language import use_language
-from web.core.config.settings import Settings
-from web.core.text.notifications import describe_clock_jump
-from workflows.core.calendar import day_of
-from workflows.core.files.erasure import erase_files
-from workflows.core.files.store import DirectoryStore
-from workflows.install import open_engine
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.notifications.models import Delivery, Notification
 
 
 @pytest.fixture

@@ -7,8 +7,8 @@ from dataclasses import replace
 
 import pytest
 
+from saanphaen.web.administration.backups.data_folder import belong_together
 from tests.integration.administration.operations.conftest import checks
-from web.administration.backups.data_folder import belong_together
 
 BEFORE_IDENTITY = "20270104_0900"
 

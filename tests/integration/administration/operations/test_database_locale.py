@@ -5,11 +5,11 @@ import datetime as dt
 import pytest
 from sqlalchemy import make_url
 
-from engine import open_database
-from web.cli.doctor.database import _check_search_index, check_database
-from web.cli.init.database import check_database_usable
-from web.cli.init.errors import InstallationRefused
-from web.core.config.settings import Settings
+from saanphaen.engine import open_database
+from saanphaen.web.cli.doctor.database import _check_search_index, check_database
+from saanphaen.web.cli.init.database import check_database_usable
+from saanphaen.web.cli.init.errors import InstallationRefused
+from saanphaen.web.core.config.settings import Settings
 
 
 @pytest.fixture

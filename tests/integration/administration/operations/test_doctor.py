@@ -9,19 +9,19 @@ from pathlib import Path
 import pytest
 from sqlalchemy import insert, update
 
-from engine import SigningKey, SystemClock
+from saanphaen.engine import SigningKey, SystemClock
+from saanphaen.web.administration.audit.anchors.delivery import Deliveries
+from saanphaen.web.administration.operations.models import WorkerSign
+from saanphaen.web.cli.init.administrator import FirstAdministrator, make_administrator
+from saanphaen.web.cli.init.cron import cron_file
+from saanphaen.web.core.config import service_files
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.config.settings_file import MACHINE
+from saanphaen.workflows.notifications.models import Delivery
 from tests.integration.administration.operations.conftest import Installation, beat, checks, pages
 from tests.support.engine.bpmn import process
 from tests.support.servers.fake_dns import refusing_port
 from tests.support.servers.scripted_smtp import scripted_smtp_server
-from web.administration.audit.anchors.delivery import Deliveries
-from web.administration.operations.models import WorkerSign
-from web.cli.init.administrator import FirstAdministrator, make_administrator
-from web.cli.init.cron import cron_file
-from web.core.config import service_files
-from web.core.config.settings import Settings
-from web.core.config.settings_file import MACHINE
-from workflows.notifications.models import Delivery
 
 
 def test_a_sound_installation_is_status_0(healthy: Installation, tmp_path: Path) -> None:

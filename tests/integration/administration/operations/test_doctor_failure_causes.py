@@ -14,19 +14,19 @@ import pytest
 from sqlalchemy import make_url
 from sqlalchemy.exc import OperationalError
 
-from engine import DatabaseUnavailable, ProcessEngine
-from engine.store.outages import ServerSilent
+from saanphaen.engine import DatabaseUnavailable, ProcessEngine
+from saanphaen.engine.store.outages import ServerSilent
+from saanphaen.web.cli.doctor import database
+from saanphaen.web.cli.doctor.database_access import diagnose_access_error
+from saanphaen.web.cli.doctor.website import website
+from saanphaen.web.cli.init.administrator import FirstAdministrator, make_administrator
+from saanphaen.web.cli.serve.application import make_application
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.workflows.notifications.channels import Channel
 from tests.integration.administration.operations.conftest import Installation, checks, pages
 from tests.support.notifications.sending import NotificationOffice
 from tests.support.servers.fake_dns import refusing_port
 from tests.support.servers.scripted_smtp import scripted_smtp_server
-from web.cli.doctor import database
-from web.cli.doctor.database_access import diagnose_access_error
-from web.cli.doctor.website import website
-from web.cli.init.administrator import FirstAdministrator, make_administrator
-from web.cli.serve.application import make_application
-from web.core.config.settings import Settings
-from workflows.notifications.channels import Channel
 
 REJECTED = 'password authentication failed for user "plans"'
 

@@ -14,13 +14,13 @@ import pytest
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
+from saanphaen.web.cli.doctor import machine
+from saanphaen.web.core.config.settings import Settings
 from tests.integration.administration.operations.conftest import Installation, checks
 from tests.support.servers.clamd import clamd_at
 from tests.support.servers.fake_dns import refusing_port
 from tests.support.servers.http_mocks import LineMock
 from tests.support.servers.scripted_smtp import scripted_smtp_server
-from web.cli.doctor import machine
-from web.core.config.settings import Settings
 
 
 @pytest.fixture

@@ -21,14 +21,14 @@ from urllib.request import urlopen
 
 import pytest
 
+from saanphaen.web.cli.doctor import checks
+from saanphaen.web.core.config.providers import read_providers
+from saanphaen.web.core.config.system_user import acting_as
+from saanphaen.workflows.install import open_engine
 from tests.acceptance.administration.installation import ROOT
 from tests.integration.administration.operations.conftest import Installation
 from tests.soak.harness.site import free_port, wait_for
 from tests.support.servers.openid_provider import open_provider
-from web.cli.doctor import checks
-from web.core.config.providers import read_providers
-from web.core.config.system_user import acting_as
-from workflows.install import open_engine
 
 _JUDGED = ("providers", "anchors_key", "push", "backups", "certificates")
 
@@ -69,7 +69,7 @@ def test_root_serves_as_the_account_of_the_service(open_place: Path) -> None:
     }
     for name in ("serve", "worker"):
         with (open_place / f"{name}.log").open("wb") as log:
-            program = subprocess.Popen([python, "-m", "web.cli", name], env=environment, cwd=ROOT, stderr=log)
+            program = subprocess.Popen([python, "-m", "saanphaen.web.cli", name], env=environment, cwd=ROOT, stderr=log)
         try:
             wait_for(partial(_works, open_place / f"{name}.log", port if name == "serve" else 0), name, 120)
             assert Path(f"/proc/{program.pid}").stat().st_uid == pwd.getpwnam("nobody").pw_uid
@@ -122,7 +122,7 @@ def test_whatever_the_service_may_not_use_is_named_with_the_command_that_mends_i
     if os.geteuid() != 0:
         pytest.skip("only root can check another account's permissions")
     monkeypatch.setattr(checks, "unreadable_program", lambda: None)
-    import_module("web.organization.accounts.authentication.openid_client")  # while root can still read it
+    import_module("saanphaen.web.organization.accounts.authentication.openid_client")  # while root can still read it
     open_engine(sqlite_url).close()
     files = {name: open_place / name for name in ("providers.toml", "anchors.pem", "push.pem", "office-ca.pem")}
     for path in files.values():

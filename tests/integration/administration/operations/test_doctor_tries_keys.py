@@ -5,13 +5,13 @@ from __future__ import annotations
 import pytest
 from sqlalchemy import select
 
-from engine import SigningKey
+from saanphaen.engine import SigningKey
+from saanphaen.web.cli.init.administrator import FirstAdministrator, make_administrator
+from saanphaen.web.core.encryption import SecretCipher
+from saanphaen.web.organization.accounts.credentials import two_factor
+from saanphaen.web.organization.accounts.models import Account
+from saanphaen.workflows.install import open_engine
 from tests.integration.administration.operations.conftest import checks
-from web.cli.init.administrator import FirstAdministrator, make_administrator
-from web.core.encryption import SecretCipher
-from web.organization.accounts.credentials import two_factor
-from web.organization.accounts.models import Account
-from workflows.install import open_engine
 
 
 def test_an_authenticator_that_the_key_does_not_decrypt_is_named_and_both_remedies_work(healthy):

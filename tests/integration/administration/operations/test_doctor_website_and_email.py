@@ -9,11 +9,11 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from engine import SystemClock
+from saanphaen.engine import SystemClock
+from saanphaen.web.cli.init.administrator import FirstAdministrator, make_administrator
 from tests.integration.administration.operations.conftest import Installation, checks, pages
 from tests.support.servers.fake_dns import refusing_port
 from tests.support.servers.scripted_smtp import scripted_smtp_server
-from web.cli.init.administrator import FirstAdministrator, make_administrator
 
 
 def test_the_address_that_people_type_is_asked(

@@ -12,12 +12,12 @@ import zipfile
 
 import pytest
 
+from saanphaen.web.administration.backups import file_store
+from saanphaen.web.administration.backups.errors import DiskFull
+from saanphaen.web.administration.backups.file_store import CHECK_CYCLE_DAYS, FileStore
+from saanphaen.web.administration.backups.nightly_folder import delete_abandoned_work
+from saanphaen.web.administration.backups.upload_folder import UploadFolder
 from tests.integration.administration.operations.conftest import Installation
-from web.administration.backups import file_store
-from web.administration.backups.errors import DiskFull
-from web.administration.backups.file_store import CHECK_CYCLE_DAYS, FileStore
-from web.administration.backups.nightly_folder import delete_abandoned_work
-from web.administration.backups.upload_folder import UploadFolder
 
 START = dt.datetime(2027, 1, 1, tzinfo=dt.UTC)
 WINDOW = dt.timedelta(days=14)
@@ -217,7 +217,9 @@ def test_nightly_backups_protect_their_files_even_if_they_are_renamed_or_unreada
 def test_lost_uploads_are_reported_and_come_back_from_the_store(site, tmp_path, monkeypatch):
     named = frozenset({site.upload(b"one").name})
     for module in ("sqlite", "restore_files"):
-        monkeypatch.setattr(f"web.administration.backups.{module}.referenced_upload_hashes", lambda _connection: named)
+        monkeypatch.setattr(
+            f"saanphaen.web.administration.backups.{module}.referenced_upload_hashes", lambda _connection: named
+        )
     assert site("backup", "--files-only").exit_code == 0
     shutil.rmtree(site.data_dir / "files")
 

@@ -9,13 +9,13 @@ from itertools import count
 
 import pytest
 
-from engine import SystemClock
+from saanphaen.engine import SystemClock
+from saanphaen.web.administration.backups.data_folder import DataFolder, identity_at
+from saanphaen.workflows.plans.editions.files import add_file
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.states import FileRole
 from tests.integration.administration.operations.conftest import Installation, checks
 from tests.support.budget.action_plans import ActionOffice
-from web.administration.backups.data_folder import DataFolder, identity_at
-from workflows.plans.editions.files import add_file
-from workflows.plans.models import Document
-from workflows.plans.states import FileRole
 
 
 class Site(Installation):

@@ -16,19 +16,19 @@ from ssl import create_default_context
 
 import pytest
 
+from saanphaen.web.cli.init import cron
+from saanphaen.web.cli.init.choices import InstallationChoices, settings_text
+from saanphaen.web.cli.init.cron import cron_file, rotation_file
+from saanphaen.web.cli.init.proxies import nginx_file, pgbouncer_file
+from saanphaen.web.cli.init.services import SYSTEMD_START_COMMAND, build_service, write_services
+from saanphaen.web.cli.init.systemd import _HOMES, _TEMPORARY, units_of, write_units
+from saanphaen.web.core.config import service_files
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.config.settings_file import MACHINE
 from tests.scale import programs
 from tests.soak.harness.site import free_port, wait_for
 from tests.support.environment.programs import program
 from tests.support.servers.fake_dns import refusing_port
-from web.cli.init import cron
-from web.cli.init.choices import InstallationChoices, settings_text
-from web.cli.init.cron import cron_file, rotation_file
-from web.cli.init.proxies import nginx_file, pgbouncer_file
-from web.cli.init.services import SYSTEMD_START_COMMAND, build_service, write_services
-from web.cli.init.systemd import _HOMES, _TEMPORARY, units_of, write_units
-from web.core.config import service_files
-from web.core.config.settings import Settings
-from web.core.config.settings_file import MACHINE
 
 DOCS = Path(__file__).resolve().parents[4] / "docs"
 SETTINGS = Settings(

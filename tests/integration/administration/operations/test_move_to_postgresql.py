@@ -8,10 +8,10 @@ import psycopg
 import pytest
 from sqlalchemy import make_url
 
-from engine import sqlite3
+from saanphaen.engine import sqlite3
+from saanphaen.web.administration.backups.errors import BackupRefused, ValueNotMovable
+from saanphaen.web.administration.backups.sqlite_rows import TableCopy
 from tests.integration.administration.operations.conftest import Installation
-from web.administration.backups.errors import BackupRefused, ValueNotMovable
-from web.administration.backups.sqlite_rows import TableCopy
 
 pytestmark = pytest.mark.both_databases
 
@@ -43,7 +43,9 @@ def test_a_failed_move_leaves_nothing_and_a_corrected_one_goes_on_where_sqlite_s
     assert (refused.exit_code, "(instance_id)=(999)" in refused.stderr) == (1, True)
     assert [path for path in target.data_dir.rglob("*") if path.is_file()] == []
     with monkeypatch.context() as patch:
-        patch.setattr("web.core.config.running_processes.find_running_processes", lambda _settings: ["a worker"])
+        patch.setattr(
+            "saanphaen.web.core.config.running_processes.find_running_processes", lambda _settings: ["a worker"]
+        )
         assert "Expected stopped services" in target("restore", str(tmp_path / "good.backup")).stderr
     assert target.rows() == {}
 

@@ -12,18 +12,18 @@ from urllib.parse import parse_qs, quote, urlencode, urlsplit
 import pytest
 from lxml import html
 
+from saanphaen.web.cli.init.proxies import nginx_file
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
+from saanphaen.web.organization.accounts.service import create_account
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.organization.positions.appointments import appoint, register_person
 from tests.benchmarks.application.public import publish_sample_plans
 from tests.scale import programs
 from tests.soak.harness.site import Site, free_port
 from tests.soak.harness.staff import PASSWORD, PLANNER
 from tests.support.environment.programs import program
 from tests.support.servers.fake_dns import refusing_port
-from web.cli.init.proxies import nginx_file
-from web.core.config.settings import Settings
-from web.organization.accounts.credentials.password_hashing import hash_password
-from web.organization.accounts.service import create_account
-from workflows.install import open_engine
-from workflows.organization.positions.appointments import appoint, register_person
 
 VISITOR = "127.0.0.77"  # the client's source address, which differs from the servers' address
 SECRET = "4K7M-92PX-A3TD"

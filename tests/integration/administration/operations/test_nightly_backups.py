@@ -10,11 +10,11 @@ from pathlib import Path
 
 import pytest
 
-from engine import SigningKey, SystemClock
+from saanphaen.engine import SigningKey, SystemClock
+from saanphaen.web.administration.backups.archive import DUMPS, write_archive
+from saanphaen.web.administration.backups.manifest import AuditState, Manifest
+from saanphaen.web.administration.backups.nightly_folder import delete_old_backups, last_sound_backup_at, list_backups
 from tests.integration.administration.operations.conftest import Installation
-from web.administration.backups.archive import DUMPS, write_archive
-from web.administration.backups.manifest import AuditState, Manifest
-from web.administration.backups.nightly_folder import delete_old_backups, last_sound_backup_at, list_backups
 
 # The headers that pg_dump 15 and 18 write for a database on PostgreSQL 15.
 HEADER_15 = bytes.fromhex(

@@ -14,18 +14,18 @@ from pathlib import Path
 import psutil
 import pytest
 
-from engine import SystemClock
+from saanphaen.engine import SystemClock
+from saanphaen.web.cli.doctor.findings import DoctorFinding
+from saanphaen.web.cli.doctor.nightly_jobs import nightly
+from saanphaen.web.cli.init.cron import cron_file
+from saanphaen.web.cli.init.systemd import Service, write_units
+from saanphaen.web.core.config import disks, nightly_timer, service_files
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.config.settings_file import MACHINE
+from saanphaen.web.core.config.system_user import effective_user_name
+from saanphaen.workflows.core.calendar.local_time import BANGKOK
 from tests.integration.administration.operations.conftest import Installation, checks
 from tests.support.web import Office
-from web.cli.doctor.findings import DoctorFinding
-from web.cli.doctor.nightly_jobs import nightly
-from web.cli.init.cron import cron_file
-from web.cli.init.systemd import Service, write_units
-from web.core.config import disks, nightly_timer, service_files
-from web.core.config.settings import Settings
-from web.core.config.settings_file import MACHINE
-from web.core.config.system_user import effective_user_name
-from workflows.core.calendar.local_time import BANGKOK
 
 
 @pytest.fixture

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from sqlalchemy import make_url
 
-from engine import InvalidArgument, ProcessEngine, SigningKey, open_database
+from saanphaen.engine import InvalidArgument, ProcessEngine, SigningKey, open_database
 from tests.benchmarks.throwaway_postgres import Postgres
 from tests.integration.administration.operations.conftest import Installation
 from tests.scale import programs

@@ -7,13 +7,13 @@ from dataclasses import replace
 import pytest
 from sqlalchemy import text
 
-from engine import PublicKey, SigningKey
+from saanphaen.engine import PublicKey, SigningKey
+from saanphaen.web.administration.audit.anchors.signing_record import SigningRecord
+from saanphaen.web.administration.audit.verification import Verifier
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.workflows.core.jobs.queue import Progress
 from tests.integration.administration.operations.conftest import Installation
 from tests.support.administration.audit import outsider
-from web.administration.audit.anchors.signing_record import SigningRecord
-from web.administration.audit.verification import Verifier
-from web.core.config.settings import Settings
-from workflows.core.jobs.queue import Progress
 
 
 class History:

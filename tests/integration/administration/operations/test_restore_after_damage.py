@@ -12,11 +12,11 @@ from pathlib import Path
 
 import pytest
 
-from engine import sqlite3
+from saanphaen.engine import sqlite3
+from saanphaen.web.administration.backups.archive import open_archive
+from saanphaen.web.administration.backups.disk_space import refuse_if_disk_full
+from saanphaen.web.administration.backups.errors import DiskFull, NoBackup
 from tests.integration.administration.operations.conftest import Installation
-from web.administration.backups.archive import open_archive
-from web.administration.backups.disk_space import refuse_if_disk_full
-from web.administration.backups.errors import DiskFull, NoBackup
 
 HOLDS = """
 import sqlite3, sys

@@ -10,24 +10,24 @@ from dataclasses import replace
 import pytest
 from sqlalchemy import delete, select, update
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.administration.backups.data_folder import belong_together
+from saanphaen.web.administration.restores.erased_names import names_behind_references
+from saanphaen.web.organization.accounts import service
+from saanphaen.web.organization.accounts.credentials import one_time_links, sessions, two_factor
+from saanphaen.web.organization.accounts.credentials.one_time_links import LinkStatus, Purpose
+from saanphaen.web.organization.accounts.models import Account, Identity, SecondFactor, WebSession
+from saanphaen.workflows.administration.service_accounts.authentication import find_caller, hash_service_token
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.notifications.models import Address
+from saanphaen.workflows.notifications.preference_commands import add_address
+from saanphaen.workflows.organization.models import Person, PositionAppointment
+from saanphaen.workflows.organization.positions.appointments import record_departure
+from saanphaen.workflows.participation.invitations import links
+from saanphaen.workflows.participation.invitations.models import PersonalLink
+from saanphaen.workflows.plans.seals.models import SealCertificate
 from tests.integration.administration.operations.conftest import Installation, checks
 from tests.support.engine.bpmn import process
-from web.administration.backups.data_folder import belong_together
-from web.administration.restores.erased_names import names_behind_references
-from web.organization.accounts import service
-from web.organization.accounts.credentials import one_time_links, sessions, two_factor
-from web.organization.accounts.credentials.one_time_links import LinkStatus, Purpose
-from web.organization.accounts.models import Account, Identity, SecondFactor, WebSession
-from workflows.administration.service_accounts.authentication import find_caller, hash_service_token
-from workflows.install import open_engine
-from workflows.notifications.models import Address
-from workflows.notifications.preference_commands import add_address
-from workflows.organization.models import Person, PositionAppointment
-from workflows.organization.positions.appointments import record_departure
-from workflows.participation.invitations import links
-from workflows.participation.invitations.models import PersonalLink
-from workflows.plans.seals.models import SealCertificate
 
 NAMES = {"malee": "นางมาลี สมมติดี", "somsak": "นายสมศักดิ์ สมมติงาม", "wichai": "นายวิชัย สมมติชอบ"}
 GUEST = "นายแขก สมมติเยือน"
@@ -169,7 +169,7 @@ def test_an_interrupted_restore_serves_nobody_and_can_be_finished_or_repeated(in
 
     for remedy in (("db", "upgrade"), ("restore", monday, "--force")):
         with monkeypatch.context() as patch:
-            patch.setattr("web.administration.restores.finish.repeat_anonymisations", interrupt)
+            patch.setattr("saanphaen.web.administration.restores.finish.repeat_anonymisations", interrupt)
             assert installation("restore", str(monday), "--force").exit_code != 0
         for command in (("serve",), ("worker",), ("service-accounts", "list")):
             assert "`saanphaen db upgrade` finishes it" in installation(*command).output

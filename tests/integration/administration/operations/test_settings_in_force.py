@@ -6,10 +6,10 @@ import dataclasses
 import os
 from pathlib import Path
 
-from web.cli.doctor.findings import Status
-from web.cli.doctor.loaded_settings import settings_in_force
-from web.core.config.running_processes import register_running_process, unregister_running_process
-from web.core.config.settings import Settings
+from saanphaen.web.cli.doctor.findings import Status
+from saanphaen.web.cli.doctor.loaded_settings import settings_in_force
+from saanphaen.web.core.config.running_processes import register_running_process, unregister_running_process
+from saanphaen.web.core.config.settings import Settings
 
 
 def test_what_runs_with_older_settings_is_told_until_it_has_ended(tmp_path: Path) -> None:

@@ -11,11 +11,9 @@ from pathlib import Path
 import pytest
 from sqlalchemy import LargeBinary, delete, insert, select, update
 
-from engine import Actor, NotAuthorized
-from migrations.models import metadata_of_all_rooms
-from tests.support.plans.writing import add_content_object, chapter, content_of
-from tests.support.product import Product
-from web.administration.privacy.anonymisation import (
+from saanphaen.engine import Actor, NotAuthorized
+from saanphaen.migrations.models import metadata_of_all_rooms
+from saanphaen.web.administration.privacy.anonymisation import (
     AnonymisationPreview,
     NothingToErase,
     PersonStillActive,
@@ -24,16 +22,18 @@ from web.administration.privacy.anonymisation import (
     preview,
     record_privacy_action,
 )
-from web.administration.privacy.exports import export
-from web.administration.privacy.models import PrivacyAction
-from web.administration.privacy.person import PersonUnknown, find_subject, named_subject
-from web.administration.privacy.table_descriptions import Treatment
-from web.organization.accounts.models import Account, WebSession
-from workflows.notifications.models import Notification
-from workflows.organization.models import Person, PositionAppointment
-from workflows.participation.invitations.models import WalkIn
-from workflows.plans.content.models import ContentObject
-from workflows.plans.models import Consultation, Decision, Document, FileRead, Opinion
+from saanphaen.web.administration.privacy.exports import export
+from saanphaen.web.administration.privacy.models import PrivacyAction
+from saanphaen.web.administration.privacy.person import PersonUnknown, find_subject, named_subject
+from saanphaen.web.administration.privacy.table_descriptions import Treatment
+from saanphaen.web.organization.accounts.models import Account, WebSession
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.organization.models import Person, PositionAppointment
+from saanphaen.workflows.participation.invitations.models import WalkIn
+from saanphaen.workflows.plans.content.models import ContentObject
+from saanphaen.workflows.plans.models import Consultation, Decision, Document, FileRead, Opinion
+from tests.support.plans.writing import add_content_object, chapter, content_of
+from tests.support.product import Product
 
 ADMIN = Actor("demo-th-system-admin", "system_admin@TH")
 PLANNER = "demo-th52-planner"

@@ -12,14 +12,14 @@ from alembic.migration import MigrationContext
 from alembic.operations import Operations
 from sqlalchemy import make_url, text
 
-from web.administration.privacy import index_cleanup
-from web.administration.privacy.anonymisation import anonymise, record_privacy_action
-from web.administration.privacy.person import find_subject
-from web.administration.privacy.retention import purge_expired
-from web.core.config.settings import Settings
-from workflows.core.files.store import DirectoryStore
-from workflows.core.search.models import SearchEntry
-from workflows.organization.models import Person
+from saanphaen.web.administration.privacy import index_cleanup
+from saanphaen.web.administration.privacy.anonymisation import anonymise, record_privacy_action
+from saanphaen.web.administration.privacy.person import find_subject
+from saanphaen.web.administration.privacy.retention import purge_expired
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.core.search.models import SearchEntry
+from saanphaen.workflows.organization.models import Person
 
 pytestmark = pytest.mark.both_databases
 # FTS5 omits the prefix that a trigram shares with the previous one, so the name has letters that no other text has.
@@ -94,6 +94,6 @@ def test_the_upgrade_clears_names_that_were_erased_earlier(engine):
     delete_without_cleanup(engine)
 
     with engine.unit_of_work() as uow, Operations.context(MigrationContext.configure(uow.session.connection())):
-        import_module("migrations.versions.20270102_1110_erased_names_and_awaited_eids").upgrade()
+        import_module("saanphaen.migrations.versions.20270102_1110_erased_names_and_awaited_eids").upgrade()
 
     assert indexes_with_name(engine) == []

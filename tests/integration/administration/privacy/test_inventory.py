@@ -13,14 +13,14 @@ import pytest
 from sqlalchemy import JSON, Column, LargeBinary, MetaData, String, Table, true
 from sqlalchemy.orm import Session
 
-from engine import open_database
-from engine.services.erasure import _JSON_COLUMNS, _TEXT_COLUMNS
-from migrations.models import metadata_of_all_rooms
-from web.administration.privacy import person_rows
-from web.administration.privacy.inventory import BY_TABLE, INVENTORY
-from web.administration.privacy.inventory_page import as_markdown
-from web.administration.privacy.labels import RETENTION_LABELS, TABLE_LABELS
-from web.administration.privacy.table_descriptions import ColumnKind, Treatment
+from saanphaen.engine import open_database
+from saanphaen.engine.services.erasure import _JSON_COLUMNS, _TEXT_COLUMNS
+from saanphaen.migrations.models import metadata_of_all_rooms
+from saanphaen.web.administration.privacy import person_rows
+from saanphaen.web.administration.privacy.inventory import BY_TABLE, INVENTORY
+from saanphaen.web.administration.privacy.inventory_page import as_markdown
+from saanphaen.web.administration.privacy.labels import RETENTION_LABELS, TABLE_LABELS
+from saanphaen.web.administration.privacy.table_descriptions import ColumnKind, Treatment
 
 ROOT = Path(__file__).resolve().parents[4]
 
@@ -58,7 +58,7 @@ def test_the_inventory_names_nothing_that_is_not_there() -> None:
 
 def test_every_table_with_personal_data_is_at_hand_where_it_is_needed() -> None:
     """A room of its own whose tables web/administration/privacy/tables.py does not know would fail only when somebody asks."""
-    script = "from web.administration.privacy.tables import table; from web.administration.privacy.inventory import PERSONAL; [table(k.table) for k in PERSONAL]"
+    script = "from saanphaen.web.administration.privacy.tables import table; from saanphaen.web.administration.privacy.inventory import PERSONAL; [table(k.table) for k in PERSONAL]"
 
     subprocess.run([sys.executable, "-c", script], check=True, cwd=ROOT)
 

@@ -11,23 +11,23 @@ from pathlib import Path
 import pytest
 from sqlalchemy import delete, func, select
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.administration.backups.data_folder import DataFolder
+from saanphaen.web.administration.operations.errors import DeletionPaused
+from saanphaen.web.administration.privacy import retention
+from saanphaen.web.administration.privacy.models import PrivacyAction
+from saanphaen.web.administration.privacy.worker import EVERY, DailyPurge
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.organization.accounts.models import Account, WebSession
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.plans.editions.files import add_file
+from saanphaen.workflows.plans.handover.file_copies import get_or_start_draft
+from saanphaen.workflows.plans.models import Document, FileRead, PlanFile
+from saanphaen.workflows.plans.states import FileRole
+from saanphaen.workflows.processes.tasks.models import TaskDraft
 from tests.support.files.hostile_files import PDF, office
 from tests.support.product import Product
-from web.administration.backups.data_folder import DataFolder
-from web.administration.operations.errors import DeletionPaused
-from web.administration.privacy import retention
-from web.administration.privacy.models import PrivacyAction
-from web.administration.privacy.worker import EVERY, DailyPurge
-from web.core.config.settings import Settings
-from web.organization.accounts.models import Account, WebSession
-from workflows.core.files.store import DirectoryStore
-from workflows.notifications.models import Notification
-from workflows.plans.editions.files import add_file
-from workflows.plans.handover.file_copies import get_or_start_draft
-from workflows.plans.models import Document, FileRead, PlanFile
-from workflows.plans.states import FileRole
-from workflows.processes.tasks.models import TaskDraft
 
 PERSON = "demo-th52-planner"
 LONG_AGO = 10_000  # days

@@ -5,11 +5,11 @@ from decimal import Decimal
 
 import pytest
 
+from saanphaen.workflows.data.calculations.aggregation import aggregation_of
+from saanphaen.workflows.data.calculations.formulas import Formula
+from saanphaen.workflows.data.calculations.queries import calculate_figures, offered_formulas
+from saanphaen.workflows.data.models import Measure
 from tests.support.data.catalogue import months, record_values
-from workflows.data.calculations.aggregation import aggregation_of
-from workflows.data.calculations.formulas import Formula
-from workflows.data.calculations.queries import calculate_figures, offered_formulas
-from workflows.data.models import Measure
 
 
 def results(data, *steps):

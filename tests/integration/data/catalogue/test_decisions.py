@@ -2,11 +2,11 @@
 
 import pytest
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.data.decisions import VersionChoice, choose_versions, open_disagreements, undo_batches
+from saanphaen.workflows.data.errors import DataChanged
+from saanphaen.workflows.data.models import Batch
 from tests.support.data.catalogue import NOW
-from workflows.data.decisions import VersionChoice, choose_versions, open_disagreements, undo_batches
-from workflows.data.errors import DataChanged
-from workflows.data.models import Batch
 
 
 def pick(data, version, seen=None):

@@ -2,11 +2,11 @@
 
 import datetime as dt
 
+from saanphaen.workflows.data.expiry import is_expired
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.data.observations import ObservationOrigin
+from saanphaen.workflows.data.states import Channel
 from tests.support.data.catalogue import NOW, record_values
-from workflows.data.expiry import is_expired
-from workflows.data.models import Measure
-from workflows.data.observations import ObservationOrigin
-from workflows.data.states import Channel
 
 
 def test_the_next_period_follows_the_kind_and_the_usual_gap(data):

@@ -9,15 +9,15 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.data import errors
+from saanphaen.workflows.data.measures import recent_changes
+from saanphaen.workflows.data.models import Batch, Series
+from saanphaen.workflows.data.observations import ObservationOrigin
+from saanphaen.workflows.data.recording import preview
+from saanphaen.workflows.data.series_breaks import comparable
+from saanphaen.workflows.data.states import Channel
 from tests.support.data.catalogue import NAME, NOW, UNIT, Catalogue, current_numbers, observations, record_values
-from workflows.data import errors
-from workflows.data.measures import recent_changes
-from workflows.data.models import Batch, Series
-from workflows.data.observations import ObservationOrigin
-from workflows.data.recording import preview
-from workflows.data.series_breaks import comparable
-from workflows.data.states import Channel
 
 
 def test_a_repeated_import_changes_nothing_and_a_revision_is_a_new_version(data):

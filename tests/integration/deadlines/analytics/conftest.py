@@ -4,11 +4,11 @@ from contextlib import closing
 
 import pytest
 
-from engine import ProcessEngine
+from saanphaen.engine import ProcessEngine
+from saanphaen.workflows.deadlines.analytics import Selection, refresh, step_report
+from saanphaen.workflows.plans.access.visibility import Sight
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
-from workflows.deadlines.analytics import Selection, refresh, step_report
-from workflows.plans.access.visibility import Sight
 
 MONDAY = "2026-02-02T09:00:00+07:00"  # February 2026 has no national holiday.
 NATIONAL = Sight("TH")

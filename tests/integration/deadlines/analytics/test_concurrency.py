@@ -4,9 +4,9 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
+from saanphaen.workflows.deadlines.analytics import refresh, refreshing
+from saanphaen.workflows.deadlines.analytics.facts import derive_facts
 from tests.integration.deadlines.analytics.conftest import complete, review, steps
-from workflows.deadlines.analytics import refresh, refreshing
-from workflows.deadlines.analytics.facts import derive_facts
 
 
 @pytest.mark.both_databases

@@ -4,10 +4,10 @@ from contextlib import closing
 
 import pytest
 
+from saanphaen.workflows.deadlines.analytics import Subset, escalation_cases, escalation_levels, refresh, step_cases
+from saanphaen.workflows.plans.access.visibility import Sight
 from tests.integration.deadlines.analytics.conftest import ask, steps
 from tests.support.plans.paper_records import LoneOffice, decided
-from workflows.deadlines.analytics import Subset, escalation_cases, escalation_levels, refresh, step_cases
-from workflows.plans.access.visibility import Sight
 
 PLAN = "provincial-plan"
 

@@ -2,10 +2,10 @@
 
 from contextlib import closing
 
+from saanphaen.workflows.deadlines.analytics import common_paths
+from saanphaen.workflows.plans import commands
 from tests.integration.deadlines.analytics.conftest import ask, steps
 from tests.support.product import NESDC, Product
-from workflows.deadlines.analytics import common_paths
-from workflows.plans import commands
 
 
 def test_rescheduling_another_step_does_not_restart_a_wait(sqlite_url, tmp_path):

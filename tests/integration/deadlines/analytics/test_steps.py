@@ -9,14 +9,22 @@ from collections import Counter, defaultdict
 import pytest
 from sqlalchemy import select
 
+from saanphaen.workflows.core.calendar.commands import add_holidays, withdraw_holiday
+from saanphaen.workflows.core.calendar.models import Holiday
+from saanphaen.workflows.core.calendar.shipped_holidays import HolidayKind, SeedHoliday, shipped_holidays
+from saanphaen.workflows.deadlines import analytics
+from saanphaen.workflows.deadlines.analytics import (
+    Spread,
+    Subset,
+    common_paths,
+    path_cases,
+    refresh,
+    refreshing,
+    step_cases,
+)
+from saanphaen.workflows.plans.access.visibility import Sight
 from tests.integration.deadlines.analytics.conftest import NATIONAL, ask, complete, review, steps
 from tests.support.engine.bpmn import process
-from workflows.core.calendar.commands import add_holidays, withdraw_holiday
-from workflows.core.calendar.models import Holiday
-from workflows.core.calendar.shipped_holidays import HolidayKind, SeedHoliday, shipped_holidays
-from workflows.deadlines import analytics
-from workflows.deadlines.analytics import Spread, Subset, common_paths, path_cases, refresh, refreshing, step_cases
-from workflows.plans.access.visibility import Sight
 
 
 @pytest.mark.both_databases

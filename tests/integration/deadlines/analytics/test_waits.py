@@ -2,9 +2,9 @@
 
 import pytest
 
+from saanphaen.workflows.deadlines.analytics import Spread, event_log, step_cases
 from tests.integration.deadlines.analytics.conftest import ask, complete, steps
 from tests.support.engine.bpmn import process
-from workflows.deadlines.analytics import Spread, event_log, step_cases
 
 
 def wait(engine, days):

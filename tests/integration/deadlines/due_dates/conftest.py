@@ -12,20 +12,20 @@ import pytest
 from sqlalchemy import text
 from sqlalchemy.orm import Session
 
-from engine import Instance
-from tests.support.engine.bpmn import process
-from tests.support.engine.driver import Driver
-from workflows.core.calendar import DueDates, moment_of
-from workflows.deadlines.due_dates import (
+from saanphaen.engine import Instance
+from saanphaen.workflows.core.calendar import DueDates, moment_of
+from saanphaen.workflows.deadlines.due_dates import (
     DeadlineListener,
     DeadlineView,
     EscalationActionJob,
     EscalationJob,
     find_deadline,
 )
-from workflows.deadlines.due_dates.revisions import due_date_revisions
-from workflows.notifications.messages import NotificationMessage, list_notifications
-from workflows.organization.geography import areas_or_nation
+from saanphaen.workflows.deadlines.due_dates.revisions import due_date_revisions
+from saanphaen.workflows.notifications.messages import NotificationMessage, list_notifications
+from saanphaen.workflows.organization.geography import areas_or_nation
+from tests.support.engine.bpmn import process
+from tests.support.engine.driver import Driver
 
 PLANNER = "planner@TH-52"
 HEAD = "head@TH-52"

@@ -8,9 +8,9 @@ import pytest
 from sqlalchemy import event, text
 from sqlalchemy.exc import DBAPIError
 
+from saanphaen.workflows.core.calendar import end_of, moment_of
+from saanphaen.workflows.deadlines.due_dates import DeadlineEventKind, DeadlineState, explain_deadline
 from tests.integration.deadlines.due_dates.conftest import DUE, GOVERNOR, Clockwork, areas_of
-from workflows.core.calendar import end_of, moment_of
-from workflows.deadlines.due_dates import DeadlineEventKind, DeadlineState, explain_deadline
 
 OPENED, MOVED, MET, MISSED, CANCELLED = (
     DeadlineEventKind.OPENED,

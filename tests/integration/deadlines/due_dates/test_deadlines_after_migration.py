@@ -6,10 +6,10 @@ import datetime as dt
 
 import pytest
 
+from saanphaen.workflows.core.calendar import end_of
+from saanphaen.workflows.deadlines.due_dates import DeadlineState
 from tests.integration.deadlines.due_dates.conftest import DUE, HEAD, Clockwork
 from tests.support.engine.bpmn import process
-from workflows.core.calendar import end_of
-from workflows.deadlines.due_dates import DeadlineState
 
 
 @pytest.mark.parametrize(

@@ -6,12 +6,12 @@ import datetime as dt
 
 import pytest
 
-from engine import Instance, RepairAct, RepairPlan, RepairStep, TimeChoice
+from saanphaen.engine import Instance, RepairAct, RepairPlan, RepairStep, TimeChoice
+from saanphaen.workflows.core.calendar import end_of
+from saanphaen.workflows.deadlines.due_dates import DeadlineState
+from saanphaen.workflows.deadlines.due_dates.extensions import Order, Orders
 from tests.integration.deadlines.due_dates.conftest import DUE, HEAD, PLANNER, Clockwork, areas_of
 from tests.support.engine.bpmn import process
-from workflows.core.calendar import end_of
-from workflows.deadlines.due_dates import DeadlineState
-from workflows.deadlines.due_dates.extensions import Order, Orders
 
 ORDER = Order(number="7/2569", dated=dt.date(2026, 1, 5), authority="ก.น.บ.", reason="น้ำท่วม")
 

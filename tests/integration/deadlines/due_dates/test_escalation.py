@@ -9,12 +9,12 @@ from collections import Counter
 import pytest
 from sqlalchemy import select
 
-from engine import ProcessEngine
+from saanphaen.engine import ProcessEngine
+from saanphaen.workflows.core.calendar import HolidayKind, SeedHoliday, add_holidays, day_of, end_of, moment_of
+from saanphaen.workflows.notifications.delivery.log import LogFilter, find_deliveries
+from saanphaen.workflows.notifications.models import Delivery
+from saanphaen.workflows.organization.models import Person
 from tests.integration.deadlines.due_dates.conftest import DUE, GOVERNOR, HEAD, PLANNER, Clockwork
-from workflows.core.calendar import HolidayKind, SeedHoliday, add_holidays, day_of, end_of, moment_of
-from workflows.notifications.delivery.log import LogFilter, find_deliveries
-from workflows.notifications.models import Delivery
-from workflows.organization.models import Person
 
 MINUS_5 = dt.date(2026, 1, 12)
 MINUS_1 = dt.date(2026, 1, 16)

@@ -6,21 +6,24 @@ import datetime as dt
 
 import pytest
 
-from engine import Actor
-from tests.integration.deadlines.due_dates.conftest import DESK, DUE, GOVERNOR, Clockwork
-from tests.support.engine.bpmn import process
-from workflows.deadlines.due_dates import read_escalation_policies
-from workflows.deadlines.due_dates.errors import LadderRefused
-from workflows.deadlines.due_dates.escalation_policy import (
+from saanphaen.engine import Actor
+from saanphaen.workflows.deadlines.due_dates import read_escalation_policies
+from saanphaen.workflows.deadlines.due_dates.errors import LadderRefused
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import (
     EscalationAction,
     EscalationActionKind,
     EscalationLevel,
     Until,
 )
-from workflows.deadlines.due_dates.escalation_policy_changes import assign_escalation_policy, save_escalation_policy
-from workflows.deadlines.due_dates.escalation_policy_lookup import PolicyTarget
-from workflows.organization.bodies import DecisionBody
-from workflows.organization.roles import DECIDING_ROLES
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_changes import (
+    assign_escalation_policy,
+    save_escalation_policy,
+)
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import PolicyTarget
+from saanphaen.workflows.organization.bodies import DecisionBody
+from saanphaen.workflows.organization.roles import DECIDING_ROLES
+from tests.integration.deadlines.due_dates.conftest import DESK, DUE, GOVERNOR, Clockwork
+from tests.support.engine.bpmn import process
 
 ADMIN = Actor("admin", "system_admin@TH")
 PLUS_1, PLUS_2, PLUS_3, PLUS_4 = (dt.date(2026, 1, day) for day in (20, 21, 22, 23))

@@ -7,13 +7,13 @@ from collections import Counter
 from multiprocessing.connection import Connection
 from typing import Any
 
-from engine import Ports, ProcessEngine
+from saanphaen.engine import Ports, ProcessEngine
+from saanphaen.workflows.core.calendar import OFFICE_OPENS, moment_of
+from saanphaen.workflows.deadlines.due_dates import EscalationJob
 from tests.integration.deadlines.due_dates.conftest import Clockwork, Office, areas_of
 from tests.support.clock import ManualClock
 from tests.support.engine.killed_workers import work_until_killed
 from tests.support.speedups.sampling import rounds
-from workflows.core.calendar import OFFICE_OPENS, moment_of
-from workflows.deadlines.due_dates import EscalationJob
 
 CLOCKS = 120
 ROUNDS = rounds(3, 5)

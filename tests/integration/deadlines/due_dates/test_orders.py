@@ -6,11 +6,11 @@ import datetime as dt
 
 import pytest
 
+from saanphaen.workflows.core.calendar import day_of, end_of
+from saanphaen.workflows.deadlines.due_dates import DeadlineEventKind, DeadlineState
+from saanphaen.workflows.deadlines.due_dates.errors import OrderRefused
+from saanphaen.workflows.deadlines.due_dates.extensions import Order, Orders
 from tests.integration.deadlines.due_dates.conftest import DUE, Clockwork, areas_of
-from workflows.core.calendar import day_of, end_of
-from workflows.deadlines.due_dates import DeadlineEventKind, DeadlineState
-from workflows.deadlines.due_dates.errors import OrderRefused
-from workflows.deadlines.due_dates.extensions import Order, Orders
 
 FLOOD = Order(number="ที่ นร 1100/ว 9", dated=dt.date(2026, 1, 5), authority="ก.น.บ.", reason="อุทกภัย")
 ORDERS = Orders(areas_of)

@@ -24,20 +24,20 @@ from hypothesis.stateful import (
 )
 from sqlalchemy import select
 
-from engine import SYSTEM, RepairAct, RepairPlan, RepairStep, TimeChoice, UnitOfWork
+from saanphaen.engine import SYSTEM, RepairAct, RepairPlan, RepairStep, TimeChoice, UnitOfWork
+from saanphaen.workflows.core.calendar import day_of, moment_of
+from saanphaen.workflows.core.calendar.shipped_holidays import shipped_holidays
+from saanphaen.workflows.deadlines.due_dates.escalation_defaults import SHIPPED_POLICIES
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import EscalationLevel
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_changes import save_escalation_policy
+from saanphaen.workflows.deadlines.due_dates.extensions import Order, Orders
+from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.workflows.organization.geography import areas_or_nation
 from tests.integration.deadlines.due_dates.conftest import DESK, GOVERNOR, HEAD, PLANNER, areas_of
 from tests.integration.deadlines.recalculation.conftest import Announcements
 from tests.support.core.reference_calendar import SATURDAY, slow_count
 from tests.support.deadlines.reference_escalation import ReferenceDeadline, earliest_reminder_time, reference_level_time
 from tests.support.engine.driver import Driver
-from workflows.core.calendar import day_of, moment_of
-from workflows.core.calendar.shipped_holidays import shipped_holidays
-from workflows.deadlines.due_dates.escalation_defaults import SHIPPED_POLICIES
-from workflows.deadlines.due_dates.escalation_policy import EscalationLevel
-from workflows.deadlines.due_dates.escalation_policy_changes import save_escalation_policy
-from workflows.deadlines.due_dates.extensions import Order, Orders
-from workflows.deadlines.due_dates.models import TaskDeadline
-from workflows.organization.geography import areas_or_nation
 
 DAY: Final = dt.timedelta(days=1)
 OTHERS: Final = (

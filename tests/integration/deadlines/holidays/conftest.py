@@ -9,7 +9,7 @@ import pytest
 from sqlalchemy import Engine, event
 from sqlalchemy.orm import Session
 
-from engine import open_database, upgrade
+from saanphaen.engine import open_database, upgrade
 from tests.benchmarks.throwaway_postgres import Postgres
 
 NOW = dt.datetime(2026, 11, 25, 3, 0, tzinfo=dt.UTC)
@@ -20,14 +20,14 @@ def shared_database(request: pytest.FixtureRequest, tmp_path_factory: pytest.Tem
     """One database for the tests that roll back: making one takes longer than they do."""
     if request.param == "sqlite":
         opened = open_database(f"sqlite:///{tmp_path_factory.mktemp('calendar') / 'calendar.db'}")
-        upgrade(opened)
+        upgrade(opened, engine_only=False)
         yield opened
         opened.dispose()
         return
     server: Postgres = request.getfixturevalue("postgres")
     url = server.create_empty()
     opened = open_database(url)
-    upgrade(opened)
+    upgrade(opened, engine_only=False)
     yield opened
     opened.dispose()
     server.drop(url)

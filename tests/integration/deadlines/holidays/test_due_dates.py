@@ -7,9 +7,9 @@ import datetime as dt
 import pytest
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import DueDates, WorkingDaysBetween, end_of
-from workflows.deadlines.due_dates import explain
-from workflows.organization.geography import areas_or_nation
+from saanphaen.workflows.core.calendar import DueDates, WorkingDaysBetween, end_of
+from saanphaen.workflows.deadlines.due_dates import explain
+from saanphaen.workflows.organization.geography import areas_or_nation
 
 
 def areas_of(_session: Session, unit: str) -> tuple[str, ...]:

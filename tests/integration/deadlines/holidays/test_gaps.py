@@ -6,14 +6,14 @@ from importlib import import_module
 import pytest
 from sqlalchemy import delete, select
 
+from saanphaen.web.cli.doctor.calendar import holiday_calendar
+from saanphaen.workflows.core.calendar import HolidayKind, SeedHoliday, add_holidays, seed_holidays, withdraw_holiday
+from saanphaen.workflows.core.calendar.gaps import holidays_known_until, new_shipped_holidays
+from saanphaen.workflows.core.calendar.models import Holiday
+from saanphaen.workflows.core.calendar.queries import holidays_between
+from saanphaen.workflows.core.calendar.shipped_holidays import shipped_awaited
 from tests.integration.deadlines.holidays.conftest import NOW
 from tests.support.deadlines.earlier_calendar import CREMATION, PLOUGHING, make_calendar_earlier
-from web.cli.doctor.calendar import holiday_calendar
-from workflows.core.calendar import HolidayKind, SeedHoliday, add_holidays, seed_holidays, withdraw_holiday
-from workflows.core.calendar.gaps import holidays_known_until, new_shipped_holidays
-from workflows.core.calendar.models import Holiday
-from workflows.core.calendar.queries import holidays_between
-from workflows.core.calendar.shipped_holidays import shipped_awaited
 
 AUTHOR = {"actor": "admin", "note": "ประกาศ", "now": NOW}
 
@@ -98,7 +98,7 @@ def test_southern_holidays_concern_only_the_installations_that_serve_the_south(s
 
 
 def test_the_upgrade_awaits_each_eid_that_the_office_has_not_entered(session):
-    migration = import_module("migrations.versions.20270102_1110_erased_names_and_awaited_eids")
+    migration = import_module("saanphaen.migrations.versions.20270102_1110_erased_names_and_awaited_eids")
     seed_holidays(session, NOW)
     session.execute(delete(Holiday).where(Holiday.kind == "awaited", Holiday.area != "TH"))
     add_holidays(session, [SeedHoliday(dt.date(2026, 5, 27), "วันรายอ", HolidayKind.ANNUAL, area="TH-90")], **AUTHOR)

@@ -8,8 +8,7 @@ import pytest
 from sqlalchemy import Engine, func, select
 from sqlalchemy.orm import Session
 
-from tests.integration.deadlines.holidays.conftest import NOW, Statements
-from workflows.core.calendar import (
+from saanphaen.workflows.core.calendar import (
     HolidayKind,
     SeedHoliday,
     Unit,
@@ -20,9 +19,10 @@ from workflows.core.calendar import (
     shipped_calendar,
     withdraw_holiday,
 )
-from workflows.core.calendar.errors import HolidayNotFound, HolidayRefused
-from workflows.core.calendar.models import CalendarRevision, Holiday
-from workflows.core.calendar.shipped_holidays import shipped_awaited, shipped_holidays
+from saanphaen.workflows.core.calendar.errors import HolidayNotFound, HolidayRefused
+from saanphaen.workflows.core.calendar.models import CalendarRevision, Holiday
+from saanphaen.workflows.core.calendar.shipped_holidays import shipped_awaited, shipped_holidays
+from tests.integration.deadlines.holidays.conftest import NOW, Statements
 
 LAMPANG = ("TH", "NORTH", "TH-52")
 LAMPHUN = ("TH", "NORTH", "TH-51")

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import datetime as dt
 
-from workflows.core.calendar import day_of, moment_of
-from workflows.deadlines.impact.impact import draft_impact
-from workflows.processes.definitions import bundle
-from workflows.processes.step_edits import NewStep, insert_step
-from workflows.simulation.test_runs.script import AdvanceClock, MessageMove, TaskAnswer
-from workflows.simulation.test_runs.stubs import MESSAGES
+from saanphaen.workflows.core.calendar import day_of, moment_of
+from saanphaen.workflows.deadlines.impact.impact import draft_impact
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.step_edits import NewStep, insert_step
+from saanphaen.workflows.simulation.test_runs.script import AdvanceClock, MessageMove, TaskAnswer
+from saanphaen.workflows.simulation.test_runs.stubs import MESSAGES
 
 
 def noon(day):

@@ -6,17 +6,17 @@ import datetime as dt
 
 import pytest
 
+from saanphaen.workflows.core.calendar import DueDates
+from saanphaen.workflows.deadlines.analytics import refresh
+from saanphaen.workflows.deadlines.impact.impact import draft_impact
+from saanphaen.workflows.deadlines.impact.results import DurationSource, NoScheduleReason
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.simulation.test_runs.environment import environment_for_draft
+from saanphaen.workflows.simulation.test_runs.runner import play_script
+from saanphaen.workflows.simulation.test_runs.script import Script
 from tests.integration.deadlines.impact.support import impact_of, new_draft, noon, play
 from tests.support.engine.bpmn import bundle, process
-from workflows.core.calendar import DueDates
-from workflows.deadlines.analytics import refresh
-from workflows.deadlines.impact.impact import draft_impact
-from workflows.deadlines.impact.results import DurationSource, NoScheduleReason
-from workflows.organization.structure.calendar_areas import areas_of
-from workflows.plans.access.visibility import Sight
-from workflows.simulation.test_runs.environment import environment_for_draft
-from workflows.simulation.test_runs.runner import play_script
-from workflows.simulation.test_runs.script import Script
 
 START = dt.date(2026, 4, 3)  # a Friday, shortly before several holidays
 

@@ -10,20 +10,20 @@ from unittest.mock import patch
 import pytest
 from sqlalchemy import select
 
+from saanphaen.workflows.core.calendar import end_of, read_calendar
+from saanphaen.workflows.deadlines.analytics import Spread
+from saanphaen.workflows.deadlines.impact.results import PastPace
+from saanphaen.workflows.deadlines.impact.safe_dates import plan_past_pace, plan_safe_dates, task_safe_dates
+from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.models import Cycle, CycleDue
+from saanphaen.workflows.plans.schedule.reference_dates import first_meeting_day
+from saanphaen.workflows.simulation.test_runs.environment import environment_for_version
+from saanphaen.workflows.simulation.test_runs.runner import play_script
+from saanphaen.workflows.simulation.test_runs.script import Script
+from saanphaen.workflows.simulation.test_runs.start_data import planning_data
 from tests.integration.deadlines.impact.support import impact_of, milestones, noon, play, with_review
 from tests.support.plans.task_steps import LETTER, to_the_draft, to_the_signature
 from tests.support.product import Product
-from workflows.core.calendar import end_of, read_calendar
-from workflows.deadlines.analytics import Spread
-from workflows.deadlines.impact.results import PastPace
-from workflows.deadlines.impact.safe_dates import plan_past_pace, plan_safe_dates, task_safe_dates
-from workflows.plans.access.visibility import Sight
-from workflows.plans.models import Cycle, CycleDue
-from workflows.plans.schedule.reference_dates import first_meeting_day
-from workflows.simulation.test_runs.environment import environment_for_version
-from workflows.simulation.test_runs.runner import play_script
-from workflows.simulation.test_runs.script import Script
-from workflows.simulation.test_runs.start_data import planning_data
 
 FULFILLED_BY = {
     "data_returns": "close_collection",
@@ -150,7 +150,7 @@ def test_the_past_pace_reserves_time_for_a_step_with_a_fixed_date(product):
 
     with product.engine.reading() as read:
         assert plan_past_pace(read, f"{cycle}/TH-52", Sight("TH-52")) == {}
-        with patch("workflows.deadlines.impact.history.observed_durations", return_value=history):
+        with patch("saanphaen.workflows.deadlines.impact.history.observed_durations", return_value=history):
             pace = plan_past_pace(read, f"{cycle}/TH-52", Sight("TH-52"))
 
     assert pace["provincial-plan", "committee_resolution"] == PastPace(dt.date(2026, 5, 5), days=3, cases=2)

@@ -7,21 +7,21 @@ import datetime as dt
 import pytest
 from sqlalchemy import delete
 
-from engine import SYSTEM, DiagramSteps
+from saanphaen.engine import SYSTEM, DiagramSteps
+from saanphaen.workflows.core.calendar import DaysOff
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.deadlines.impact.impact import draft_impact
+from saanphaen.workflows.deadlines.impact.results import Basis, DurationSource, MilestoneVerdict
+from saanphaen.workflows.organization.structure.installation_scope import set_served_unit
+from saanphaen.workflows.plans.models import CycleDue
+from saanphaen.workflows.plans.schedule.local_calendar import proposed_calendar
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.simulation.test_runs.environment import environment_for_draft
+from saanphaen.workflows.simulation.test_runs.runner import play_script
+from saanphaen.workflows.simulation.test_runs.script import Script
+from saanphaen.workflows.simulation.test_runs.start_data import planning_data
 from tests.integration.deadlines.impact.support import impact_of, milestones, new_draft, noon, play, with_review
 from tests.support.processes.playable_findings import conditional_review
-from workflows.core.calendar import DaysOff
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.deadlines.impact.impact import draft_impact
-from workflows.deadlines.impact.results import Basis, DurationSource, MilestoneVerdict
-from workflows.organization.structure.installation_scope import set_served_unit
-from workflows.plans.models import CycleDue
-from workflows.plans.schedule.local_calendar import proposed_calendar
-from workflows.processes.definitions import bundle
-from workflows.simulation.test_runs.environment import environment_for_draft
-from workflows.simulation.test_runs.runner import play_script
-from workflows.simulation.test_runs.script import Script
-from workflows.simulation.test_runs.start_data import planning_data
 
 
 def verdicts(impact, process=0):

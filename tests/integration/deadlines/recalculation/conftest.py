@@ -8,11 +8,11 @@ from typing import Any
 import pytest
 from sqlalchemy import text
 
+from saanphaen.workflows.core.calendar import CalendarChange, HolidayKind, SeedHoliday, seed_holidays
+from saanphaen.workflows.deadlines.recalculation import Recounting, announce
+from saanphaen.workflows.deadlines.recalculation.models import DeadlineRecalculation
 from tests.integration.deadlines.due_dates.conftest import Clockwork, areas_of
 from tests.support.engine.driver import Driver
-from workflows.core.calendar import CalendarChange, HolidayKind, SeedHoliday, seed_holidays
-from workflows.deadlines.recalculation import Recounting, announce
-from workflows.deadlines.recalculation.models import DeadlineRecalculation
 
 SPECIAL = dt.date(2026, 1, 14)  # a Wednesday in the middle of ten working days from Monday, 5 January
 

@@ -6,18 +6,26 @@ import datetime as dt
 
 import pytest
 
-from engine import Actor, NotAuthorized
+from saanphaen.engine import Actor, NotAuthorized
+from saanphaen.workflows.core.calendar import (
+    CalendarChange,
+    DueDates,
+    HolidayKind,
+    Hours,
+    SeedHoliday,
+    end_of,
+    moment_of,
+)
+from saanphaen.workflows.core.calendar.errors import HolidayNotFound, HolidayRefused
+from saanphaen.workflows.deadlines.due_dates.extensions import Order, Orders
+from saanphaen.workflows.deadlines.recalculation import job, preview
+from saanphaen.workflows.deadlines.recalculation.commands import NoteRequired
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.organization.errors import UnknownUnit
+from saanphaen.workflows.plans.schedule.due_dates import CycleDueDates
 from tests.integration.deadlines.due_dates.conftest import DUE, PLANNER, areas_of
 from tests.integration.deadlines.recalculation.conftest import SPECIAL, Announcements
 from tests.support.engine.bpmn import process
-from workflows.core.calendar import CalendarChange, DueDates, HolidayKind, Hours, SeedHoliday, end_of, moment_of
-from workflows.core.calendar.errors import HolidayNotFound, HolidayRefused
-from workflows.deadlines.due_dates.extensions import Order, Orders
-from workflows.deadlines.recalculation import job, preview
-from workflows.deadlines.recalculation.commands import NoteRequired
-from workflows.notifications.kinds import MessageKind
-from workflows.organization.errors import UnknownUnit
-from workflows.plans.schedule.due_dates import CycleDueDates
 
 DAY_LATER = DUE + dt.timedelta(days=1)
 

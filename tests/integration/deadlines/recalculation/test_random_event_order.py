@@ -19,14 +19,14 @@ from hypothesis.stateful import (
     run_state_machine_as_test,
 )
 
+from saanphaen.workflows.core.calendar import CalendarChange, HolidayKind, SeedHoliday, end_of
+from saanphaen.workflows.core.calendar.shipped_holidays import shipped_holidays
+from saanphaen.workflows.deadlines.recalculation import preview
+from saanphaen.workflows.organization.geography import areas_or_nation
 from tests.integration.deadlines.due_dates.conftest import areas_of
 from tests.integration.deadlines.recalculation.conftest import Announcements
 from tests.support.core.reference_calendar import DAY, SATURDAY, slow_count
 from tests.support.engine.driver import Driver
-from workflows.core.calendar import CalendarChange, HolidayKind, SeedHoliday, end_of
-from workflows.core.calendar.shipped_holidays import shipped_holidays
-from workflows.deadlines.recalculation import preview
-from workflows.organization.geography import areas_or_nation
 
 FIRST = dt.date(2026, 1, 5)
 PROVINCES = ("TH-52", "TH-40")

@@ -4,7 +4,7 @@ from contextlib import closing
 
 import pytest
 
-from engine import ProcessEngine
+from saanphaen.engine import ProcessEngine
 from tests.support.engine.bpmn import process
 
 FILE = """<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" id="d" targetNamespace="urn:test">

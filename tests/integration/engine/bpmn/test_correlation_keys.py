@@ -6,8 +6,8 @@ import threading
 
 import pytest
 
-from engine import Instance, Rehearsal
-from engine.validation import validate
+from saanphaen.engine import Instance, Rehearsal
+from saanphaen.engine.validation import validate
 from tests.support.engine.correlation_diagrams import ANSWERING, ASKING, KEY, ORDER, carrying, correlated, retrieval
 from tests.support.engine.driver import Driver
 from tests.support.engine.other_engine_diagrams import chain

@@ -6,9 +6,9 @@ from typing import Final
 
 import pytest
 
-from engine import InstanceState, Rehearsal
-from engine.validation import validate
-from engine.validation.support_page import DATA
+from saanphaen.engine import InstanceState, Rehearsal
+from saanphaen.engine.validation import validate
+from saanphaen.engine.validation.support_page import DATA
 from tests.support.engine.bpmn import process
 from tests.support.engine.correlation_diagrams import ANSWERING, ASKING, correlated
 from tests.support.engine.element_samples import OBJECTS, SPECIFICATION, moves

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from engine import DeploymentRejected
+from saanphaen.engine import DeploymentRejected
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver
 from tests.unit.engine.decisions.models import decision, dmn, input_data, literal, needs, table

@@ -7,7 +7,7 @@ import threading
 
 import pytest
 
-from engine import InvalidArgument, ProcessEngine
+from saanphaen.engine import InvalidArgument, ProcessEngine
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver
 

@@ -6,7 +6,7 @@ import datetime as dt
 
 import pytest
 
-from engine import Actor, Instance, InstanceNotActive, NotAuthorized, Ports, StateConflict
+from saanphaen.engine import Actor, Instance, InstanceNotActive, NotAuthorized, Ports, StateConflict
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver
 

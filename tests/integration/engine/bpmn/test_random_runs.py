@@ -15,7 +15,7 @@ from typing import Any
 from hypothesis import HealthCheck, given, note, settings
 from hypothesis import strategies as st
 
-from engine import Instance
+from saanphaen.engine import Instance
 from tests.support.engine.driver import Driver
 from tests.unit.engine.interpreter.random_models.choosing import Choosing
 from tests.unit.engine.interpreter.random_models.drawing import RUN, draw

@@ -6,7 +6,7 @@ import datetime as dt
 
 import pytest
 
-from engine.errors import InvalidArgument
+from saanphaen.engine.errors import InvalidArgument
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver
 

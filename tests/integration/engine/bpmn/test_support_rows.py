@@ -8,12 +8,18 @@ from collections.abc import Iterator
 
 import pytest
 
-from engine import EngineError, Instance, Ports, ProcessEngine
-from engine.bpmn.model import ElementKind, EventKind, TimerKind
-from engine.bpmn.vocabulary import EVENTS
-from engine.events import ElementEntered
-from engine.validation.timers import TIMER_POSITIONS
-from engine.validation.whitelist import MARKERS, REJECTION_BY_EVENT_POSITION, REJECTION_BY_KIND, EventPosition, Marker
+from saanphaen.engine import EngineError, Instance, Ports, ProcessEngine
+from saanphaen.engine.bpmn.model import ElementKind, EventKind, TimerKind
+from saanphaen.engine.bpmn.vocabulary import EVENTS
+from saanphaen.engine.events import ElementEntered
+from saanphaen.engine.validation.timers import TIMER_POSITIONS
+from saanphaen.engine.validation.whitelist import (
+    MARKERS,
+    REJECTION_BY_EVENT_POSITION,
+    REJECTION_BY_KIND,
+    EventPosition,
+    Marker,
+)
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn_xml import bpmn_file, flow, line
 from tests.support.engine.element_samples import (

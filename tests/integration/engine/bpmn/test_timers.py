@@ -7,7 +7,7 @@ import threading
 
 import pytest
 
-from engine import ProcessEngine
+from saanphaen.engine import ProcessEngine
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 

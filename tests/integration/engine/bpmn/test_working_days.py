@@ -7,7 +7,7 @@ import datetime as dt
 import pytest
 from sqlalchemy.orm import Session
 
-from engine import ExpressionError
+from saanphaen.engine import ExpressionError
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 from tests.unit.engine.decisions.models import decision, dmn, literal

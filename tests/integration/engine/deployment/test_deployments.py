@@ -7,7 +7,7 @@ import threading
 
 import pytest
 
-from engine import DeploymentRejected, EngineError, InvalidArgument, NotFound, ProcessEngine, ProcessNotFound
+from saanphaen.engine import DeploymentRejected, EngineError, InvalidArgument, NotFound, ProcessEngine, ProcessNotFound
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver
 

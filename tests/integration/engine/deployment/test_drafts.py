@@ -9,7 +9,7 @@ from threading import Event
 import pytest
 from sqlalchemy import select, text
 
-from engine import (
+from saanphaen.engine import (
     Actor,
     ApprovedDrafts,
     DeploymentRejected,
@@ -24,9 +24,9 @@ from engine import (
     NotAuthorized,
     StateConflict,
 )
-from engine.drafts.proposals import Proposals
-from engine.drafts.undo import MAX_UNDO_STEPS
-from engine.store import DraftPastRow
+from saanphaen.engine.drafts.proposals import Proposals
+from saanphaen.engine.drafts.undo import MAX_UNDO_STEPS
+from saanphaen.engine.store import DraftPastRow
 from tests.support.engine.bpmn import Builder, bundle, process
 from tests.support.engine.driver import Driver
 

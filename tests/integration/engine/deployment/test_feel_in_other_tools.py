@@ -6,9 +6,9 @@ import datetime as dt
 
 import pytest
 
-from engine import Rehearsal
-from engine.bpmn.vocabulary import SAANPHAEN
-from engine.validation import validate
+from saanphaen.engine import Rehearsal
+from saanphaen.engine.bpmn.vocabulary import SAANPHAEN
+from saanphaen.engine.validation import validate
 from tests.support.engine.element_samples import CAMUNDA, ENDS, FLOWABLE, ZEEBE, process_file
 from tests.support.engine.other_engine_diagrams import chain
 

@@ -6,7 +6,7 @@ from decimal import Decimal
 
 import pytest
 
-from engine import Limits, Rehearsal, decide, read_decisions
+from saanphaen.engine import Limits, Rehearsal, decide, read_decisions
 from tests.support.engine.bpmn_xml import bpmn_file, line
 
 ENDS = '<bpmn:startEvent id="s"/><bpmn:endEvent id="e"/>'

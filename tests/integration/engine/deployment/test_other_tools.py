@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from engine import DeploymentRejected, Rehearsal
+from saanphaen.engine import DeploymentRejected, Rehearsal
 from tests.support.engine.element_samples import CAMUNDA, ENDS, FLOWABLE, ZEEBE, process_file
 from tests.support.engine.other_engine_diagrams import chain
 

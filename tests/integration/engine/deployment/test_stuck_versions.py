@@ -6,7 +6,7 @@ from contextlib import closing
 
 import pytest
 
-from engine import Actor, DeploymentRejected, ObstacleCode, ProcessEngine, VersionGetsStuck
+from saanphaen.engine import Actor, DeploymentRejected, ObstacleCode, ProcessEngine, VersionGetsStuck
 from tests.support.engine.bpmn import process
 from tests.support.engine.stuck_paths import FORMS, NO, YES, strict_engine, stuck_in, version
 

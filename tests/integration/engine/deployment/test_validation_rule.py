@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 
-from engine import DeploymentRejected, Rehearsal
-from engine.validation import validate
+from saanphaen.engine import DeploymentRejected, Rehearsal
+from saanphaen.engine.validation import validate
 from tests.support.engine.bpmn_xml import bpmn_file, line
 
 Play = Callable[..., Rehearsal]

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from engine import InvalidArgument, ProcessEngine
+from saanphaen.engine import InvalidArgument, ProcessEngine
 from tests.support.environment.manual import PAGES, ROOT, blocks, is_python, python_examples
 
 TESTED_SEPARATELY = {

@@ -13,8 +13,8 @@ import pytest
 from sqlalchemy import inspect, make_url, text
 from sqlalchemy.exc import DBAPIError, IntegrityError
 
-from engine import Actor, DatabaseUnavailable, NotAuthorized, ProcessEngine, head_revision, open_database
-from engine.store import open_connections
+from saanphaen.engine import Actor, DatabaseUnavailable, NotAuthorized, ProcessEngine, head_revision, open_database
+from saanphaen.engine.store import open_connections
 from tests.benchmarks.throwaway_postgres import Postgres
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
@@ -135,7 +135,7 @@ def test_a_host_keeps_its_tables_its_revision_and_its_package_of_migrations(
         f"sqlite:///{tmp_path / 'host.db'}" if kind == "sqlite" else request.getfixturevalue("postgres").create_empty()
     )
     monkeypatch.setitem(sys.modules, "migrations", types.ModuleType("migrations"))
-    monkeypatch.setitem(sys.modules, "migrations.models", None)
+    monkeypatch.setitem(sys.modules, "saanphaen.migrations.models", None)
     hosts = open_database(url)
     with hosts.begin() as connection:
         connection.execute(text("CREATE TABLE alembic_version (version_num VARCHAR(32))"))

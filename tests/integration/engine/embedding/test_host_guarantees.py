@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from engine import DeploymentRejected, HandlerContext, Problem, RepairAct, RepairPlan, RepairStep, Severity
+from saanphaen.engine import DeploymentRejected, HandlerContext, Problem, RepairAct, RepairPlan, RepairStep, Severity
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 

@@ -6,7 +6,7 @@ import datetime as dt
 
 import pytest
 
-from engine import StepCount
+from saanphaen.engine import StepCount
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 

@@ -6,7 +6,7 @@ from functools import partial
 
 import pytest
 
-from engine import InstanceNotFound, before_commit, events, process_of
+from saanphaen.engine import InstanceNotFound, before_commit, events, process_of
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 

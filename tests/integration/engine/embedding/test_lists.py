@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 from sqlalchemy import text
 
-from engine import Actor, InboxFilter, InvalidArgument, TaskFilter, TaskList, TaskNotFound, open_database
+from saanphaen.engine import Actor, InboxFilter, InvalidArgument, TaskFilter, TaskList, TaskNotFound, open_database
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 

@@ -4,8 +4,8 @@ from contextlib import closing
 
 import pytest
 
-from engine import Actor, DecidedByOthers, NotAuthorized, Ports, ProcessEngine
-from engine.services.job_failures import JobFailure
+from saanphaen.engine import Actor, DecidedByOthers, NotAuthorized, Ports, ProcessEngine
+from saanphaen.engine.services.job_failures import JobFailure
 from tests.support.engine.bpmn import process
 
 FORGED = {"verdict": "approve", "note": "x"}

@@ -6,7 +6,7 @@ import datetime as dt
 
 import pytest
 
-from engine import BpmnError, InstanceState, NotFound, Rehearsal
+from saanphaen.engine import BpmnError, InstanceState, NotFound, Rehearsal
 from tests.support.engine.bpmn import process
 
 ORDER = (

@@ -2,10 +2,10 @@
 
 import pytest
 
-from engine import InvalidArgument, Tenancy
-from engine.store import schema
+from saanphaen.engine import InvalidArgument, Tenancy
+from saanphaen.engine.store import schema
+from saanphaen.workflows.organization.structure.tenants import unit_of_instance
 from tests.support.engine.bpmn import process
-from workflows.organization.structure.tenants import unit_of_instance
 
 EVENTS = [{"message": "paid", "key_": '= "k"'}, {"signal": "paid"}]
 TENANCY = Tenancy(unit_of_instance, default="TH", protected={"law"})

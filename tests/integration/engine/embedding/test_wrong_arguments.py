@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from engine import Actor, EngineConfig, InboxFilter, InvalidArgument, NotAuthorized, ProcessEngine
+from saanphaen.engine import Actor, EngineConfig, InboxFilter, InvalidArgument, NotAuthorized, ProcessEngine
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 

@@ -6,7 +6,7 @@ import time
 
 import pytest
 
-from engine import BpmnError, InvalidArgument, ProcessEngine, StateConflict, Worker
+from saanphaen.engine import BpmnError, InvalidArgument, ProcessEngine, StateConflict, Worker
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn_xml import bpmn_file, line
 

@@ -6,7 +6,7 @@ import datetime as dt
 
 import pytest
 
-from engine import (
+from saanphaen.engine import (
     BpmnError,
     ConcurrentUpdate,
     DatabaseUnavailable,
@@ -18,8 +18,8 @@ from engine import (
     JobNotLocked,
     ProcessEngine,
 )
-from engine.execution.transaction import LockedInstance, Transaction
-from engine.services import jobs
+from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.services import jobs
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 
@@ -266,7 +266,7 @@ def test_an_expression_that_fails_is_an_incident_at_once_and_goes_on_after_repai
 
 @pytest.mark.both_databases
 def test_a_suspended_run_does_nothing_until_it_is_resumed(driver: Driver) -> None:
-    from engine import InstanceNotActive
+    from saanphaen.engine import InstanceNotActive
 
     driver.deploy(process("p").start().parallel("fork").catch("wait", timer="PT1H").user_task("after").end())
     run = driver.start("p")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from sqlalchemy import text
 
-from engine import CallAgain, RepairAct, RepairPlan, RepairRefused, RepairStep
+from saanphaen.engine import CallAgain, RepairAct, RepairPlan, RepairRefused, RepairStep
 from tests.support.engine.bpmn import process
 from tests.support.engine.soundness import check_invariants
 

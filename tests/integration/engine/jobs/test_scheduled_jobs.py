@@ -8,7 +8,7 @@ import time
 import pytest
 from sqlalchemy.orm import Session
 
-from engine import DatabaseUnavailable, EngineConfig, Ports, ProcessEngine, UnitOfWork, Worker
+from saanphaen.engine import DatabaseUnavailable, EngineConfig, Ports, ProcessEngine, UnitOfWork, Worker
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 

@@ -12,7 +12,7 @@ from functools import partial
 import pytest
 from sqlalchemy import text
 
-from engine import BpmnError, HandlerContext, Rehearsal
+from saanphaen.engine import BpmnError, HandlerContext, Rehearsal
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 

@@ -11,9 +11,9 @@ from apscheduler.executors import base as executors
 from apscheduler.executors.pool import ThreadPoolExecutor
 from apscheduler.schedulers import base as schedulers
 
-from engine import DatabaseUnavailable, EngineConfig, ProcessEngine, SystemClock, Worker
-from engine.job_executor.heartbeat import Heartbeat
-from engine.process_engine import Worked
+from saanphaen.engine import DatabaseUnavailable, EngineConfig, ProcessEngine, SystemClock, Worker
+from saanphaen.engine.job_executor.heartbeat import Heartbeat
+from saanphaen.engine.process_engine import Worked
 from tests.support.engine.bpmn import process
 
 

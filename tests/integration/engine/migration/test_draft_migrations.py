@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine import ObstacleCode
+from saanphaen.engine import ObstacleCode
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from engine import StateConflict
+from saanphaen.engine import StateConflict
 from tests.integration.engine.migrating import codes, plan
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 
 import pytest
 
-from engine import Instance, MigrationPlan, TimeChoice
+from saanphaen.engine import Instance, MigrationPlan, TimeChoice
 from tests.integration.engine.versions import (
     CHANGES,
     CHILD,

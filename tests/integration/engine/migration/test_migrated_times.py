@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 
-from engine import Obstacle, ObstacleCode
+from saanphaen.engine import Obstacle, ObstacleCode
 from tests.integration.engine.migrating import codes, plan
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver

@@ -4,7 +4,15 @@ from __future__ import annotations
 
 import pytest
 
-from engine import Actor, BatchedMigrations, MigrationPlan, MigrationState, NotAuthorized, ObstacleCode, StateConflict
+from saanphaen.engine import (
+    Actor,
+    BatchedMigrations,
+    MigrationPlan,
+    MigrationState,
+    NotAuthorized,
+    ObstacleCode,
+    StateConflict,
+)
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 

@@ -7,7 +7,7 @@ from collections.abc import Callable
 
 import pytest
 
-from engine import Actor, InstanceState, NotAuthorized, StateConflict, TimeChoice
+from saanphaen.engine import Actor, InstanceState, NotAuthorized, StateConflict, TimeChoice
 from tests.integration.engine.migrating import codes, plan
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver

@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from engine import RepairAct, RepairPlan, RepairStep
+from saanphaen.engine import RepairAct, RepairPlan, RepairStep
 from tests.integration.engine.migrating import plan
 from tests.support.engine.bpmn import process
 from tests.support.engine.soundness import check_invariants

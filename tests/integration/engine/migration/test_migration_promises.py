@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from engine import BatchedMigrations, InvalidArgument, MigrationPromise, MigrationState
+from saanphaen.engine import BatchedMigrations, InvalidArgument, MigrationPromise, MigrationState
 from tests.support.engine.bpmn import process
 
 

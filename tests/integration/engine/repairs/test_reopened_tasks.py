@@ -7,8 +7,8 @@ import threading
 import orjson
 import pytest
 
-from engine import Actor, HandlerContext, NotAuthorized, StateConflict, TaskFollowed, make_final
-from engine.store import StatePartRow
+from saanphaen.engine import Actor, HandlerContext, NotAuthorized, StateConflict, TaskFollowed, make_final
+from saanphaen.engine.store import StatePartRow
 from tests.integration.engine.versions import seen, state_of
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver

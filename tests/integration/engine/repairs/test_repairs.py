@@ -7,7 +7,7 @@ from decimal import Decimal
 
 import pytest
 
-from engine import (
+from saanphaen.engine import (
     HistoryFilter,
     InstanceNotFound,
     InstanceState,

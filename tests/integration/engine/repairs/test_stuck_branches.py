@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from engine import HandlerContext, Incident
+from saanphaen.engine import HandlerContext, Incident
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver
 from tests.support.engine.element_instances import record_element_instances  # noqa: F401

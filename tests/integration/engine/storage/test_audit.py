@@ -9,7 +9,7 @@ import pytest
 from sqlalchemy import Connection, text
 from sqlalchemy.exc import DBAPIError
 
-from engine import InstanceNotFound, open_database
+from saanphaen.engine import InstanceNotFound, open_database
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 

@@ -8,7 +8,7 @@ from collections.abc import Callable
 import pytest
 from sqlalchemy import MetaData, select
 
-from engine import (
+from saanphaen.engine import (
     Actor,
     EngineError,
     IdempotencyMismatch,

@@ -10,7 +10,7 @@ from random import Random
 
 import pytest
 
-from engine import EngineError, NotAuthorized, NotFound, Ports, ProcessEngine, StateConflict
+from saanphaen.engine import EngineError, NotAuthorized, NotFound, Ports, ProcessEngine, StateConflict
 from tests.integration.engine.office import processes
 from tests.support.engine.driver import Driver
 from tests.support.engine.soundness import check_invariants

@@ -8,7 +8,7 @@ import pytest
 from sqlalchemy import text
 from sqlalchemy.exc import DBAPIError, IntegrityError
 
-from engine import Actor, InstanceState
+from saanphaen.engine import Actor, InstanceState
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 

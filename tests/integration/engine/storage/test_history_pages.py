@@ -4,7 +4,7 @@ from itertools import pairwise
 
 import pytest
 
-from engine import ProcessEngine
+from saanphaen.engine import ProcessEngine
 from tests.support.engine.bpmn import process
 
 

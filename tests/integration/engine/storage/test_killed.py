@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from engine import EngineError, ProcessEngine, SystemClock
+from saanphaen.engine import EngineError, ProcessEngine, SystemClock
 from tests.soak.harness.oracle import examine
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import datetime as dt
 
-from engine.bpmn.reader import read
-from engine.interpreter.contract import InstanceEnded, ProcessState, StepContext
-from engine.interpreter.process import LoadedProcess, build
+from saanphaen.engine.bpmn.reader import read
+from saanphaen.engine.interpreter.contract import InstanceEnded, ProcessState, StepContext
+from saanphaen.engine.interpreter.process import LoadedProcess, build
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver
 

@@ -12,8 +12,8 @@ from contextlib import contextmanager
 
 import pytest
 
-from engine import ProcessEngine, UnitOfWork
-from engine.execution import correlation
+from saanphaen.engine import ProcessEngine, UnitOfWork
+from saanphaen.engine.execution import correlation
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 

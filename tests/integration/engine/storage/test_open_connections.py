@@ -11,10 +11,10 @@ import pytest
 from sqlalchemy import Engine, text
 from sqlalchemy.exc import OperationalError
 
-from engine import open_database, sqlite3
-from engine.store import postgresql
-from engine.store.database import begin
-from engine.store.open_connections import OpenConnections
+from saanphaen.engine import open_database, sqlite3
+from saanphaen.engine.store import postgresql
+from saanphaen.engine.store.database import begin
+from saanphaen.engine.store.open_connections import OpenConnections
 
 
 @pytest.fixture

@@ -9,9 +9,9 @@ import pytest
 from sqlalchemy import Connection, bindparam, event, func, insert, select, text, update
 from sqlalchemy.exc import IntegrityError
 
-from engine import open_database
-from engine.store import OutboxRow
-from engine.store.prepared import Prepared, PreparedOfSome, first_rows
+from saanphaen.engine import open_database
+from saanphaen.engine.store import OutboxRow
+from saanphaen.engine.store.prepared import Prepared, PreparedOfSome, first_rows
 
 _O = OutboxRow.__table__.c
 _ADD = Prepared(insert(OutboxRow))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from engine import ProcessEngine, Task, TaskFilter
+from saanphaen.engine import ProcessEngine, Task, TaskFilter
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 

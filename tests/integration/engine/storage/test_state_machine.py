@@ -23,7 +23,7 @@ from hypothesis.stateful import (
     run_state_machine_as_test,
 )
 
-from engine import (
+from saanphaen.engine import (
     Actor,
     HandlerContext,
     IdempotencyMismatch,

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from sqlalchemy import text
 
-from engine import DatabaseUnavailable, EngineConfig, ProcessEngine, open_database, sqlite3
+from saanphaen.engine import DatabaseUnavailable, EngineConfig, ProcessEngine, open_database, sqlite3
 from tests.benchmarks.throwaway_postgres import Postgres
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver

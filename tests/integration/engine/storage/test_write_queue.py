@@ -8,9 +8,9 @@ import pytest
 from sqlalchemy import Connection, Engine, text
 from sqlalchemy.exc import OperationalError
 
-from engine import open_database, sqlite3
-from engine.store.database import begin
-from engine.store.write_queue import WriteQueue
+from saanphaen.engine import open_database, sqlite3
+from saanphaen.engine.store.database import begin
+from saanphaen.engine.store.write_queue import WriteQueue
 
 
 @pytest.fixture

@@ -7,14 +7,14 @@ from typing import Any
 import pytest
 from sqlalchemy import text
 
-from engine import Instance
+from saanphaen.engine import Instance
+from saanphaen.workflows.core.calendar import DueDates
+from saanphaen.workflows.deadlines.due_dates import DeadlineListener, EscalationJob
+from saanphaen.workflows.notifications.messages import NotificationMessage, list_notifications, unread_count
+from saanphaen.workflows.notifications.new_tasks import NewTaskNotifier, TaskEventRecorder
 from tests.integration.deadlines.due_dates.conftest import GOVERNOR, MONDAY, PLANNER, Office, areas_of
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
-from workflows.core.calendar import DueDates
-from workflows.deadlines.due_dates import DeadlineListener, EscalationJob
-from workflows.notifications.messages import NotificationMessage, list_notifications, unread_count
-from workflows.notifications.new_tasks import NewTaskNotifier, TaskEventRecorder
 
 
 class Desk:

@@ -7,13 +7,13 @@ import datetime as dt
 import pytest
 from sqlalchemy import event, select
 
-from engine import SYSTEM, Actor, RepairAct, RepairPlan, RepairStep, TimeChoice
+from saanphaen.engine import SYSTEM, Actor, RepairAct, RepairPlan, RepairStep, TimeChoice
+from saanphaen.workflows.notifications.models import Delivery
+from saanphaen.workflows.organization.models import Person, Position, PositionAppointment
+from saanphaen.workflows.organization.positions.appointments import register_person
 from tests.integration.deadlines.due_dates.conftest import GOVERNOR, HEAD, PLANNER
 from tests.integration.notifications.new_tasks.conftest import Desk
 from tests.support.engine.bpmn import process
-from workflows.notifications.models import Delivery
-from workflows.organization.models import Person, Position, PositionAppointment
-from workflows.organization.positions.appointments import register_person
 
 OPENED, HANDED_OVER, GIVEN_BACK = ("new_task", "opened"), ("new_task", "handed_over"), ("new_task", "given_back")
 

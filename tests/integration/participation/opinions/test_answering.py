@@ -5,13 +5,13 @@ from functools import partial
 import pytest
 from sqlalchemy import event, select
 
+from saanphaen.workflows.participation.opinions.answers.reason_templates import BUILT_IN_TEMPLATES
+from saanphaen.workflows.plans.models import Opinion, OpinionGroup
+from saanphaen.workflows.simulation.replay.people import agency_position
 from tests.support.core.task_forms import date_fields
 from tests.support.pages.form_users import text_at_xpath
 from tests.support.participation.opinion_pages import DESK, OpinionRegisterClient
 from tests.support.participation.opinions import WEIR, enter_opinions, group_opinions, round_transaction, uid_of
-from workflows.participation.opinions.answers.reason_templates import BUILT_IN_TEMPLATES
-from workflows.plans.models import Opinion, OpinionGroup
-from workflows.simulation.replay.people import agency_position
 
 AGENCY, NO = agency_position("TH-52"), {"disposition": "declined", "reason": "อยู่ในเขตป่า"}
 

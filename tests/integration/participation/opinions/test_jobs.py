@@ -3,19 +3,19 @@
 import pytest
 from sqlalchemy import select
 
-from engine import downgrade, open_database, upgrade
-from tests.support.participation.opinions import enter_opinions, stored_opinion_values
-from web.administration.audit import verification
-from web.core.config.settings import Settings
-from workflows.participation.opinions.classification.comparison_job import Comparer
-from workflows.plans.content.similarity.duplicate_search import (
+from saanphaen.engine import downgrade, open_database, upgrade
+from saanphaen.web.administration.audit import verification
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.workflows.participation.opinions.classification.comparison_job import Comparer
+from saanphaen.workflows.plans.content.similarity.duplicate_search import (
     DuplicateQuery,
     DuplicateSearchRunner,
     SearchProgress,
     get_search_progress,
     request_search,
 )
-from workflows.plans.models import Document
+from saanphaen.workflows.plans.models import Document
+from tests.support.participation.opinions import enter_opinions, stored_opinion_values
 
 
 def poll(product, runner, **later):
@@ -35,7 +35,7 @@ def test_new_opinions_are_compared_in_portions_and_again_after_a_failure(hearing
     assert [is_compared(second, seconds=10) for _ in range(2)] == [False, True]
     third = enter_opinions(hearing, "ขอสะพานข้ามห้วย")
     with monkeypatch.context() as broken:
-        broken.setattr("workflows.participation.opinions.classification.comparison_job.DuplicateIndex", None)
+        broken.setattr("saanphaen.workflows.participation.opinions.classification.comparison_job.DuplicateIndex", None)
         assert not any(is_compared(third, minutes=5) for _ in range(5))
     assert caplog.messages.count("comparing_failed") == 3
     assert is_compared(third, hours=1)
@@ -60,7 +60,7 @@ def test_a_search_that_was_queued_before_the_upgrade_runs(hearing, database_url)
         request_search(uow, question)
     database = open_database(database_url)
     downgrade(database, "20261231_0937")
-    upgrade(database)
+    upgrade(database, engine_only=False)
     database.dispose()
 
     poll(hearing, DuplicateSearchRunner(hearing.engine), seconds=1)

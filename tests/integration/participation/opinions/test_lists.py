@@ -6,6 +6,12 @@ from itertools import cycle
 import pytest
 from sqlalchemy import select
 
+from saanphaen.web.cli.language import use_language
+from saanphaen.web.core.text.imports.spreadsheets import FIELDS_OF_OPINIONS
+from saanphaen.web.core.text.labels import OPINION_CHANNELS, SECTORS
+from saanphaen.workflows.core.personal_data.masking import NAME_PLACEHOLDER
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.plans.models import Opinion
 from tests.support.command import Command
 from tests.support.imports.list_files import csv_text, workbook
 from tests.support.participation.opinions import (
@@ -18,12 +24,6 @@ from tests.support.participation.opinions import (
     uid_of,
 )
 from tests.support.plans.drafting import LAMPANG
-from web.cli.language import use_language
-from web.core.text.imports.spreadsheets import FIELDS_OF_OPINIONS
-from web.core.text.labels import OPINION_CHANNELS, SECTORS
-from workflows.core.personal_data.masking import NAME_PLACEHOLDER
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.plans.models import Opinion
 
 HEADINGS = ("ชื่อ - สกุล", "โทรศัพท์", "วันที่", "ภาคส่วน", "เรื่อง", "ความคิดเห็น")
 AGREEING_ROW = (None, None, "12/10/2569", "ประชาชน", "ประเด็นที่ ๑", "เห็นด้วย")

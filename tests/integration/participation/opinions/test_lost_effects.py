@@ -9,7 +9,36 @@ from flask_babel import force_locale
 from lxml import html
 from sqlalchemy import delete, update
 
-from engine import Cache, NotAuthorized
+from saanphaen.engine import Cache, NotAuthorized
+from saanphaen.web.participation.opinions import effect_texts
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.notifications.messages import list_notifications as messages
+from saanphaen.workflows.organization.approvals import requests
+from saanphaen.workflows.organization.approvals.commands import Attachment
+from saanphaen.workflows.participation.documents import opinion_answers
+from saanphaen.workflows.participation.opinions.answers.changed_lines import ChangedLine
+from saanphaen.workflows.participation.opinions.answers.effect_status import EffectState, EffectStatus
+from saanphaen.workflows.participation.opinions.answers.effects import EffectRefused
+from saanphaen.workflows.participation.opinions.answers.lost_effects import explain_losses
+from saanphaen.workflows.participation.opinions.answers.redaction import redact_phrase
+from saanphaen.workflows.participation.opinions.answers.report import REDACTED, AnswerRow, answer_rows
+from saanphaen.workflows.participation.opinions.errors import EffectsLost, LossChanged, LossReasonRefused
+from saanphaen.workflows.participation.opinions.intake import importing
+from saanphaen.workflows.participation.opinions.intake.manual_entry import EnteredOpinion
+from saanphaen.workflows.participation.opinions.intake.moderation_queue import moderation_due_date
+from saanphaen.workflows.participation.opinions.models import LossReason
+from saanphaen.workflows.participation.opinions.process.reminders import Reminder
+from saanphaen.workflows.participation.opinions.process.unanswered_check import tally_opinions
+from saanphaen.workflows.plans.commands import attach_file
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.diff.substance import find_baseline_editions
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.editions.lifecycle import get_edition
+from saanphaen.workflows.plans.handover.shown_content import editions_shown_by_task, serialise_shown_editions
+from saanphaen.workflows.plans.models import Effect, Opinion
+from saanphaen.workflows.plans.paper_records import wet_signatures
+from saanphaen.workflows.plans.paper_records.recording import Letter
+from saanphaen.workflows.plans.states import FileRole
 from tests.acceptance.story import A_PDF
 from tests.support.budget.promises import (
     BEFORE,
@@ -28,35 +57,6 @@ from tests.support.participation.opinions import ROAD, WEIR, enter_opinions, rou
 from tests.support.participation.public_client import public_page_text, rows, send_public_opinion
 from tests.support.plans.drafting import CYCLE, LAMPANG
 from tests.support.plans.writing import WRITERS, add_content_object, content_of
-from web.participation.opinions import effect_texts
-from workflows.core.files.store import DirectoryStore
-from workflows.notifications.messages import list_notifications as messages
-from workflows.organization.approvals import requests
-from workflows.organization.approvals.commands import Attachment
-from workflows.participation.documents import opinion_answers
-from workflows.participation.opinions.answers.changed_lines import ChangedLine
-from workflows.participation.opinions.answers.effect_status import EffectState, EffectStatus
-from workflows.participation.opinions.answers.effects import EffectRefused
-from workflows.participation.opinions.answers.lost_effects import explain_losses
-from workflows.participation.opinions.answers.redaction import redact_phrase
-from workflows.participation.opinions.answers.report import REDACTED, AnswerRow, answer_rows
-from workflows.participation.opinions.errors import EffectsLost, LossChanged, LossReasonRefused
-from workflows.participation.opinions.intake import importing
-from workflows.participation.opinions.intake.manual_entry import EnteredOpinion
-from workflows.participation.opinions.intake.moderation_queue import moderation_due_date
-from workflows.participation.opinions.models import LossReason
-from workflows.participation.opinions.process.reminders import Reminder
-from workflows.participation.opinions.process.unanswered_check import tally_opinions
-from workflows.plans.commands import attach_file
-from workflows.plans.content import commands
-from workflows.plans.content.diff.substance import find_baseline_editions
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.editions.lifecycle import get_edition
-from workflows.plans.handover.shown_content import editions_shown_by_task, serialise_shown_editions
-from workflows.plans.models import Effect, Opinion
-from workflows.plans.paper_records import wet_signatures
-from workflows.plans.paper_records.recording import Letter
-from workflows.plans.states import FileRole
 
 REPORT = f"/p/TH-52/{CYCLE}/1/report"
 
@@ -117,8 +117,8 @@ def test_each_loss_needs_its_own_reason_and_a_restored_effect_needs_none(hearing
 
     # The public report does not read editions again that are too large to cache.
     with monkeypatch.context() as uncached:
-        uncached.setattr("workflows.plans.content.publication.editions._contents", Cache(0))
-        uncached.delattr("workflows.plans.content.publication.editions.content_from_file")
+        uncached.setattr("saanphaen.workflows.plans.content.publication.editions._contents", Cache(0))
+        uncached.delattr("saanphaen.workflows.plans.content.publication.editions.content_from_file")
         assert WHY in public_page_text(hearing, REPORT)
 
     resolve(hearing, "return")
@@ -175,7 +175,8 @@ def test_a_loss_that_was_never_checked_is_public_and_stops_the_next_step(hearing
             step()
         with monkeypatch.context() as older_release:
             older_release.setattr(
-                "workflows.participation.opinions.process.guards.recheck_effects", lambda *_args, **_more: None
+                "saanphaen.workflows.participation.opinions.process.guards.recheck_effects",
+                lambda *_args, **_more: None,
             )
             step()
 
@@ -284,7 +285,7 @@ def test_planners_are_reminded_of_a_missing_reason_that_stops_a_decider(hearing,
     set_budget(hearing, BEFORE)
     with monkeypatch.context() as older_release:
         older_release.setattr(
-            "workflows.participation.opinions.process.guards.recheck_effects", lambda *_args, **_more: None
+            "saanphaen.workflows.participation.opinions.process.guards.recheck_effects", lambda *_args, **_more: None
         )
         submit(hearing, 3)
 

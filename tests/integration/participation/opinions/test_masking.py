@@ -2,6 +2,12 @@
 
 import pytest
 
+from saanphaen.workflows.core.personal_data.masking import NUMBER_PLACEHOLDER
+from saanphaen.workflows.imports.readers.values.opinion_hashes import digest_of
+from saanphaen.workflows.participation.opinions import listing
+from saanphaen.workflows.participation.opinions.intake.moderation_queue import ModerationQueue
+from saanphaen.workflows.participation.opinions.masking import round_for_reader
+from saanphaen.workflows.plans.access.masked_variables import masked_history
 from tests.support.participation.opinions import (
     enter_opinions,
     group_opinions,
@@ -9,12 +15,6 @@ from tests.support.participation.opinions import (
     stored_opinion_values,
 )
 from tests.support.plans.writing import WRITERS
-from workflows.core.personal_data.masking import NUMBER_PLACEHOLDER
-from workflows.imports.readers.values.opinion_hashes import digest_of
-from workflows.participation.opinions import listing
-from workflows.participation.opinions.intake.moderation_queue import ModerationQueue
-from workflows.participation.opinions.masking import round_for_reader
-from workflows.plans.access.masked_variables import masked_history
 
 TEXT, SUBJECT = "ขอฝาย 25 แห่ง บัตร 1-1017-00203-45-0", "ถนน (053) 123-456"
 OTHERS = ("central_team@TH", "system_admin@TH", "auditor@TH", "governor@TH-52", "province_strategy@TH-50")

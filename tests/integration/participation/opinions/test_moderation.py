@@ -5,7 +5,13 @@ import datetime as dt
 import pytest
 from sqlalchemy import select
 
-from engine import NotAuthorized
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.core.calendar import moment_of
+from saanphaen.workflows.notifications.messages import list_notifications as messages
+from saanphaen.workflows.participation.opinions.intake import moderation, public_submission, public_text
+from saanphaen.workflows.participation.opinions.models import OpinionHistoryEntry
+from saanphaen.workflows.participation.opinions.process.reminders import Reminder
+from saanphaen.workflows.plans.models import Opinion
 from tests.support.participation.opinion_pages import DESK, OpinionRegisterClient
 from tests.support.participation.opinions import (
     correct_opinion_text,
@@ -15,12 +21,6 @@ from tests.support.participation.opinions import (
     stored_opinion_values,
 )
 from tests.support.plans.writing import WRITERS
-from workflows.core.calendar import moment_of
-from workflows.notifications.messages import list_notifications as messages
-from workflows.participation.opinions.intake import moderation, public_submission, public_text
-from workflows.participation.opinions.models import OpinionHistoryEntry
-from workflows.participation.opinions.process.reminders import Reminder
-from workflows.plans.models import Opinion
 
 FLOOD = {"state": "held", "held_for": "no_work", "burst": "f1"}
 AS_SPAM = {"act": "withhold", "ground": "spam", "reason": "โฆษณา"}

@@ -2,12 +2,12 @@
 
 import pytest
 
-from engine import NotAuthorized
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.participation.opinions.answers import agency_tasks, groups
+from saanphaen.workflows.plans.states import Disposition
+from saanphaen.workflows.simulation.replay.people import agency_position
 from tests.support.participation.opinions import enter_opinions, group_opinions, round_transaction
 from tests.support.plans.writing import WRITERS
-from workflows.participation.opinions.answers import agency_tasks, groups
-from workflows.plans.states import Disposition
-from workflows.simulation.replay.people import agency_position
 
 AGENCY, NO = agency_position("TH-52"), groups.GroupAnswer(Disposition.DECLINED, "อยู่ในเขตป่า")
 

@@ -2,6 +2,9 @@
 
 from lxml import html
 
+from saanphaen.workflows.core.personal_data.masking import NUMBER_PLACEHOLDER
+from saanphaen.workflows.participation.opinions.answers.report import answer_rows
+from saanphaen.workflows.plans.models import Opinion, PlanFile
 from tests.support.budget.promises import (
     BEFORE,
     PROMISED,
@@ -17,9 +20,6 @@ from tests.support.participation.opinion_pages import DESK, OpinionRegisterClien
 from tests.support.participation.opinions import WEIR, enter_opinions, group_opinions, round_transaction, uid_of
 from tests.support.participation.public_client import PAGES, public_page_text, rows, send_public_opinion
 from tests.support.plans.drafting import LAMPANG
-from workflows.core.personal_data.masking import NUMBER_PLACEHOLDER
-from workflows.participation.opinions.answers.report import answer_rows
-from workflows.plans.models import Opinion, PlanFile
 
 
 def page_at(browser, url):

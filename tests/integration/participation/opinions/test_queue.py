@@ -2,13 +2,13 @@
 
 import pytest
 
+from saanphaen.workflows.imports.readers.values.opinion_hashes import digest_of
+from saanphaen.workflows.simulation.replay.people import agency_position
 from tests.support.pages.form_users import text_at_xpath
 from tests.support.participation.answers import to_amending, write_chapter
 from tests.support.participation.opinion_pages import DESK, OpinionRegisterClient
 from tests.support.participation.opinions import CHAPTER, enter_opinions, group_opinions, stored_opinion_values, uid_of
 from tests.support.plans.drafting import LAMPANG
-from workflows.imports.readers.values.opinion_hashes import digest_of
-from workflows.simulation.replay.people import agency_position
 
 STAGE = "//main//*[@aria-current='step']"
 

@@ -2,13 +2,13 @@
 
 import pytest
 
+from saanphaen.workflows.imports.readers.values.opinion_hashes import digest_of
+from saanphaen.workflows.participation.opinions.answers import groups
+from saanphaen.workflows.participation.opinions.errors import OpinionsUnanswered
+from saanphaen.workflows.participation.opinions.process import unanswered_check
+from saanphaen.workflows.participation.opinions.register import carry_over_late_opinions
+from saanphaen.workflows.plans.models import Opinion
 from tests.support.participation.opinions import enter_opinions, group_opinions, round_transaction
-from workflows.imports.readers.values.opinion_hashes import digest_of
-from workflows.participation.opinions.answers import groups
-from workflows.participation.opinions.errors import OpinionsUnanswered
-from workflows.participation.opinions.process import unanswered_check
-from workflows.participation.opinions.register import carry_over_late_opinions
-from workflows.plans.models import Opinion
 
 
 def test_an_answer_reaches_who_joins_and_leaves_who_is_taken_out(hearing):

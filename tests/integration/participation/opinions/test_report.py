@@ -11,6 +11,17 @@ from lxml import html
 from openpyxl import load_workbook
 from sqlalchemy import select
 
+from saanphaen.workflows.participation.opinions.answers import report
+from saanphaen.workflows.participation.opinions.errors import EffectsMissing
+from saanphaen.workflows.plans.content import commands, queries
+from saanphaen.workflows.plans.documents.book_jobs import book_manuscript
+from saanphaen.workflows.plans.documents.forms import BookFormat
+from saanphaen.workflows.plans.documents.rendering.filled_forms import Cell, Forms, Imprint, Sheet, Table
+from saanphaen.workflows.plans.documents.rendering.pdf import as_pdf
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.editions import lifecycle
+from saanphaen.workflows.plans.models import Observation, Opinion
+from saanphaen.workflows.plans.states import DocumentState, EditionState
 from tests.support.budget.promises import set_budget
 from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.participation.answers import REPORT, to_amending, write_chapter
@@ -26,21 +37,10 @@ from tests.support.participation.opinions import (
 )
 from tests.support.participation.public_client import post, public_page_text, rows, send_public_opinion
 from tests.support.plans.drafting import LAMPANG
-from workflows.participation.opinions.answers import report
-from workflows.participation.opinions.errors import EffectsMissing
-from workflows.plans.content import commands, queries
-from workflows.plans.documents.book_jobs import book_manuscript
-from workflows.plans.documents.forms import BookFormat
-from workflows.plans.documents.rendering.filled_forms import Cell, Forms, Imprint, Sheet, Table
-from workflows.plans.documents.rendering.pdf import as_pdf
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.editions import lifecycle
-from workflows.plans.models import Observation, Opinion
-from workflows.plans.states import DocumentState, EditionState
 
 
 def test_a_sender_follows_an_opinion_to_the_changed_line(hearing, monkeypatch):
-    monkeypatch.setattr("web.participation.opinions.report_files.RENDER_TIMEOUT", 120)
+    monkeypatch.setattr("saanphaen.web.participation.opinions.report_files.RENDER_TIMEOUT", 120)
     receipt, desk, visitor = (
         send_public_opinion(hearing, "ขอฝายเพิ่มอีกสามแห่ง"),
         OpinionRegisterClient(hearing),

@@ -2,6 +2,9 @@
 
 import pytest
 
+from saanphaen.workflows.imports.readers.values.opinion_hashes import digest_of
+from saanphaen.workflows.participation.opinions import listing
+from saanphaen.workflows.participation.opinions.classification.comparison_job import Comparer
 from tests.support.participation.opinion_pages import DESK, OpinionRegisterClient
 from tests.support.participation.opinions import (
     correct_opinion_text,
@@ -10,9 +13,6 @@ from tests.support.participation.opinions import (
     round_transaction,
     stored_opinion_values,
 )
-from workflows.imports.readers.values.opinion_hashes import digest_of
-from workflows.participation.opinions import listing
-from workflows.participation.opinions.classification.comparison_job import Comparer
 
 ROOM = "ขอห้องปลอดฝุ่นให้ศูนย์เด็กเล็กตำบล{} หมู่ {} เด็กป่วยทุกปีนาน 3 เดือน"
 

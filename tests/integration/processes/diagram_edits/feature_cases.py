@@ -6,6 +6,49 @@ from dataclasses import replace
 
 from sqlalchemy import select
 
+from saanphaen.workflows.budget.action_plans.ministries.models import AgencyPlan, Objection
+from saanphaen.workflows.budget.action_plans.ministries.objections import AddAgencyPlan, RaiseObjection
+from saanphaen.workflows.budget.evaluation.commands import conclude_evaluation, reopen_evaluation, save_judgement
+from saanphaen.workflows.budget.evaluation.figures import OVERALL
+from saanphaen.workflows.budget.evaluation.models import Evaluation
+from saanphaen.workflows.budget.evaluation.scopes import EvaluationScope
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.follow_up import ask_to_review_amounts, last_day
+from saanphaen.workflows.budget.ledger.models import BudgetYear, LedgerStatement
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
+from saanphaen.workflows.budget.ledger.years import activities_of
+from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
+from saanphaen.workflows.budget.monitoring.reports.queries import projects_for_request
+from saanphaen.workflows.budget.monitoring.reports.tasks import REPORT
+from saanphaen.workflows.budget.monitoring.signals import commands as signals
+from saanphaen.workflows.budget.monitoring.signals.models import SignalDecision
+from saanphaen.workflows.budget.monitoring.visits.checks import load_completion_checks
+from saanphaen.workflows.budget.monitoring.visits.commands import NewVisit, assign_follow_up, record_visit
+from saanphaen.workflows.budget.monitoring.visits.models import Visit
+from saanphaen.workflows.budget.project_changes.proposals import ProjectEdit
+from saanphaen.workflows.data.measures import description_of, edit_measure
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.participation.committees import meetings
+from saanphaen.workflows.participation.committees.models import Meeting
+from saanphaen.workflows.participation.committees.resolutions import Attendance, record_attendance, resolve
+from saanphaen.workflows.participation.opinions.answers import agency_tasks, groups
+from saanphaen.workflows.participation.opinions.register import NewOpinion, add_opinions
+from saanphaen.workflows.participation.opinions.rounds import get_round
+from saanphaen.workflows.participation.partnerships import commands as agreements
+from saanphaen.workflows.participation.partnerships.models import Offer, Partnership
+from saanphaen.workflows.plans.content import commands as content
+from saanphaen.workflows.plans.content.assignments import assign_parts
+from saanphaen.workflows.plans.content.call.invitations import invite
+from saanphaen.workflows.plans.content.models import ContentAssignment, ProposalEvent
+from saanphaen.workflows.plans.content.publication.models import PublicationDecision
+from saanphaen.workflows.plans.content.publication.upgrade import check_published_files
+from saanphaen.workflows.plans.data_requests.grid import load_grid
+from saanphaen.workflows.plans.data_requests.models import DataRequest
+from saanphaen.workflows.plans.data_requests.queries import request_of_task
+from saanphaen.workflows.plans.models import Opinion
+from saanphaen.workflows.plans.states import Disposition, OpinionChannel
+from saanphaen.workflows.simulation.replay.participation.committees import plan_today
 from tests.support.budget.evaluation import register_old_plan
 from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.budget.progress import report, request_now
@@ -17,49 +60,6 @@ from tests.support.plans.proposals import return_office_proposal
 from tests.support.plans.writing import chapter
 from tests.support.processes.diagram_edits import APPROVAL
 from tests.upgrades.office import AGENCY_UNIT, COMMENT, PLAN
-from workflows.budget.action_plans.ministries.models import AgencyPlan, Objection
-from workflows.budget.action_plans.ministries.objections import AddAgencyPlan, RaiseObjection
-from workflows.budget.evaluation.commands import conclude_evaluation, reopen_evaluation, save_judgement
-from workflows.budget.evaluation.figures import OVERALL
-from workflows.budget.evaluation.models import Evaluation
-from workflows.budget.evaluation.scopes import EvaluationScope
-from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.follow_up import ask_to_review_amounts, last_day
-from workflows.budget.ledger.models import BudgetYear, LedgerStatement
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
-from workflows.budget.ledger.years import activities_of
-from workflows.budget.monitoring.reports.models import ProgressReport
-from workflows.budget.monitoring.reports.queries import projects_for_request
-from workflows.budget.monitoring.reports.tasks import REPORT
-from workflows.budget.monitoring.signals import commands as signals
-from workflows.budget.monitoring.signals.models import SignalDecision
-from workflows.budget.monitoring.visits.checks import load_completion_checks
-from workflows.budget.monitoring.visits.commands import NewVisit, assign_follow_up, record_visit
-from workflows.budget.monitoring.visits.models import Visit
-from workflows.budget.project_changes.proposals import ProjectEdit
-from workflows.data.measures import description_of, edit_measure
-from workflows.data.models import Measure
-from workflows.notifications.models import Notification
-from workflows.participation.committees import meetings
-from workflows.participation.committees.models import Meeting
-from workflows.participation.committees.resolutions import Attendance, record_attendance, resolve
-from workflows.participation.opinions.answers import agency_tasks, groups
-from workflows.participation.opinions.register import NewOpinion, add_opinions
-from workflows.participation.opinions.rounds import get_round
-from workflows.participation.partnerships import commands as agreements
-from workflows.participation.partnerships.models import Offer, Partnership
-from workflows.plans.content import commands as content
-from workflows.plans.content.assignments import assign_parts
-from workflows.plans.content.call.invitations import invite
-from workflows.plans.content.models import ContentAssignment, ProposalEvent
-from workflows.plans.content.publication.models import PublicationDecision
-from workflows.plans.content.publication.upgrade import check_published_files
-from workflows.plans.data_requests.grid import load_grid
-from workflows.plans.data_requests.models import DataRequest
-from workflows.plans.data_requests.queries import request_of_task
-from workflows.plans.models import Opinion
-from workflows.plans.states import Disposition, OpinionChannel
-from workflows.simulation.replay.participation.committees import plan_today
 
 
 class Case:

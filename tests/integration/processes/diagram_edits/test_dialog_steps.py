@@ -5,11 +5,11 @@ from dataclasses import replace
 
 import pytest
 
+from saanphaen.workflows.plans.states import CycleKind
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.step_edits import TOTAL, UNIT, Condition, NewStep, UnitDue, insert_step
 from tests.support.processes.diagram_edits import APPROVAL
 from tests.support.processes.planning_cases import NEIGHBOUR, PROVINCE, PlanningCase, Route
-from workflows.plans.states import CycleKind
-from workflows.processes.definitions import bundle
-from workflows.processes.step_edits import TOTAL, UNIT, Condition, NewStep, UnitDue, insert_step
 
 REVIEW = NewStep(
     APPROVAL,

@@ -8,16 +8,16 @@ from pathlib import Path
 
 import pytest
 
-from engine import DiagramSteps
+from saanphaen.engine import DiagramSteps
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.install import CONTRACTS
+from saanphaen.workflows.plans.states import CycleKind
+from saanphaen.workflows.processes.bindings.missing_steps import missing_step_in
+from saanphaen.workflows.processes.contracts import shipped_process
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.deploy_rules.declared_steps import DeclaredSteps, step_name
 from tests.support.processes.diagram_edits import DiagramEdit, deploy_without_contracts
 from tests.support.processes.planning_cases import PlanningCase, Route
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.install import CONTRACTS
-from workflows.plans.states import CycleKind
-from workflows.processes.bindings.missing_steps import missing_step_in
-from workflows.processes.contracts import shipped_process
-from workflows.processes.definitions import bundle
-from workflows.processes.deploy_rules.declared_steps import DeclaredSteps, step_name
 
 RELEASES = Path(__file__).parents[3] / "fixtures" / "releases"
 RELEASED = sorted(file for file in RELEASES.glob("*/files/*/*.bpmn") if file.stem in PLANNING_CYCLE_PROCESSES)

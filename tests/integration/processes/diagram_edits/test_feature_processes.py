@@ -5,6 +5,11 @@ from contextlib import closing
 
 import pytest
 
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES, SHIPPED
+from saanphaen.workflows.plans.content import commands as content
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.processes.contracts import shipped_process
 from tests.integration.processes.diagram_edits.feature_cases import CASES
 from tests.support.budget.ledger import Year
 from tests.support.budget.project_changes import ChangeOffice
@@ -15,11 +20,6 @@ from tests.support.processes.diagram_edits import DiagramEdit, edits_of, is_acce
 from tests.support.speedups.database_cache import fill_once
 from tests.support.speedups.sampling import sample_cases
 from tests.upgrades.office import ACTION_PLAN, PLAN, Office
-from workflows.budget.ledger.models import YearProject
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES, SHIPPED
-from workflows.plans.content import commands as content
-from workflows.plans.models import Document
-from workflows.processes.contracts import shipped_process
 
 EDITS = [
     edit

@@ -8,14 +8,10 @@ from itertools import filterfalse
 
 import pytest
 
-from tests.support.processes.approver_pages import ApproverPages, is_approval_after_task
-from tests.support.processes.diagram_edits import APPROVAL, edits_of, is_accepted
-from tests.support.processes.planning_cases import CLUSTER, LATECOMER, NATION, NEIGHBOUR, PROVINCE, PlanningCase, Route
-from tests.support.speedups.sampling import IN_FULL, sample_cases
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.organization.bodies import DecisionBody
-from workflows.plans.editions.lifecycle import committee_of, signer_of
-from workflows.plans.models import (
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.organization.bodies import DecisionBody
+from saanphaen.workflows.plans.editions.lifecycle import committee_of, signer_of
+from saanphaen.workflows.plans.models import (
     ClusterInput,
     Consultation,
     Cycle,
@@ -26,7 +22,7 @@ from workflows.plans.models import (
     Invitation,
     Opinion,
 )
-from workflows.plans.states import (
+from saanphaen.workflows.plans.states import (
     CycleKind,
     CycleState,
     DecisionSubject,
@@ -35,6 +31,10 @@ from workflows.plans.states import (
     PlanLevel,
     ReviewStage,
 )
+from tests.support.processes.approver_pages import ApproverPages, is_approval_after_task
+from tests.support.processes.diagram_edits import APPROVAL, edits_of, is_accepted
+from tests.support.processes.planning_cases import CLUSTER, LATECOMER, NATION, NEIGHBOUR, PROVINCE, PlanningCase, Route
+from tests.support.speedups.sampling import IN_FULL, sample_cases
 
 _NO_CHANGE = {"decide_review": ("no_change", "no_change")}
 _RETURNS = {"committee_resolution": ("return",), "record_letter": ("defer", "return")}

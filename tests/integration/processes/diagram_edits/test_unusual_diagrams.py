@@ -4,18 +4,18 @@ from contextlib import closing
 
 import pytest
 
-from engine import DiagramSteps
+from saanphaen.engine import DiagramSteps
+from saanphaen.workflows.participation.committees import meetings
+from saanphaen.workflows.participation.committees.errors import NotHeld
+from saanphaen.workflows.participation.committees.models import Meeting
+from saanphaen.workflows.participation.partnerships.errors import RecordMissing
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.simulation.replay.participation.committees import plan_today
 from tests.support.budget.project_changes import ANSWERS, CUT, ChangeOffice
 from tests.support.participation import partnerships
 from tests.support.processes.customising import without_contracts
 from tests.support.processes.diagram_edits import DiagramEdit
 from tests.upgrades.office import COMMENT
-from workflows.participation.committees import meetings
-from workflows.participation.committees.errors import NotHeld
-from workflows.participation.committees.models import Meeting
-from workflows.participation.partnerships.errors import RecordMissing
-from workflows.processes.definitions import bundle
-from workflows.simulation.replay.participation.committees import plan_today
 
 
 @pytest.fixture

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 
 from sqlalchemy import select
 
-from workflows.notifications.models import Notification
+from saanphaen.workflows.notifications.models import Notification
 
 _MAX_SUBMITS = 5
 

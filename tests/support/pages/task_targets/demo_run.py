@@ -8,22 +8,22 @@ from dataclasses import replace
 from functools import partial
 from unittest.mock import patch
 
+from saanphaen.web import create_app
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.demo_clock import DemoClock
+from saanphaen.web.core.display.people_directory import OrganizationDirectory
+from saanphaen.web.organization.accounts.demo import create_demo_accounts
+from saanphaen.workflows.core.calendar import day_of, shipped_calendar
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.plans.documents import print_data
+from saanphaen.workflows.simulation.demo import build
+from saanphaen.workflows.simulation.replay.clock import ScriptClock
+from saanphaen.workflows.simulation.replay.people import office_holder
+from saanphaen.workflows.simulation.replay.player import Player
+from saanphaen.workflows.simulation.replay.scenes import FILES_WITHOUT_FORMS
+from saanphaen.workflows.simulation.replay.script import EditingScene, Scene, at
 from tests.support.speedups.database_cache import copy_cached_folder, folder_of_run
-from web import create_app
-from web.core.config.settings import Settings
-from web.core.demo_clock import DemoClock
-from web.core.display.people_directory import OrganizationDirectory
-from web.organization.accounts.demo import create_demo_accounts
-from workflows.core.calendar import day_of, shipped_calendar
-from workflows.core.files.store import DirectoryStore
-from workflows.install import open_engine
-from workflows.plans.documents import print_data
-from workflows.simulation.demo import build
-from workflows.simulation.replay.clock import ScriptClock
-from workflows.simulation.replay.people import office_holder
-from workflows.simulation.replay.player import Player
-from workflows.simulation.replay.scenes import FILES_WITHOUT_FORMS
-from workflows.simulation.replay.script import EditingScene, Scene, at
 
 START = at("2026-12-21")  # late enough for the demo to include last year's plans, which the pages compare with
 _SUBMIT_AN_EDITION = {"draft", "amend", "amend_draft", "correct"}

@@ -9,10 +9,10 @@ from pathlib import Path
 
 from lxml import html
 
+from saanphaen.workflows.processes import definitions
 from tests.support.pages.browser import BLANK, SIZES, violations
 from tests.support.pages.task_targets.scripts import name_of
 from tests.support.speedups.sampling import IN_FULL
-from workflows.processes import definitions
 
 LIMITS = {"start": 900, "facts": 5, "overflow": 0}
 DECISION_LIMITS = {"height_without_blocking": 2200, "controls": 20}

@@ -9,7 +9,49 @@ from pathlib import Path
 from lxml import etree
 from sqlalchemy import select
 
-from engine import SYSTEM, DiagramSteps
+from saanphaen.engine import SYSTEM, DiagramSteps
+from saanphaen.web.processes.editor.building_blocks import READY_BLOCKS
+from saanphaen.workflows.budget.action_plans.ministries.models import AgencyPlan
+from saanphaen.workflows.budget.action_plans.ministries.objections import AddAgencyPlan, RaiseObjection
+from saanphaen.workflows.budget.action_plans.process.opening import open_action_plans
+from saanphaen.workflows.budget.ledger.follow_up import REENTRY, ask_to_review_amounts
+from saanphaen.workflows.budget.ledger.models import BudgetYear, ReentryRequest
+from saanphaen.workflows.budget.ledger.years import open_year
+from saanphaen.workflows.budget.monitoring.signals.commands import assign_signal_items as assign_signal
+from saanphaen.workflows.budget.monitoring.visits.commands import NewVisit, assign_follow_up, record_visit
+from saanphaen.workflows.budget.project_changes.commands import send_change
+from saanphaen.workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
+from saanphaen.workflows.core.files.store import StoredFile
+from saanphaen.workflows.core.personal_data.documents import DocumentCheck, PersonalDataFinding
+from saanphaen.workflows.install import units_for_cycle
+from saanphaen.workflows.organization.approvals import requests
+from saanphaen.workflows.organization.approvals.commands import Attachment
+from saanphaen.workflows.organization.approvals.requests import run_as_operator
+from saanphaen.workflows.organization.structure.installation_scope import set_served_unit
+from saanphaen.workflows.participation.committees.agenda import remove_item
+from saanphaen.workflows.participation.committees.meetings import close
+from saanphaen.workflows.participation.committees.task_items import undecided_item_of_task
+from saanphaen.workflows.participation.opinions.intake.moderation import admit_opinions
+from saanphaen.workflows.participation.opinions.rounds import get_round
+from saanphaen.workflows.participation.partnerships import commands as agreements
+from saanphaen.workflows.plans.commands import open_cycle
+from saanphaen.workflows.plans.content.call.invitations import invite
+from saanphaen.workflows.plans.content.publication.searches import record_search
+from saanphaen.workflows.plans.content.publication.tasks import update_task
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import Opinion
+from saanphaen.workflows.plans.registration.commands import RegisterPlan
+from saanphaen.workflows.plans.registration.period import FiscalYearRange
+from saanphaen.workflows.plans.registration.queries import current_registrations
+from saanphaen.workflows.plans.rules.steps import usual_calendar
+from saanphaen.workflows.plans.schedule.cycles import NewCycle
+from saanphaen.workflows.plans.states import CycleKind
+from saanphaen.workflows.processes import definitions
+from saanphaen.workflows.processes.drafts.new_process import new_diagram
+from saanphaen.workflows.simulation.demo.build import CYCLE
+from saanphaen.workflows.simulation.replay.opinion_answers import answer_remaining_opinions, record_missing_effects
+from saanphaen.workflows.simulation.replay.participation.committees import plan_today
+from saanphaen.workflows.simulation.replay.scenes import EVERYONE_ATTENDED
 from tests.support.budget.action_plans import add_project
 from tests.support.budget.ledger import funded_year
 from tests.support.budget.progress import report, request_now
@@ -17,48 +59,6 @@ from tests.support.budget.signals import stored_signal
 from tests.support.participation import partnerships
 from tests.support.participation.committees import called_meeting
 from tests.support.plans.proposals import return_office_proposal
-from web.processes.editor.building_blocks import READY_BLOCKS
-from workflows.budget.action_plans.ministries.models import AgencyPlan
-from workflows.budget.action_plans.ministries.objections import AddAgencyPlan, RaiseObjection
-from workflows.budget.action_plans.process.opening import open_action_plans
-from workflows.budget.ledger.follow_up import REENTRY, ask_to_review_amounts
-from workflows.budget.ledger.models import BudgetYear, ReentryRequest
-from workflows.budget.ledger.years import open_year
-from workflows.budget.monitoring.signals.commands import assign_signal_items as assign_signal
-from workflows.budget.monitoring.visits.commands import NewVisit, assign_follow_up, record_visit
-from workflows.budget.project_changes.commands import send_change
-from workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
-from workflows.core.files.store import StoredFile
-from workflows.core.personal_data.documents import DocumentCheck, PersonalDataFinding
-from workflows.install import units_for_cycle
-from workflows.organization.approvals import requests
-from workflows.organization.approvals.commands import Attachment
-from workflows.organization.approvals.requests import run_as_operator
-from workflows.organization.structure.installation_scope import set_served_unit
-from workflows.participation.committees.agenda import remove_item
-from workflows.participation.committees.meetings import close
-from workflows.participation.committees.task_items import undecided_item_of_task
-from workflows.participation.opinions.intake.moderation import admit_opinions
-from workflows.participation.opinions.rounds import get_round
-from workflows.participation.partnerships import commands as agreements
-from workflows.plans.commands import open_cycle
-from workflows.plans.content.call.invitations import invite
-from workflows.plans.content.publication.searches import record_search
-from workflows.plans.content.publication.tasks import update_task
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import Opinion
-from workflows.plans.registration.commands import RegisterPlan
-from workflows.plans.registration.period import FiscalYearRange
-from workflows.plans.registration.queries import current_registrations
-from workflows.plans.rules.steps import usual_calendar
-from workflows.plans.schedule.cycles import NewCycle
-from workflows.plans.states import CycleKind
-from workflows.processes import definitions
-from workflows.processes.drafts.new_process import new_diagram
-from workflows.simulation.demo.build import CYCLE
-from workflows.simulation.replay.opinion_answers import answer_remaining_opinions, record_missing_effects
-from workflows.simulation.replay.participation.committees import plan_today
-from workflows.simulation.replay.scenes import EVERYONE_ATTENDED
 
 CHIANG_MAI, LAMPHUN, LAMPANG, MAE_HONG_SON, CLUSTER = (
     f"{CYCLE}/{unit}" for unit in ("TH-50", "TH-51", "TH-52", "TH-58", "NU1")

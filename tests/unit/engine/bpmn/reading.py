@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from engine.bpmn.model import Expression
-from engine.bpmn.reader import read
-from engine.validation import Known, validate
+from saanphaen.engine.bpmn.model import Expression
+from saanphaen.engine.bpmn.reader import read
+from saanphaen.engine.validation import Known, validate
 
 KNOWN = Known(processes=frozenset({"shipping"}), forms=frozenset({"approve", "leaveForm"}))
 

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from engine import Change, differences
-from engine.bpmn.model import Process
-from engine.bpmn.reader import read
+from saanphaen.engine import Change, differences
+from saanphaen.engine.bpmn.model import Process
+from saanphaen.engine.bpmn.reader import read
 from tests.support.engine.bpmn import Builder, process
 
 

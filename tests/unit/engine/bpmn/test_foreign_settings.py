@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from engine import Rehearsal
-from engine.bpmn.model import Element, Expression, Mapping_
-from engine.bpmn.reader import read
-from engine.validation import Known, validate
+from saanphaen.engine import Rehearsal
+from saanphaen.engine.bpmn.model import Element, Expression, Mapping_
+from saanphaen.engine.bpmn.reader import read
+from saanphaen.engine.validation import Known, validate
 from tests.support.engine.bpmn_xml import bpmn_file, line
 from tests.support.engine.other_engine_diagrams import chain, definitions
 

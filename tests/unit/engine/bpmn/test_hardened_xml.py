@@ -6,9 +6,9 @@ import sys
 
 import pytest
 
-from engine.bpmn.layout import with_layout
-from engine.bpmn.limits import Limits
-from engine.bpmn.reader import UnreadableXml, read
+from saanphaen.engine.bpmn.layout import with_layout
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.bpmn.reader import UnreadableXml, read
 from tests.support.engine.bpmn_xml import bpmn_file, line
 
 GOOD = bpmn_file('<bpmn:startEvent id="s"/><bpmn:task id="ตรวจ"/>' + line("s", "ตรวจ"))

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from engine.bpmn.model import Definitions, Message
-from engine.bpmn.reader import read
-from engine.validation import validate
+from saanphaen.engine.bpmn.model import Definitions, Message
+from saanphaen.engine.bpmn.reader import read
+from saanphaen.engine.validation import validate
 from tests.support.engine.bpmn_xml import FOR_CAMUNDA_8, bpmn_file, flow, line
 
 S, E = '<bpmn:startEvent id="s"/>', '<bpmn:endEvent id="e"/>'

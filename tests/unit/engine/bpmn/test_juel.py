@@ -11,9 +11,9 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from engine.bpmn.juel import Untranslatable, to_feel
-from engine.feel import compile_expression
-from engine.validation import validate
+from saanphaen.engine.bpmn.juel import Untranslatable, to_feel
+from saanphaen.engine.feel import compile_expression
+from saanphaen.engine.validation import validate
 from tests.support.engine.bpmn_xml import bpmn_file, flow, line
 
 NOW = dt.datetime(2026, 10, 1, tzinfo=dt.UTC)

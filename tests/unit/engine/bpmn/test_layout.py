@@ -10,10 +10,10 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from lxml import etree
 
-from engine import ProcessEngine
-from engine.bpmn.layout import with_layout
-from engine.bpmn.reader import read
-from engine.validation import validate
+from saanphaen.engine import ProcessEngine
+from saanphaen.engine.bpmn.layout import with_layout
+from saanphaen.engine.bpmn.reader import read
+from saanphaen.engine.validation import validate
 from tests.support.engine.bpmn_xml import bpmn_file, line
 from tests.support.engine.layout_checks import DI, SHIPPED, check, drawn, graph
 from tests.support.environment.reference_data import files_or_skip

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from engine import DiagramSteps
+from saanphaen.engine import DiagramSteps
 from tests.support.engine.bpmn_xml import bpmn_file, line
 from tests.support.engine.layout_checks import SHIPPED, drawn
 from tests.support.speedups.sampling import sample_cases

@@ -7,9 +7,9 @@ from collections.abc import Callable
 import pytest
 from lxml import etree
 
-from engine import DiagramSteps, merge_diagrams, touched_parts, validate
-from web.processes.editor.building_blocks import BUILDING_BLOCKS
-from workflows.processes.definitions import bundle
+from saanphaen.engine import DiagramSteps, merge_diagrams, touched_parts, validate
+from saanphaen.web.processes.editor.building_blocks import BUILDING_BLOCKS
+from saanphaen.workflows.processes.definitions import bundle
 
 FILE = "provincial-plan.bpmn"
 FILES = bundle("provincial-plan")

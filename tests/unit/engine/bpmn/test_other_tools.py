@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from engine import ProcessEngine
-from engine.bpmn.model import Expression, Mapping_
-from engine.validation import validate
+from saanphaen.engine import ProcessEngine
+from saanphaen.engine.bpmn.model import Expression, Mapping_
+from saanphaen.engine.validation import validate
 from tests.support.engine.bpmn_xml import bpmn_file, line
 from tests.support.engine.other_engine_diagrams import CAMUNDA_7, FLOWABLE, JAVA_IN_IT, JBPM, SPIFFWORKFLOW
 from tests.unit.engine.bpmn.reading import elements, feel, literal, told, translated

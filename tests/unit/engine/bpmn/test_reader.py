@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from engine.bpmn.model import (
+from saanphaen.engine.bpmn.model import (
     CallSettings,
     ElementKind,
     EventKind,
@@ -14,7 +14,7 @@ from engine.bpmn.model import (
     Timer,
     TimerKind,
 )
-from engine.bpmn.reader import read
+from saanphaen.engine.bpmn.reader import read
 from tests.support.engine.bpmn_xml import bpmn_file, flow, line
 
 

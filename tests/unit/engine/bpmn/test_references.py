@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from engine.validation import validate
+from saanphaen.engine.validation import validate
 from tests.support.engine.bpmn_xml import bpmn_file, line
 
 INSIDE = '<bpmn:startEvent id="s"/><bpmn:task id="t"/><bpmn:exclusiveGateway id="g"/><bpmn:endEvent id="e"/>'

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from itertools import pairwise
 
-from engine.bpmn.layout.drawing import DiagramShape
-from engine.bpmn.layout.routes import event_and_gateway_label_boxes, route_edge, segment_crosses_shape
+from saanphaen.engine.bpmn.layout.drawing import DiagramShape
+from saanphaen.engine.bpmn.layout.routes import event_and_gateway_label_boxes, route_edge, segment_crosses_shape
 
 ASK, UPPER, LOWER = DiagramShape(256, 138, 100, 80), DiagramShape(486, 138, 100, 80), DiagramShape(486, 258, 100, 80)
 GATEWAYS = [DiagramShape(396, 153, 50, 50), DiagramShape(626, 153, 50, 50), DiagramShape(606, 273, 50, 50)]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from engine import ProcessEngine, Rehearsal
+from saanphaen.engine import ProcessEngine, Rehearsal
 from tests.support.engine.bpmn_xml import bpmn_file, line
 from tests.support.engine.other_engine_diagrams import chain, definitions
 from tests.unit.engine.bpmn.reading import elements, literal, told

@@ -10,9 +10,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from lxml import etree
 
-from engine import ChangeRefused, DiagramSteps, ElementKind, EventKind, with_layout
-from engine.bpmn.reader import read
-from engine.validation import validate
+from saanphaen.engine import ChangeRefused, DiagramSteps, ElementKind, EventKind, with_layout
+from saanphaen.engine.bpmn.reader import read
+from saanphaen.engine.validation import validate
 from tests.support.engine.bpmn_xml import bpmn_file, flow, line
 from tests.support.engine.layout_checks import check, drawn, graph, is_inside
 

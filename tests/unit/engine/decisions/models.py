@@ -5,9 +5,9 @@ from __future__ import annotations
 import datetime as dt
 from typing import Any
 
-from engine.bpmn.limits import Limits
-from engine.decisions import DecisionFiles, Outcome, decide, read_decisions
-from engine.problems import Severity
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.decisions import DecisionFiles, Outcome, decide, read_decisions
+from saanphaen.engine.problems import Severity
 
 NAMESPACE = "https://www.omg.org/spec/DMN/20230324/MODEL/"
 NOW = dt.datetime(2025, 5, 22, 8, 30, tzinfo=dt.UTC)

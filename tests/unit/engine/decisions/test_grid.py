@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 from lxml import etree
 
-from engine.bpmn.rules import UnreadableXml
-from engine.decisions import DecisionGrids, Grid, GridColumn, GridRule, new_decision
+from saanphaen.engine.bpmn.rules import UnreadableXml
+from saanphaen.engine.decisions import DecisionGrids, Grid, GridColumn, GridRule, new_decision
 from tests.support.environment.reference_data import files_or_skip
 from tests.unit.engine.decisions.models import ask, decision, dmn, input_data, literal, needs, read, table
 

@@ -9,10 +9,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from engine.bpmn.limits import Limits
-from engine.decisions import read_decisions
-from engine.decisions.vocabulary import VERSIONS
-from engine.feel import FeelError
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.decisions import read_decisions
+from saanphaen.engine.decisions.vocabulary import VERSIONS
+from saanphaen.engine.feel import FeelError
 from tests.unit.engine.decisions.models import (
     answer,
     ask,

@@ -6,7 +6,7 @@ import datetime as dt
 from typing import Any
 from zoneinfo import ZoneInfo
 
-from engine.feel import compile_expression, compile_unary_tests
+from saanphaen.engine.feel import compile_expression, compile_unary_tests
 
 NOW = dt.datetime(2025, 8, 19, 23, 30, tzinfo=dt.UTC)  # in Thailand it is the 20th already
 BANGKOK = ZoneInfo("Asia/Bangkok")

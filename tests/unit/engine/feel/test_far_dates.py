@@ -9,10 +9,10 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-import engine.interpreter.feel_codec  # noqa: F401 - teaches the codec
-from engine import codec
-from engine.feel import as_json
-from engine.feel.far_dates import day_at, day_of
+import saanphaen.engine.interpreter.feel_codec  # noqa: F401 - teaches the codec
+from saanphaen.engine import codec
+from saanphaen.engine.feel import as_json
+from saanphaen.engine.feel.far_dates import day_at, day_of
 from tests.unit.engine.feel.evaluation import evaluate
 
 

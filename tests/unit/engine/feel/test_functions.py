@@ -9,8 +9,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from engine.feel import AssertionFailed
-from engine.feel.builtins import BUILTINS
+from saanphaen.engine.feel import AssertionFailed
+from saanphaen.engine.feel.builtins import BUILTINS
 from tests.unit.engine.feel.evaluation import evaluate, same
 
 STRINGS: list[tuple[str, Any]] = [

@@ -6,7 +6,7 @@ from decimal import Decimal
 
 import pytest
 
-from engine.feel import FeelSyntaxError, compile_expression
+from saanphaen.engine.feel import FeelSyntaxError, compile_expression
 from tests.unit.engine.feel.evaluation import evaluate, same
 
 VALUES = [

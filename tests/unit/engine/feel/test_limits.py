@@ -13,11 +13,18 @@ import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
-from engine import codec
-from engine.errors import InvalidVariables
-from engine.feel import FeelError, FeelSyntaxError, LimitReached, compile_expression, compile_unary_tests, environment
-from engine.feel.builtins import BUILTINS
-from engine.feel.limits import MAX_TEXT
+from saanphaen.engine import codec
+from saanphaen.engine.errors import InvalidVariables
+from saanphaen.engine.feel import (
+    FeelError,
+    FeelSyntaxError,
+    LimitReached,
+    compile_expression,
+    compile_unary_tests,
+    environment,
+)
+from saanphaen.engine.feel.builtins import BUILTINS
+from saanphaen.engine.feel.limits import MAX_TEXT
 from tests.support.speedups.sampling import rounds
 from tests.unit.engine.feel.evaluation import BANGKOK, NOW, evaluate, over
 

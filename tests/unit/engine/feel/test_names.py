@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from engine.feel import compile_expression
+from saanphaen.engine.feel import compile_expression
 from tests.unit.engine.feel.evaluation import BANGKOK, NOW, evaluate, over
 
 MEANT: list[tuple[str, dict[str, Any], Any]] = [

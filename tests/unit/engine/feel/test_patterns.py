@@ -9,7 +9,7 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from engine.feel.patterns import PatternError, compile_pattern
+from saanphaen.engine.feel.patterns import PatternError, compile_pattern
 
 
 def spend(_: int) -> None:

@@ -11,8 +11,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from engine.feel import YearsMonthsDuration
-from engine.feel.moments import format_temporal, read_at_literal
+from saanphaen.engine.feel import YearsMonthsDuration
+from saanphaen.engine.feel.moments import format_temporal, read_at_literal
 from tests.unit.engine.feel.evaluation import BANGKOK, evaluate, same
 
 SEVEN = dt.timezone(dt.timedelta(hours=7))

@@ -13,8 +13,8 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from engine.bpmn.reader import read
-from engine.interpreter.contract import (
+from saanphaen.engine.bpmn.reader import read
+from saanphaen.engine.interpreter.contract import (
     ElementEntered,
     ElementLeft,
     FlowTaken,
@@ -28,7 +28,7 @@ from engine.interpreter.contract import (
     WaitClosed,
     WaitOpened,
 )
-from engine.interpreter.process import LoadedProcess, ProcessModel, build
+from saanphaen.engine.interpreter.process import LoadedProcess, ProcessModel, build
 
 NOW = dt.datetime(2026, 1, 31, 9, 0, tzinfo=dt.UTC)
 ZONE = ZoneInfo("Asia/Bangkok")

@@ -7,8 +7,8 @@ from collections.abc import Callable
 from typing import Any
 from unittest.mock import patch
 
-from engine.bpmn.reader import read
-from engine.interpreter.contract import (
+from saanphaen.engine.bpmn.reader import read
+from saanphaen.engine.interpreter.contract import (
     ElementEntered,
     InstanceEnded,
     ProcessState,
@@ -17,9 +17,9 @@ from engine.interpreter.contract import (
     WaitClosed,
     WaitOpened,
 )
-from engine.interpreter.contract import Wait as StepWait
-from engine.interpreter.elements.script_task import ScriptTask
-from engine.interpreter.process import LoadedProcess, build
+from saanphaen.engine.interpreter.contract import Wait as StepWait
+from saanphaen.engine.interpreter.elements.script_task import ScriptTask
+from saanphaen.engine.interpreter.process import LoadedProcess, build
 from tests.unit.engine.interpreter.driver import NOW, ZONE
 from tests.unit.engine.interpreter.random_models.choosing import Choosing
 from tests.unit.engine.interpreter.random_models.drawing import Drawing

@@ -9,7 +9,7 @@ from SpiffWorkflow.bpmn.workflow import BpmnWorkflow
 from SpiffWorkflow.specs.WorkflowSpec import WorkflowSpec
 from SpiffWorkflow.task import Task
 
-from engine.interpreter import spiffworkflow
+from saanphaen.engine.interpreter import spiffworkflow
 
 USED = {
     "_add_notify": (WorkflowSpec, BpmnProcessSpec),

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from engine.bpmn.model import Process
-from engine.bpmn.reader import read
-from engine.migration.mapping import check, propose
+from saanphaen.engine.bpmn.model import Process
+from saanphaen.engine.bpmn.reader import read
+from saanphaen.engine.migration.mapping import check, propose
 from tests.support.engine.bpmn import Builder, process
 
 

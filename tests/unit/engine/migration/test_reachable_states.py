@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from engine.bpmn.model import Process
-from engine.bpmn.reader import read
-from engine.migration.reachable_states import ReachableStates, TooManyWays, same_shape
+from saanphaen.engine.bpmn.model import Process
+from saanphaen.engine.bpmn.reader import read
+from saanphaen.engine.migration.reachable_states import ReachableStates, TooManyWays, same_shape
 from tests.support.engine.bpmn import Builder, process
 
 

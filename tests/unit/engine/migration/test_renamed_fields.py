@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from engine import rename_answers, renamed_fields
+from saanphaen.engine import rename_answers, renamed_fields
 
 
 def field(key, identity="", **more):

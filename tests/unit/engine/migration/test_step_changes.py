@@ -7,13 +7,13 @@ from collections import Counter, defaultdict
 from itertools import count
 from random import Random
 
-from engine import StepOutlook
-from engine.bpmn.reader import read
-from engine.interpreter.process import LoadedProcess, build
-from engine.migration.mapping import propose
-from engine.migration.plan import TimeChoice
-from engine.migration.state import Route, migrate
-from engine.migration.step_changes import VersionAnalysis, step_changes
+from saanphaen.engine import StepOutlook
+from saanphaen.engine.bpmn.reader import read
+from saanphaen.engine.interpreter.process import LoadedProcess, build
+from saanphaen.engine.migration.mapping import propose
+from saanphaen.engine.migration.plan import TimeChoice
+from saanphaen.engine.migration.state import Route, migrate
+from saanphaen.engine.migration.step_changes import VersionAnalysis, step_changes
 from tests.support.engine.bpmn import process
 from tests.support.engine.builder_edits import with_a_branch_more, with_a_step_less, with_a_step_more
 from tests.support.speedups.sampling import rounds

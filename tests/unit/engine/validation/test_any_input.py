@@ -8,7 +8,7 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from engine.validation import validate
+from saanphaen.engine.validation import validate
 from tests.support.engine.bpmn_xml import bpmn_file
 from tests.support.engine.diagram_mutations import RICH
 from tests.support.engine.layout_checks import calls_of, chain, comb, ladder

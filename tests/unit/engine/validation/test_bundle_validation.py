@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from engine.bpmn.limits import Limits
-from engine.problems import Problem
-from engine.validation import GATE_RULES, Known, validate
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.problems import Problem
+from saanphaen.engine.validation import GATE_RULES, Known, validate
 from tests.support.engine.bpmn_xml import bpmn_file, line
 
 S = '<bpmn:startEvent id="s"/><bpmn:endEvent id="z"/>'

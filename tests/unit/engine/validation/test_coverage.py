@@ -12,10 +12,10 @@ import pytest
 from hypothesis import given, note, settings
 from hypothesis import strategies as st
 
-from engine.feel import compile_expression
-from engine.validation import validate
-from engine.validation.condition_cases import find_missed_case
-from engine.validation.gate import GateResult
+from saanphaen.engine.feel import compile_expression
+from saanphaen.engine.validation import validate
+from saanphaen.engine.validation.condition_cases import find_missed_case
+from saanphaen.engine.validation.gate import GateResult
 from tests.support.engine.bpmn import process
 from tests.support.engine.bpmn_xml import bpmn_file, flow, line
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.validation import validate
+from saanphaen.engine.validation import validate
 from tests.support.engine.bpmn_xml import bpmn_file, flow, line
 
 S, E = '<bpmn:startEvent id="s"/>', '<bpmn:endEvent id="e"/>'

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from engine.problems import Severity
-from engine.validation import GATE_RULES
-from engine.validation.support_page import _POSITION_GROUPS, as_markdown
-from engine.validation.whitelist import EventPosition
+from saanphaen.engine.problems import Severity
+from saanphaen.engine.validation import GATE_RULES
+from saanphaen.engine.validation.support_page import _POSITION_GROUPS, as_markdown
+from saanphaen.engine.validation.whitelist import EventPosition
 
 PAGE = Path(__file__).resolve().parents[4] / "docs" / "engine" / "bpmn-support.md"
 

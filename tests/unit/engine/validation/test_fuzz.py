@@ -17,13 +17,13 @@ from collections import Counter
 import pytest
 from lxml import etree
 
-from engine.bpmn.dialects import java_family, jbpm
-from engine.bpmn.layout import with_layout
-from engine.bpmn.limits import Limits
-from engine.bpmn.model import Unread
-from engine.bpmn.vocabulary import NODE_KINDS, PROCESS, SEQUENCE_FLOW, local, namespace
-from engine.validation import GateResult, validate
-from engine.validation.unknown_elements import violated_rule
+from saanphaen.engine.bpmn.dialects import java_family, jbpm
+from saanphaen.engine.bpmn.layout import with_layout
+from saanphaen.engine.bpmn.limits import Limits
+from saanphaen.engine.bpmn.model import Unread
+from saanphaen.engine.bpmn.vocabulary import NODE_KINDS, PROCESS, SEQUENCE_FLOW, local, namespace
+from saanphaen.engine.validation import GateResult, validate
+from saanphaen.engine.validation.unknown_elements import violated_rule
 from tests.support.engine.diagram_mutations import mutant
 from tests.support.speedups.sampling import rounds
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from engine.bpmn.rules import READER_RULES
-from engine.decisions import DECISION_RULES
-from engine.problems import Severity
-from engine.validation import GATE_RULES, Known, validate
+from saanphaen.engine.bpmn.rules import READER_RULES
+from saanphaen.engine.decisions import DECISION_RULES
+from saanphaen.engine.problems import Severity
+from saanphaen.engine.validation import GATE_RULES, Known, validate
 from tests.support.engine.bpmn_xml import bpmn_file, line
 from tests.support.processes.invalid_diagrams import CASES, E, S, boundary, catch, ext, mid, settings, starting, timer
 
@@ -50,7 +50,7 @@ def test_the_gate_names_rule_and_element(rule: str, element_id: str | None, data
 
 
 def test_no_rule_is_left_without_a_case():
-    from engine.validation.whitelist import MARKERS, REJECTION_BY_EVENT_POSITION, REJECTION_BY_KIND
+    from saanphaen.engine.validation.whitelist import MARKERS, REJECTION_BY_EVENT_POSITION, REJECTION_BY_KIND
 
     rows = {
         rule.code

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.processes.definitions import bundle
 from tests.support.engine.bpmn import process
 from tests.support.engine.stuck_paths import NO, YES, alternatives, choice, form, injected, strict_engine, stuck_in
 from tests.unit.engine.decisions.models import decision, dmn, table
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.processes.definitions import bundle
 
 JOIN, CASE = [("join_never_fires", "join")], [("case_missing", "g")]
 AMOUNT = {"type": "number", "key": "n", "validate": {"required": True, "min": 1}}
@@ -107,7 +107,7 @@ def test_a_way_to_withdraw_does_not_excuse_a_join_of_alternatives(found, join, e
 
 @pytest.mark.parametrize(("join", "expected"), [("parallel", JOIN), ("exclusive", [])])
 def test_a_join_of_alternatives_is_found_beyond_the_limit_of_the_search(found, monkeypatch, join, expected):
-    monkeypatch.setattr("engine.validation.stuck.search.MAX_MOVES", 1)
+    monkeypatch.setattr("saanphaen.engine.validation.stuck.search.MAX_MOVES", 1)
     built = start().parallel("fork").task("one").parallel("both").at("fork").task("two").to("both")
     assert found(built.at("both").sub("far", alternatives(built.inner().start("s"), join).end("e")).end()) == expected
 

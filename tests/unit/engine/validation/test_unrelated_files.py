@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.validation import GateResult, validate, validate_each
+from saanphaen.engine.validation import GateResult, validate, validate_each
 from tests.support.engine.bpmn import process
 from tests.support.engine.bpmn_xml import bpmn_file, line
 

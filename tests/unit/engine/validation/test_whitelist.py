@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from engine.bpmn.model import ElementKind, EventKind
-from engine.bpmn.vocabulary import EVENTS
-from engine.validation import Known, validate
-from engine.validation.whitelist import MARKERS, REJECTION_BY_EVENT_POSITION, REJECTION_BY_KIND, EventPosition
+from saanphaen.engine.bpmn.model import ElementKind, EventKind
+from saanphaen.engine.bpmn.vocabulary import EVENTS
+from saanphaen.engine.validation import Known, validate
+from saanphaen.engine.validation.whitelist import MARKERS, REJECTION_BY_EVENT_POSITION, REJECTION_BY_KIND, EventPosition
 from tests.support.engine.element_samples import MARKED, activity, between, event_at, event_gateway
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from workflows.participation.opinions.answers.changed_lines import lost_lines
+from saanphaen.workflows.participation.opinions.answers.changed_lines import lost_lines
 
 
 @pytest.mark.parametrize(

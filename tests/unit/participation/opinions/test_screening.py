@@ -2,7 +2,7 @@
 
 import pytest
 
-from workflows.core.personal_data.masking import PUBLIC, SCREENING
+from saanphaen.workflows.core.personal_data.masking import PUBLIC, SCREENING
 
 
 @pytest.mark.parametrize(

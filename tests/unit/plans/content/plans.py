@@ -6,9 +6,9 @@ import datetime as dt
 from dataclasses import replace
 from decimal import Decimal
 
-from workflows.plans.content.objects import kinds, values
-from workflows.plans.content.objects.tree import Content, Item, PlanFrame
-from workflows.plans.content.objects.values import Kind, Link, Money
+from saanphaen.workflows.plans.content.objects import kinds, values
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
+from saanphaen.workflows.plans.content.objects.values import Kind, Link, Money
 
 FRAME = PlanFrame(
     plan="FY2571-NEW/TH-52", unit="TH-52", level="province", first_year=2028, last_year=2029, fiscal_year=2028

@@ -6,12 +6,12 @@ from dataclasses import replace
 
 import pytest
 
+from saanphaen.web.plans.editions.block_labels import titled_differences
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind, Run
+from saanphaen.workflows.core.richtext.grid import build_cell, build_table
+from saanphaen.workflows.plans.content.diff.block_text import block_lines
+from saanphaen.workflows.plans.content.diff.blocks import block_changes
 from tests.support.plans.rich_chapter import MAP, frozen_blocks, paragraph, rich_blocks
-from web.plans.editions.block_labels import titled_differences
-from workflows.core.richtext.blocks import Block, BlockKind, Run
-from workflows.core.richtext.grid import build_cell, build_table
-from workflows.plans.content.diff.block_text import block_lines
-from workflows.plans.content.diff.blocks import block_changes
 
 HEAD, RICE, CORN = ["crop", "2571", "2572"], ["rice", "1", "2"], ["corn", "3", ""]
 

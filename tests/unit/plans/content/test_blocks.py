@@ -7,17 +7,17 @@ from dataclasses import replace
 import orjson
 import pytest
 
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind, NumberFormat, Run
+from saanphaen.workflows.core.richtext.grid import build_cell, build_table
+from saanphaen.workflows.core.richtext.numbering import format_number, list_labels, number_book
+from saanphaen.workflows.core.richtext.plain_text import blocks_to_lines
+from saanphaen.workflows.core.richtext.walk import full_text, texts
+from saanphaen.workflows.plans.content.editing.chapter_text import as_json, from_json, from_lines
+from saanphaen.workflows.plans.content.errors import ChapterTooLarge, ContentRefused
+from saanphaen.workflows.plans.content.objects.codec import dumps, to_plain, validated_body
+from saanphaen.workflows.plans.content.objects.kinds import Section
+from saanphaen.workflows.plans.content.objects.rows import schema_of
 from tests.support.plans.rich_chapter import MAP, budget_table, frozen_blocks, numbered, paragraph, rich_blocks
-from workflows.core.richtext.blocks import Block, BlockKind, NumberFormat, Run
-from workflows.core.richtext.grid import build_cell, build_table
-from workflows.core.richtext.numbering import format_number, list_labels, number_book
-from workflows.core.richtext.plain_text import blocks_to_lines
-from workflows.core.richtext.walk import full_text, texts
-from workflows.plans.content.editing.chapter_text import as_json, from_json, from_lines
-from workflows.plans.content.errors import ChapterTooLarge, ContentRefused
-from workflows.plans.content.objects.codec import dumps, to_plain, validated_body
-from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.rows import schema_of
 
 
 def table(rows):

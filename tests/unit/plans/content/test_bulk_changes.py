@@ -7,11 +7,11 @@ from decimal import ROUND_HALF_UP, Decimal
 
 import pytest
 
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Money, Stage, Typed
+from saanphaen.workflows.plans.content.projects.bulk_changes import ScaleAmounts, Shift, preview
 from tests.unit.plans.content.plans import FRAME
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Money, Stage, Typed
-from workflows.plans.content.projects.bulk_changes import ScaleAmounts, Shift, preview
 
 
 def plan(project, *money):

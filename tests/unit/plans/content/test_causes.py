@@ -7,14 +7,14 @@ from decimal import Decimal
 
 import pytest
 
+from saanphaen.workflows.plans.content.checks.blocking_rules import filter_blocking
+from saanphaen.workflows.plans.content.checks.findings import Gap, list_open_findings
+from saanphaen.workflows.plans.content.checks.indicator_targets import surpassed_targets
+from saanphaen.workflows.plans.content.objects.kinds import Indicator, Issue
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Answer, Baseline, Direction, Kind, Link, YearValue
+from saanphaen.workflows.plans.editions.required_files import Demand, FileRequirement
 from tests.unit.plans.content.plans import plan
-from workflows.plans.content.checks.blocking_rules import filter_blocking
-from workflows.plans.content.checks.findings import Gap, list_open_findings
-from workflows.plans.content.checks.indicator_targets import surpassed_targets
-from workflows.plans.content.objects.kinds import Indicator, Issue
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Answer, Baseline, Direction, Kind, Link, YearValue
-from workflows.plans.editions.required_files import Demand, FileRequirement
 
 
 @pytest.mark.parametrize(

@@ -7,20 +7,20 @@ from decimal import Decimal
 
 import pytest
 
+from saanphaen.workflows.plans.content.document_reader.reader import read_text
+from saanphaen.workflows.plans.content.new_plan.copying import detach_with_parts, shift_years
+from saanphaen.workflows.plans.content.objects.citations import baseline_from
+from saanphaen.workflows.plans.content.objects.codec import dumps, to_plain, validated_body
+from saanphaen.workflows.plans.content.objects.kinds import Indicator
+from saanphaen.workflows.plans.content.objects.rows import read_file
+from saanphaen.workflows.plans.content.objects.values import Baseline, Citation, MeasureLink, Place
+from saanphaen.workflows.plans.documents.forms import lay_out_book
+from saanphaen.workflows.plans.documents.plan_book.word import as_word_book
+from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle
 from tests.support.imports.list_files import workbook
 from tests.support.plans.content_files import exported, lay
 from tests.support.plans.printing import SEALED, as_file
 from tests.unit.plans.content.plans import plan
-from workflows.plans.content.document_reader.reader import read_text
-from workflows.plans.content.new_plan.copying import detach_with_parts, shift_years
-from workflows.plans.content.objects.citations import baseline_from
-from workflows.plans.content.objects.codec import dumps, to_plain, validated_body
-from workflows.plans.content.objects.kinds import Indicator
-from workflows.plans.content.objects.rows import read_file
-from workflows.plans.content.objects.values import Baseline, Citation, MeasureLink, Place
-from workflows.plans.documents.forms import lay_out_book
-from workflows.plans.documents.plan_book.word import as_word_book
-from workflows.plans.documents.rendering.style import Digits, DocumentStyle
 
 CITED = Citation(series=2, period="2025", period_kind="year", version=3, value=Decimal("1.50"), source="สศก.")
 LINK = MeasureLink(catalogue="TH-52", id=1, series=2, name="ผลผลิต", unit="ร้อยละ")

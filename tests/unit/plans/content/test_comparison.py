@@ -9,19 +9,23 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from saanphaen.web.cli.language import use_language
+from saanphaen.web.core.config.settings import Settings, SettingsError, read_variables
+from saanphaen.web.plans.checks.comparison.redlines import redlines
+from saanphaen.web.plans.checks.comparison.substance_changes import assess_substance
+from saanphaen.web.plans.checks.comparison.summaries import describe_amount, summarize_changes
+from saanphaen.workflows.plans.content.diff.comparison import changes_between, find_action_on
+from saanphaen.workflows.plans.content.diff.file_comparison import (
+    ContentComparison,
+    compare_content_files,
+    read_object_versions,
+)
+from saanphaen.workflows.plans.content.diff.word_diff import Edit, inline_diff
+from saanphaen.workflows.plans.content.objects.kinds import Indicator, Project, Section
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Block, Money, Run, YearValue
 from tests.support.plans.content_files import as_file
 from tests.unit.plans.content.plans import WHOLE, plan
-from web.cli.language import use_language
-from web.core.config.settings import Settings, SettingsError, read_variables
-from web.plans.checks.comparison.redlines import redlines
-from web.plans.checks.comparison.substance_changes import assess_substance
-from web.plans.checks.comparison.summaries import describe_amount, summarize_changes
-from workflows.plans.content.diff.comparison import changes_between, find_action_on
-from workflows.plans.content.diff.file_comparison import ContentComparison, compare_content_files, read_object_versions
-from workflows.plans.content.diff.word_diff import Edit, inline_diff
-from workflows.plans.content.objects.kinds import Indicator, Project, Section
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Block, Money, Run, YearValue
 
 AIMS = WHOLE[6].body.values
 SHIFTED = "งบประมาณรายโครงการเพิ่มขึ้นรวม 100,000.06 บาท จากงบประมาณรวมเดิม 1,000,000.50 บาท"

@@ -6,14 +6,14 @@ from dataclasses import replace
 
 import pytest
 
+from saanphaen.workflows.plans.content.checks.findings import Gap, list_open_findings
+from saanphaen.workflows.plans.content.objects.rows import file_of_items
+from saanphaen.workflows.plans.content.projects.served_provinces import provinces_in
+from saanphaen.workflows.plans.content.similarity.across_plans import LocatedProject, Proximity, likely_duplicates
+from saanphaen.workflows.plans.documents.forms import fill_forms
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
 from tests.support.plans.printing import SEALED
 from tests.unit.plans.content.plans import FRAME, plan
-from workflows.plans.content.checks.findings import Gap, list_open_findings
-from workflows.plans.content.objects.rows import file_of_items
-from workflows.plans.content.projects.served_provinces import provinces_in
-from workflows.plans.content.similarity.across_plans import LocatedProject, Proximity, likely_duplicates
-from workflows.plans.documents.forms import fill_forms
-from workflows.plans.documents.rendering.style import DocumentStyle
 
 CLUSTER = replace(FRAME, plan="FY2571-NEW/NU1", unit="NU1", level="cluster")
 DREDGING = "โครงการขุดลอกแม่น้ำปิงช่วงรอยต่อ"

@@ -8,17 +8,17 @@ from decimal import Decimal
 
 import pytest
 
+from saanphaen.workflows.plans.content.checks.blocking_rules import filter_blocking
+from saanphaen.workflows.plans.content.checks.findings import Gap, all_findings, list_open_findings
+from saanphaen.workflows.plans.content.diff.comparison import changes_between
+from saanphaen.workflows.plans.content.new_plan.copying import shift_years
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Answer, Likeness, Money, Place
+from saanphaen.workflows.plans.editions.required_files import Demand, FileRequirement
+from saanphaen.workflows.plans.references.importing import TreeRefused, read_nodes
+from saanphaen.workflows.plans.references.trees import Trees
 from tests.unit.plans.content.plans import FRAME, plan
-from workflows.plans.content.checks.blocking_rules import filter_blocking
-from workflows.plans.content.checks.findings import Gap, all_findings, list_open_findings
-from workflows.plans.content.diff.comparison import changes_between
-from workflows.plans.content.new_plan.copying import shift_years
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Answer, Likeness, Money, Place
-from workflows.plans.editions.required_files import Demand, FileRequirement
-from workflows.plans.references.importing import TreeRefused, read_nodes
-from workflows.plans.references.trees import Trees
 
 WEIR = "ก่อสร้างฝายน้ำล้น"
 SAID = {"by": "p", "on": dt.date(2026, 3, 11)}

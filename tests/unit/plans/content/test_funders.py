@@ -2,13 +2,13 @@
 
 import pytest
 
-from workflows.budget.action_plans.proposals.copy_projects import _build_proposal, list_candidate_projects
-from workflows.plans.content.annual.requests import requested_amount
-from workflows.plans.content.objects.funders import Funder, funder_of, paid_by, totals_by_funder
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.tree import Content, Item, ObjectOrigin, PlanFrame
-from workflows.plans.content.objects.values import Money
-from workflows.plans.content.projects.budget_totals import money_by_source
+from saanphaen.workflows.budget.action_plans.proposals.copy_projects import _build_proposal, list_candidate_projects
+from saanphaen.workflows.plans.content.annual.requests import requested_amount
+from saanphaen.workflows.plans.content.objects.funders import Funder, funder_of, paid_by, totals_by_funder
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, ObjectOrigin, PlanFrame
+from saanphaen.workflows.plans.content.objects.values import Money
+from saanphaen.workflows.plans.content.projects.budget_totals import money_by_source
 
 
 def plan(level, amounts, origin=None, total=None):

@@ -9,15 +9,15 @@ from decimal import Decimal
 import pytest
 from openpyxl import load_workbook
 
+from saanphaen.workflows.plans.content.checks.findings import Gap, list_open_findings
+from saanphaen.workflows.plans.content.imports.preview import propose_list_import
+from saanphaen.workflows.plans.content.imports.reading import read_list
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Indicator, Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Baseline, Money, Place, Typed
 from tests.support.imports.list_files import workbook
 from tests.support.plans.content_files import AROUND, exported, lay, proposal_lines
 from tests.unit.plans.content.plans import FRAME, OFFICE, plan
-from workflows.plans.content.checks.findings import Gap, list_open_findings
-from workflows.plans.content.imports.preview import propose_list_import
-from workflows.plans.content.imports.reading import read_list
-from workflows.plans.content.objects.kinds import Activity, Indicator, Project
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Baseline, Money, Place, Typed
 
 HEADS = ("ชื่อโครงการ", "แผนงาน", "ตัวชี้วัด", "หน่วยงาน", "พื้นที่", "ปี 2571", "ปี 2572", "รวม")
 

@@ -8,14 +8,20 @@ from decimal import Decimal
 
 import pytest
 
-from tests.unit.plans.content.plans import FRAME, WHOLE, plan
-from web.core.text.plan_content import GAPS, KINDS
-from workflows.plans.content.checks.findings import Gap, list_open_findings
-from workflows.plans.content.errors import ContentRefused
-from workflows.plans.content.objects.codec import dumps, from_plain, to_plain, validated_body
-from workflows.plans.content.objects.kinds import Activity, AnnualBasis, Indicator, Project, ProjectSet, Section
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import (
+from saanphaen.web.core.text.plan_content import GAPS, KINDS
+from saanphaen.workflows.plans.content.checks.findings import Gap, list_open_findings
+from saanphaen.workflows.plans.content.errors import ContentRefused
+from saanphaen.workflows.plans.content.objects.codec import dumps, from_plain, to_plain, validated_body
+from saanphaen.workflows.plans.content.objects.kinds import (
+    Activity,
+    AnnualBasis,
+    Indicator,
+    Project,
+    ProjectSet,
+    Section,
+)
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import (
     Baseline,
     Block,
     Direction,
@@ -28,6 +34,7 @@ from workflows.plans.content.objects.values import (
     Typed,
     YearValue,
 )
+from tests.unit.plans.content.plans import FRAME, WHOLE, plan
 
 
 def test_every_kind_comes_back_from_its_json_and_has_words() -> None:

@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+from saanphaen.workflows.plans.content.history.change_units import (
+    body_from_change_units,
+    revert_pieces,
+    split_into_change_units,
+)
+from saanphaen.workflows.plans.content.objects.codec import to_plain
+from saanphaen.workflows.plans.content.objects.kinds import Activity
+from saanphaen.workflows.plans.content.objects.values import Kind, Money
 from tests.unit.plans.content.plans import plan
-from workflows.plans.content.history.change_units import body_from_change_units, revert_pieces, split_into_change_units
-from workflows.plans.content.objects.codec import to_plain
-from workflows.plans.content.objects.kinds import Activity
-from workflows.plans.content.objects.values import Kind, Money
 
 
 def asking(**years: int) -> Activity:

@@ -4,10 +4,10 @@ from pathlib import Path
 
 import pytest
 
+from saanphaen.workflows.core.richtext.blocks import Block, Run
+from saanphaen.workflows.simulation.demo import plan_book
 from tests.support.plans.printing import findings, table
 from tests.support.plans.rich_chapter import paragraph
-from workflows.core.richtext.blocks import Block, Run
-from workflows.simulation.demo import plan_book
 
 
 def test_a_table_is_reported_by_column():

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from saanphaen.workflows.plans.content.checks.findings import list_open_findings
+from saanphaen.workflows.plans.content.objects.kinds import Activity
+from saanphaen.workflows.plans.content.objects.rows import content_from_file, file_of_items, read_file
 from tests.benchmarks.workloads.content_plans import FRAME, objects
-from workflows.plans.content.checks.findings import list_open_findings
-from workflows.plans.content.objects.kinds import Activity
-from workflows.plans.content.objects.rows import content_from_file, file_of_items, read_file
 
 
 def _read(items):

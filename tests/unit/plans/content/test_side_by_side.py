@@ -7,16 +7,16 @@ from dataclasses import fields, is_dataclass, replace
 
 import pytest
 
+from saanphaen.workflows.plans.content.diff.comparison import changes_between, requested_satang
+from saanphaen.workflows.plans.content.diff.file_comparison import compare_content_files
+from saanphaen.workflows.plans.content.objects import kinds, values
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Indicator, Project
+from saanphaen.workflows.plans.content.objects.rows import content_from_file, item_from_entry, split_entries
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.projects.budget_totals import unread_amounts
 from tests.benchmarks.workloads import content_plans as plans
 from tests.support.plans.content_files import as_file
-from workflows.plans.content.diff.comparison import changes_between, requested_satang
-from workflows.plans.content.diff.file_comparison import compare_content_files
-from workflows.plans.content.objects import kinds, values
-from workflows.plans.content.objects.kinds import Activity, Indicator, Project
-from workflows.plans.content.objects.rows import content_from_file, item_from_entry, split_entries
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.projects.budget_totals import unread_amounts
 
 
 def test_a_file_is_cut_only_where_an_object_begins() -> None:

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
+from saanphaen.workflows.plans.content.diff.word_diff import redline, split_into_tokens
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.similarity.similar_names import find_similar_in_plan
 from tests.unit.plans.content.plans import plan
-from workflows.plans.content.diff.word_diff import redline, split_into_tokens
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.similarity.similar_names import find_similar_in_plan
 
 NAMES = {
     "road": "โครงการก่อสร้างถนน คสล. บ้านป่าตาล หมู่ที่ ๔",

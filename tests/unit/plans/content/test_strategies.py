@@ -2,8 +2,8 @@
 
 import pytest
 
-from workflows.plans.content.imports.strategies import StrategyMatcher
-from workflows.plans.references.models import TreeNode
+from saanphaen.workflows.plans.content.imports.strategies import StrategyMatcher
+from saanphaen.workflows.plans.references.models import TreeNode
 
 
 def read(text, nodes=None):

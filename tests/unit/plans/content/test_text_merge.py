@@ -8,12 +8,12 @@ from dataclasses import replace
 
 import pytest
 
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind, Cell, Column
+from saanphaen.workflows.core.richtext.grid import build_table, fit_table, grid
+from saanphaen.workflows.core.richtext.validation import validate
+from saanphaen.workflows.core.richtext.walk import cell_text, full_text
+from saanphaen.workflows.plans.content.objects.text_merge import merge_text
 from tests.support.plans.rich_chapter import MAP, paragraph
-from workflows.core.richtext.blocks import Block, BlockKind, Cell, Column
-from workflows.core.richtext.grid import build_table, fit_table, grid
-from workflows.core.richtext.validation import validate
-from workflows.core.richtext.walk import cell_text, full_text
-from workflows.plans.content.objects.text_merge import merge_text
 
 BASE = Block(id="t", kind=BlockKind.TABLE, table=build_table(["abc", "def", "ghi"], header_rows=1))
 ROW, COLUMN = 0, 1

@@ -8,6 +8,15 @@ from dataclasses import replace
 import pytest
 from PIL import Image
 
+from saanphaen.web.cli.importing.read_documents import text_as_json
+from saanphaen.web.cli.language import use_language
+from saanphaen.workflows.core.files import reencoding
+from saanphaen.workflows.core.richtext.grid import grid
+from saanphaen.workflows.core.richtext.numbering import list_labels
+from saanphaen.workflows.core.richtext.walk import cell_text
+from saanphaen.workflows.imports.readers.formats.docx import body as word_body
+from saanphaen.workflows.plans.content.document_reader.reader import read_text
+from saanphaen.workflows.plans.content.imports.paragraphs import text_of
 from tests.support.files.word_files import document, p, r, table
 from tests.support.files.word_text import TEXT, begun, bold, field, headings, lines, notes
 from tests.support.plans.word_chapter import (
@@ -23,15 +32,6 @@ from tests.support.plans.word_chapter import (
     thai_chapter,
 )
 from tests.support.plans.word_import import IMAGE, MAP, SMALL, TITLE, imported, proposed
-from web.cli.importing.read_documents import text_as_json
-from web.cli.language import use_language
-from workflows.core.files import reencoding
-from workflows.core.richtext.grid import grid
-from workflows.core.richtext.numbering import list_labels
-from workflows.core.richtext.walk import cell_text
-from workflows.imports.readers.formats.docx import body as word_body
-from workflows.plans.content.document_reader.reader import read_text
-from workflows.plans.content.imports.paragraphs import text_of
 
 
 def test_a_whole_chapter_loses_nothing_and_imports_only_once() -> None:

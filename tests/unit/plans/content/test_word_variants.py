@@ -6,14 +6,14 @@ from dataclasses import replace
 
 import pytest
 
+from saanphaen.web.cli.language import use_language
+from saanphaen.web.plans.projects.importing.word_preview import summarise_text_import
+from saanphaen.workflows.core.richtext.numbering import list_labels
+from saanphaen.workflows.core.richtext.walk import run_text
 from tests.support.files.word_files import document, p, r
 from tests.support.files.word_text import TEXT, bold, field, headings, lines, notes
 from tests.support.plans.word_chapter import CENTRED, item
 from tests.support.plans.word_import import IMAGE, MAP, SMALL, TITLE, imported, proposed
-from web.cli.language import use_language
-from web.plans.projects.importing.word_preview import summarise_text_import
-from workflows.core.richtext.numbering import list_labels
-from workflows.core.richtext.walk import run_text
 
 BREAK = '<w:r><w:br w:type="page"/></w:r>'
 

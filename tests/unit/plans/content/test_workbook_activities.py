@@ -8,11 +8,11 @@ from dataclasses import replace
 import pytest
 from openpyxl import load_workbook
 
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Money, Typed
 from tests.support.plans.content_files import exported, lay, proposal_lines
 from tests.unit.plans.content.plans import FRAME, OFFICE
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Money, Typed
 
 
 def activity(uid, parent, *satang, **more):

@@ -10,18 +10,24 @@ from decimal import Decimal
 import pytest
 from lxml import etree
 
+from saanphaen.workflows.plans.content.objects import kinds
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Baseline, Place, YearValue
+from saanphaen.workflows.plans.documents.errors import NotPrinted
+from saanphaen.workflows.plans.documents.forms import BookFormat, lay_out_book, render_book
+from saanphaen.workflows.plans.documents.plan_book.blocks import chapter_passages
+from saanphaen.workflows.plans.documents.rendering.filled_forms import Table
+from saanphaen.workflows.plans.documents.rendering.layout import fields_by_section, parse_layout
+from saanphaen.workflows.plans.documents.rendering.paragraphs import Paragraph
+from saanphaen.workflows.plans.documents.rendering.style import (
+    Digits,
+    DocumentStyle,
+    MoneyUnit,
+    shipped_layout,
+    shipped_source,
+)
 from tests.support.plans.printing import DRAFT, NEXT_YEAR, ODD, SEALED, as_file, blocks, texts
 from tests.unit.plans.content.plans import plan
-from workflows.plans.content.objects import kinds
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Baseline, Place, YearValue
-from workflows.plans.documents.errors import NotPrinted
-from workflows.plans.documents.forms import BookFormat, lay_out_book, render_book
-from workflows.plans.documents.plan_book.blocks import chapter_passages
-from workflows.plans.documents.rendering.filled_forms import Table
-from workflows.plans.documents.rendering.layout import fields_by_section, parse_layout
-from workflows.plans.documents.rendering.paragraphs import Paragraph
-from workflows.plans.documents.rendering.style import Digits, DocumentStyle, MoneyUnit, shipped_layout, shipped_source
 
 
 def said(passages) -> list:

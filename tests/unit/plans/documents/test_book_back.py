@@ -10,24 +10,24 @@ from zipfile import ZipFile
 
 import pytest
 
+from saanphaen.workflows.core.files.reencoding import reencode
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind, Run
+from saanphaen.workflows.core.richtext.grid import build_cell, build_table
+from saanphaen.workflows.core.richtext.walk import map_blocks
+from saanphaen.workflows.plans.content.document_reader.reader import read_text
+from saanphaen.workflows.plans.content.imports.edited_book import make_chapter_bookmark
+from saanphaen.workflows.plans.content.imports.paragraphs import blocks_from_passages, text_of
+from saanphaen.workflows.plans.content.objects.kinds import Section
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.documents.forms import lay_out_book
+from saanphaen.workflows.plans.documents.plan_book.word import as_word_book
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
 from tests.support.files.word_files import p, table
 from tests.support.plans.printing import SEALED, as_file, blocks
 from tests.support.plans.rich_chapter import MAP, frozen_blocks, paragraph, rich_blocks
 from tests.support.plans.word_chapter import map_png, thai_chapter
 from tests.support.plans.word_import import BOLD, CHAPTERS, LAID_OUT, TEXT, WIDE, back, chapter, texts
 from tests.unit.plans.content.plans import plan
-from workflows.core.files.reencoding import reencode
-from workflows.core.richtext.blocks import Block, BlockKind, Run
-from workflows.core.richtext.grid import build_cell, build_table
-from workflows.core.richtext.walk import map_blocks
-from workflows.plans.content.document_reader.reader import read_text
-from workflows.plans.content.imports.edited_book import make_chapter_bookmark
-from workflows.plans.content.imports.paragraphs import blocks_from_passages, text_of
-from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.documents.forms import lay_out_book
-from workflows.plans.documents.plan_book.word import as_word_book
-from workflows.plans.documents.rendering.style import DocumentStyle
 
 
 def test_as_it_was_printed_it_changes_nothing_and_gives_an_empty_plan_its_chapters() -> None:

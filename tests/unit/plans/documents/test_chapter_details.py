@@ -8,27 +8,27 @@ import pytest
 from flask import Flask
 from flask_babel import Babel
 
+from saanphaen.web.plans.checks.comparison.substance_changes import SubstanceAssessment
+from saanphaen.web.plans.checks.comparison.summaries import summarize_changes
+from saanphaen.web.plans.writing.editor import editor_facts
+from saanphaen.workflows.core.richtext.blocks import Align, Block, BlockKind, Live, Run
+from saanphaen.workflows.core.richtext.grid import build_cell, build_table
+from saanphaen.workflows.plans.content.diff.file_comparison import compare_content_files
+from saanphaen.workflows.plans.content.diff.substance import has_changed_tables
+from saanphaen.workflows.plans.content.document_reader.reader import read_text
+from saanphaen.workflows.plans.content.imports.edited_book import merge_book_edits
+from saanphaen.workflows.plans.content.live.building import number_row, number_table
+from saanphaen.workflows.plans.documents.forms import lay_out_book
+from saanphaen.workflows.plans.documents.plan_book.blocks import chapter_passages, svg_in_digits
+from saanphaen.workflows.plans.documents.plan_book.word import as_word_book
+from saanphaen.workflows.plans.documents.rendering.pdf import as_pdf_book
+from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle, shipped_source
+from saanphaen.workflows.plans.documents.rendering.text_widths import text_width
 from tests.support.files.word_files import document, p
 from tests.support.plans.printing import SEALED, file_with, findings, table
 from tests.support.plans.rich_chapter import paragraph
 from tests.support.plans.word_chapter import item
 from tests.unit.plans.content.plans import plan
-from web.plans.checks.comparison.substance_changes import SubstanceAssessment
-from web.plans.checks.comparison.summaries import summarize_changes
-from web.plans.writing.editor import editor_facts
-from workflows.core.richtext.blocks import Align, Block, BlockKind, Live, Run
-from workflows.core.richtext.grid import build_cell, build_table
-from workflows.plans.content.diff.file_comparison import compare_content_files
-from workflows.plans.content.diff.substance import has_changed_tables
-from workflows.plans.content.document_reader.reader import read_text
-from workflows.plans.content.imports.edited_book import merge_book_edits
-from workflows.plans.content.live.building import number_row, number_table
-from workflows.plans.documents.forms import lay_out_book
-from workflows.plans.documents.plan_book.blocks import chapter_passages, svg_in_digits
-from workflows.plans.documents.plan_book.word import as_word_book
-from workflows.plans.documents.rendering.pdf import as_pdf_book
-from workflows.plans.documents.rendering.style import Digits, DocumentStyle, shipped_source
-from workflows.plans.documents.rendering.text_widths import text_width
 
 
 def budget(amount: str) -> Block:

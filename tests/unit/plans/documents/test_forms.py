@@ -14,18 +14,18 @@ import pytest
 from lxml import etree
 from openpyxl import load_workbook
 
+from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.plans.content.objects import kinds
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Alignment, Kind, Link, Typed
+from saanphaen.workflows.plans.documents.errors import FontRefused, NotPrinted, PrintProblem
+from saanphaen.workflows.plans.documents.forms import Format, fill_forms, render_forms
+from saanphaen.workflows.plans.documents.rendering import pdf
+from saanphaen.workflows.plans.documents.rendering.filled_forms import Imprint
+from saanphaen.workflows.plans.documents.rendering.line_breaks import WORD_BOUNDARY, mark_word_boundaries
+from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle, MoneyUnit, shipped_source
 from tests.support.plans.printing import DRAFT, FILE, FONT, ODD, SEALED, as_file, texts
 from tests.unit.plans.content.plans import FRAME, OFFICE, plan
-from workflows.organization.geography import provinces
-from workflows.plans.content.objects import kinds
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Alignment, Kind, Link, Typed
-from workflows.plans.documents.errors import FontRefused, NotPrinted, PrintProblem
-from workflows.plans.documents.forms import Format, fill_forms, render_forms
-from workflows.plans.documents.rendering import pdf
-from workflows.plans.documents.rendering.filled_forms import Imprint
-from workflows.plans.documents.rendering.line_breaks import WORD_BOUNDARY, mark_word_boundaries
-from workflows.plans.documents.rendering.style import Digits, DocumentStyle, MoneyUnit, shipped_source
 
 
 def test_the_summary_counts_each_project_once_and_its_rows_add_up() -> None:

@@ -9,16 +9,16 @@ import pytest
 from lxml import etree
 from openpyxl import load_workbook
 
+from saanphaen.workflows.plans.content.objects import kinds
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Kind, Link
+from saanphaen.workflows.plans.documents.errors import NotPrinted, PrintProblem
+from saanphaen.workflows.plans.documents.forms import Format, fill_forms, render_forms
+from saanphaen.workflows.plans.documents.print_data import Manuscript
+from saanphaen.workflows.plans.documents.rendering.layout import fields_by_section, parse_layout
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle, shipped_layout, shipped_source
 from tests.support.plans.printing import DRAFT, FILE, NEXT_YEAR, as_file, texts
 from tests.unit.plans.content.plans import plan
-from workflows.plans.content.objects import kinds
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Kind, Link
-from workflows.plans.documents.errors import NotPrinted, PrintProblem
-from workflows.plans.documents.forms import Format, fill_forms, render_forms
-from workflows.plans.documents.print_data import Manuscript
-from workflows.plans.documents.rendering.layout import fields_by_section, parse_layout
-from workflows.plans.documents.rendering.style import DocumentStyle, shipped_layout, shipped_source
 
 
 def test_the_form_of_another_year_is_followed_by_all_three_files() -> None:

@@ -9,22 +9,22 @@ from dataclasses import replace
 
 import pytest
 
-from tests.support.files.letters import docx_text
-from tests.support.plans.printing import PICTURE
-from workflows.plans.documents.errors import EmblemRefused, NotPrinted, PrintProblem
-from workflows.plans.documents.forms import render_letter
-from workflows.plans.documents.official_letters.facts import format_letter_number
-from workflows.plans.documents.official_letters.letterheads import check_emblem
-from workflows.plans.documents.rendering.letter_kinds import LETTER_DEFINITIONS, LetterKind
-from workflows.plans.documents.rendering.letter_layout import (
+from saanphaen.workflows.plans.documents.errors import EmblemRefused, NotPrinted, PrintProblem
+from saanphaen.workflows.plans.documents.forms import render_letter
+from saanphaen.workflows.plans.documents.official_letters.facts import format_letter_number
+from saanphaen.workflows.plans.documents.official_letters.letterheads import check_emblem
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import LETTER_DEFINITIONS, LetterKind
+from saanphaen.workflows.plans.documents.rendering.letter_layout import (
     LetterBlock,
     build_letter,
     fields_by_letter,
     parse_letter_layout,
     sample_facts,
 )
-from workflows.plans.documents.rendering.line_breaks import WORD_BOUNDARY, mark_word_boundaries
-from workflows.plans.documents.rendering.style import Digits, DocumentStyle, shipped_source
+from saanphaen.workflows.plans.documents.rendering.line_breaks import WORD_BOUNDARY, mark_word_boundaries
+from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle, shipped_source
+from tests.support.files.letters import docx_text
+from tests.support.plans.printing import PICTURE
 
 DAY = dt.date(2026, 3, 2)
 OWN = """[หนังสือขอข้อมูล]

@@ -9,11 +9,11 @@ import pytest
 from pypdf import PdfReader
 from pypdfium2 import PdfDocument
 
+from saanphaen.workflows.plans.documents.forms import Format, lay_out_book, render_forms
+from saanphaen.workflows.plans.documents.rendering import pdf
+from saanphaen.workflows.plans.documents.rendering.reused_pages import book_fingerprint, find_book
+from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle, shipped_source
 from tests.support.plans.printing import FILE, SEALED, blocks, file_with
-from workflows.plans.documents.forms import Format, lay_out_book, render_forms
-from workflows.plans.documents.rendering import pdf
-from workflows.plans.documents.rendering.reused_pages import book_fingerprint, find_book
-from workflows.plans.documents.rendering.style import Digits, DocumentStyle, shipped_source
 
 STYLE = DocumentStyle()
 SIGNED = replace(SEALED, signature=("ลงนามทางอิเล็กทรอนิกส์โดย ฉันทนา", "ผู้ว่าราชการจังหวัด"))

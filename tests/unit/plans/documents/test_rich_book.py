@@ -14,25 +14,32 @@ from lxml import etree
 from PIL import Image
 from pypdf import PdfReader
 
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind, NumberFormat
+from saanphaen.workflows.core.richtext.grid import build_cell
+from saanphaen.workflows.core.richtext.numbering import format_number, list_labels
+from saanphaen.workflows.plans.content.objects.issue_numbers import without_number
+from saanphaen.workflows.plans.documents.errors import PrintProblem
+from saanphaen.workflows.plans.documents.form_versions import sample_facts
+from saanphaen.workflows.plans.documents.forms import (
+    BookFormat,
+    Format,
+    lay_out_book,
+    render_book,
+    render_forms,
+    render_letter,
+)
+from saanphaen.workflows.plans.documents.plan_book.blocks import chapter_passages, without_stranded_lines
+from saanphaen.workflows.plans.documents.plan_book.checks import find_book_warnings
+from saanphaen.workflows.plans.documents.plan_book.word import as_word_book
+from saanphaen.workflows.plans.documents.posters import Notice, NoticeKind, render_notice
+from saanphaen.workflows.plans.documents.rendering.filled_forms import SMALL_TEXT_SCALE, Cell, Table
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind
+from saanphaen.workflows.plans.documents.rendering.line_breaks import WORD_BOUNDARY, mark_word_boundaries
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle, shipped_source
+from saanphaen.workflows.plans.documents.rendering.text_widths import INSETS, text_width
 from tests.support.plans.printing import ODD, SEALED, file_with, table
 from tests.support.plans.rich_chapter import MAP, frozen_blocks, numbered, paragraph, rich_blocks
 from tests.support.plans.word_chapter import map_png
-from workflows.core.richtext.blocks import Block, BlockKind, NumberFormat
-from workflows.core.richtext.grid import build_cell
-from workflows.core.richtext.numbering import format_number, list_labels
-from workflows.plans.content.objects.issue_numbers import without_number
-from workflows.plans.documents.errors import PrintProblem
-from workflows.plans.documents.form_versions import sample_facts
-from workflows.plans.documents.forms import BookFormat, Format, lay_out_book, render_book, render_forms, render_letter
-from workflows.plans.documents.plan_book.blocks import chapter_passages, without_stranded_lines
-from workflows.plans.documents.plan_book.checks import find_book_warnings
-from workflows.plans.documents.plan_book.word import as_word_book
-from workflows.plans.documents.posters import Notice, NoticeKind, render_notice
-from workflows.plans.documents.rendering.filled_forms import SMALL_TEXT_SCALE, Cell, Table
-from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.documents.rendering.line_breaks import WORD_BOUNDARY, mark_word_boundaries
-from workflows.plans.documents.rendering.style import DocumentStyle, shipped_source
-from workflows.plans.documents.rendering.text_widths import INSETS, text_width
 
 NAMESPACES = {"w": "http://schemas.openxmlformats.org/wordprocessingml/2006/main"}
 ORDER = {  # from ECMA-376, reduced to the elements in use

@@ -11,10 +11,10 @@ import pytest
 from pypdf import PdfReader
 from pypdfium2 import PdfDocument
 
+from saanphaen.workflows.plans.documents.rendering import searchable_text
+from saanphaen.workflows.plans.documents.rendering.pdf import render_builtin_template
 from tests.support.files.pdf_text import text_in
 from tests.support.system_packages import install_advice
-from workflows.plans.documents.rendering import searchable_text
-from workflows.plans.documents.rendering.pdf import render_builtin_template
 
 WORDS = ["จังหวัด", "ลำปาง", "งบประมาณ", "ตัวชี้วัด", "เพิ่มเพิ่ม", "น้ำน้ำ", "ฟื้นฟู", "ขึ้น", "ที่ที่", "สิทธิ์", "office", "(ก(ข))"]
 SYLLABLES = [

@@ -7,8 +7,8 @@ import time
 
 import pytest
 
-from workflows.plans.documents.rendering import turns
-from workflows.plans.documents.rendering.turns import printing_turn
+from saanphaen.workflows.plans.documents.rendering import turns
+from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
 
 
 def test_an_urgent_thread_overtakes_those_that_wait_but_not_the_one_that_prints():

@@ -10,15 +10,15 @@ from zipfile import ZipFile
 import pytest
 from PIL import ImageFont
 
+from saanphaen.workflows.plans.content.checks.findings import Gap, list_open_findings
+from saanphaen.workflows.plans.content.objects.values import Alignment
+from saanphaen.workflows.plans.documents.forms import lay_out_book
+from saanphaen.workflows.plans.documents.plan_book.word import as_word_book
+from saanphaen.workflows.plans.documents.rendering.filled_forms import Table
+from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle, shipped_layout
 from tests.support.plans.printing import SEALED, as_file, blocks
 from tests.support.plans.word_import import BOOK, back, chapter, texts
 from tests.unit.plans.content.plans import FRAME, plan
-from workflows.plans.content.checks.findings import Gap, list_open_findings
-from workflows.plans.content.objects.values import Alignment
-from workflows.plans.documents.forms import lay_out_book
-from workflows.plans.documents.plan_book.word import as_word_book
-from workflows.plans.documents.rendering.filled_forms import Table
-from workflows.plans.documents.rendering.style import Digits, DocumentStyle, shipped_layout
 
 MIXED = [chapter("data", None, "แผน 5 ปี ระยะ ๒", *blocks("ฝน 1,200 มม.", "+ปี ๒๕๗๑", "ปี | ๒", "1 | 2"))]
 

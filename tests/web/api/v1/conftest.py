@@ -6,15 +6,15 @@ from decimal import Decimal
 
 import pytest
 
+from saanphaen.web import create_app
+from saanphaen.web.core.display.people_directory import OrganizationDirectory
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.data.observations import Observation, ObservationOrigin
+from saanphaen.workflows.data.recording import record
+from saanphaen.workflows.data.states import Channel
 from tests.support.api.client import Api
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ledger import funded_year
-from web import create_app
-from web.core.display.people_directory import OrganizationDirectory
-from workflows.data.models import Measure
-from workflows.data.observations import Observation, ObservationOrigin
-from workflows.data.recording import record
-from workflows.data.states import Channel
 
 
 class ApiOffice(ActionOffice):

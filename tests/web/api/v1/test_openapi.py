@@ -8,11 +8,11 @@ import pytest
 from hypothesis import HealthCheck, Phase, given, seed, settings
 from lxml import html
 
+from saanphaen.workflows.plans.content.objects.kinds import Indicator
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import YearValue
+from saanphaen.workflows.plans.content.storage.working_copy import derive_uid, edit_working_copy
 from tests.support.api.client import ALL, send_submission
-from workflows.plans.content.objects.kinds import Indicator
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import YearValue
-from workflows.plans.content.storage.working_copy import derive_uid, edit_working_copy
 
 SPEC = json.loads((Path(__file__).parents[4] / "docs/api/openapi.json").read_text("utf-8"))
 OPERATIONS = [(method, path) for path, item in SPEC["paths"].items() for method in item if method != "parameters"]
@@ -47,7 +47,9 @@ def examples(office, client):
 
 def test_the_committed_description_and_the_page_match_the_code(office):
     visitor = office.app.test_client()
-    assert visitor.get("/api/v1/openapi.json").json == SPEC, "Run: python -m web.api.v1 > docs/api/openapi.json"
+    assert visitor.get("/api/v1/openapi.json").json == SPEC, (
+        "Run: python -m saanphaen.web.api.v1 > docs/api/openapi.json"
+    )
     response = visitor.get("/api/v1/docs")
     page = html.fromstring(response.text)
     assert {f"{method.upper()} {path}" for method, path in OPERATIONS} <= set(page.xpath("//h3/text()"))

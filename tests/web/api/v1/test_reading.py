@@ -7,18 +7,18 @@ from decimal import Decimal
 import pytest
 from sqlalchemy import text, update
 
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.data.observations import Observation, ObservationOrigin
+from saanphaen.workflows.data.recording import record
+from saanphaen.workflows.data.states import Channel
+from saanphaen.workflows.plans.content.models import ContentFile
+from saanphaen.workflows.plans.models import FileRead
 from tests.support.api.client import Api
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.spending import register_indicators, report_file, submit, upload
 from tests.support.participation.opinions import open_hearing
 from tests.support.plans.seal_checks import alarmed
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.ledger.states import StatementKind
-from workflows.data.observations import Observation, ObservationOrigin
-from workflows.data.recording import record
-from workflows.data.states import Channel
-from workflows.plans.content.models import ContentFile
-from workflows.plans.models import FileRead
 
 
 def test_an_edition_opens_to_each_unit_at_the_same_stage_as_on_the_pages(office):

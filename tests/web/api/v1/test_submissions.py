@@ -5,14 +5,14 @@ import datetime as dt
 import pytest
 from lxml import html
 
-from engine import NotAuthorized
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.administration.exchange.submissions import MAX_WAITING
+from saanphaen.workflows.administration.service_accounts.commands import revoke
+from saanphaen.workflows.administration.service_accounts.models import ServiceAccount
+from saanphaen.workflows.budget.monitoring.year_end.commands import settle_year
+from saanphaen.workflows.data.models import Batch
 from tests.support.api.client import send_submission
 from tests.support.budget.progress import report
-from workflows.administration.exchange.submissions import MAX_WAITING
-from workflows.administration.service_accounts.commands import revoke
-from workflows.administration.service_accounts.models import ServiceAccount
-from workflows.budget.monitoring.year_end.commands import settle_year
-from workflows.data.models import Batch
 
 
 @pytest.fixture

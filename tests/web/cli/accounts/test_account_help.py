@@ -12,12 +12,12 @@ import pytest
 from click.testing import CliRunner, Result
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, ProcessEngine
-from web.cli import cli
-from web.core.config.settings import Settings
-from web.organization.accounts import service
-from web.organization.accounts.credentials import lockout, sessions, two_factor
-from web.organization.accounts.credentials.sessions import SignInStage
+from saanphaen.engine import SYSTEM, ProcessEngine
+from saanphaen.web.cli import cli
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.organization.accounts import service
+from saanphaen.web.organization.accounts.credentials import lockout, sessions, two_factor
+from saanphaen.web.organization.accounts.credentials.sessions import SignInStage
 
 SETTINGS = Settings(secret_key="k" * 40, sign_in_failures=2, sign_in_failures_address=3)
 

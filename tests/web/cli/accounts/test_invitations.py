@@ -8,12 +8,12 @@ import re
 
 import pytest
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.organization.accounts.models import Account
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.notifications.models import Delivery
+from saanphaen.workflows.organization.positions.appointments import appoint, register_person
 from tests.support.command import Command
-from web.organization.accounts.models import Account
-from workflows.install import open_engine
-from workflows.notifications.models import Delivery
-from workflows.organization.positions.appointments import appoint, register_person
 
 SITE = "https://plans.example.go.th"
 PEOPLE = {

@@ -88,7 +88,7 @@ def test_flags_choose_planners_and_a_secretary_from_the_register(prepared: Comma
 
 def test_vacancies_are_printed_and_at_a_terminal_asked(prepared: Command, staff: Path, monkeypatch) -> None:
     staff.write_bytes(workbook(DRIVER, CLERK, HEAD))
-    monkeypatch.setattr("web.cli.importing.people_choices.at_terminal", lambda: True)
+    monkeypatch.setattr("saanphaen.web.cli.importing.people_choices.at_terminal", lambda: True)
 
     tried = prepared("people", "import", str(staff), "--dry-run")
     done = prepared("people", "import", str(staff), input="2\n1\n")

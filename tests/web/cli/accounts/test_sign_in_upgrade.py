@@ -8,14 +8,14 @@ import click
 import pytest
 from sqlalchemy import select
 
-from engine import ProcessEngine
+from saanphaen.engine import ProcessEngine
+from saanphaen.web.cli.context import prepare_service
+from saanphaen.web.cli.doctor.providers import single_sign_on
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.organization.accounts import identities
+from saanphaen.web.organization.accounts.models import Account, Identity
+from saanphaen.web.organization.accounts.service import create_account
 from tests.support.command import Command
-from web.cli.context import prepare_service
-from web.cli.doctor.providers import single_sign_on
-from web.core.config.settings import Settings
-from web.organization.accounts import identities
-from web.organization.accounts.models import Account, Identity
-from web.organization.accounts.service import create_account
 
 THAID, NUMBER = "https://imauth.bora.dopa.go.th", "1101700230708"
 OLD_KEY, NEW_KEY, OLD_REVISION = "o" * 40, "n" * 40, "20261231_0940"
@@ -131,7 +131,7 @@ def test_starting_a_service_completes_a_rotation(old, tmp_path, monkeypatch):
     file.write_text(f'[thaid]\nname = "ThaID"\nissuer = "{THAID}"\nclient_id = "c"\nclient_secret = "s"\n')
     old.set(sign_in_providers=file, secret_key=NEW_KEY, previous_key=OLD_KEY)
 
-    monkeypatch.setattr("web.core.runtime.logs.configure_logging", lambda _settings: None)
+    monkeypatch.setattr("saanphaen.web.core.runtime.logs.configure_logging", lambda _settings: None)
     with click.Context(click.Command("worker")):
         prepare_service(Settings.from_env(old.environment, signs_cookies=True))
 

@@ -7,14 +7,14 @@ import re
 import pytest
 from sqlalchemy import select
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.organization.accounts import service
+from saanphaen.web.organization.accounts.credentials.password_hashing import matches_password_hash
+from saanphaen.web.organization.accounts.models import AccountAction, SecondFactor
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.organization.positions.appointments import record_departure
+from saanphaen.workflows.simulation.replay.people import people
 from tests.support.command import Command
-from web.organization.accounts import service
-from web.organization.accounts.credentials.password_hashing import matches_password_hash
-from web.organization.accounts.models import AccountAction, SecondFactor
-from workflows.install import open_engine
-from workflows.organization.positions.appointments import record_departure
-from workflows.simulation.replay.people import people
 
 PASSWORD = "ดอกฝ้าย ลำปาง 2569"
 
@@ -22,7 +22,7 @@ PASSWORD = "ดอกฝ้าย ลำปาง 2569"
 @pytest.fixture
 def staffed(prepared: Command) -> Command:
     """The same with the people of the demo in the organisation."""
-    from workflows.simulation.replay.people import seed_invented_people
+    from saanphaen.workflows.simulation.replay.people import seed_invented_people
 
     engine = open_engine(prepared.url)
     with engine.unit_of_work() as uow:

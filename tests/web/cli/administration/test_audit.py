@@ -9,11 +9,11 @@ from pathlib import Path
 
 import pytest
 
-from engine import open_database
+from saanphaen.engine import open_database
+from saanphaen.workflows.install import open_engine
 from tests.benchmarks.throwaway_postgres import Postgres
 from tests.support.command import Command
 from tests.support.engine.bpmn import process
-from workflows.install import open_engine
 
 
 @pytest.fixture

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from engine import open_database
+from saanphaen.engine import open_database
 from tests.support.command import Command
 
 OLD_REVISION = "20261124_1200"

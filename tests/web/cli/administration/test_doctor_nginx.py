@@ -2,9 +2,9 @@
 
 import pytest
 
-from web.cli.doctor import nginx
-from web.cli.init.proxies import nginx_file
-from web.core.config.settings import Settings
+from saanphaen.web.cli.doctor import nginx
+from saanphaen.web.cli.init.proxies import nginx_file
+from saanphaen.web.core.config.settings import Settings
 
 CURRENT = nginx_file(Settings(database_url="sqlite://"))
 EARLIER = "server { location / { location /p/ { access_log off; error_log /dev/null; } } }"

@@ -14,20 +14,20 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner, Result
 
-from engine import SystemClock, open_database
+from saanphaen.engine import SystemClock, open_database
+from saanphaen.web.cli import cli
+from saanphaen.web.cli.init import folders as places
+from saanphaen.web.cli.init import questions, steps
+from saanphaen.web.cli.init.systemd import Service, write_units
+from saanphaen.web.core.config.settings_file import read_file
+from saanphaen.web.organization.accounts import service
+from saanphaen.web.organization.accounts.credentials.one_time_links import LinkStatus, find_link, use_link
+from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
+from saanphaen.workflows.install import open_engine
 from tests.benchmarks.throwaway_postgres import Postgres
 from tests.soak.harness.site import free_port
 from tests.support.administration.installation import Machine
 from tests.support.engine.bpmn import process
-from web.cli import cli
-from web.cli.init import folders as places
-from web.cli.init import questions, steps
-from web.cli.init.systemd import Service, write_units
-from web.core.config.settings_file import read_file
-from web.organization.accounts import service
-from web.organization.accounts.credentials.one_time_links import LinkStatus, find_link, use_link
-from web.organization.accounts.credentials.password_hashing import hash_password
-from workflows.install import open_engine
 
 
 @pytest.fixture(params=["sqlite", "postgresql"])

@@ -12,11 +12,11 @@ import click
 import pytest
 from click.testing import CliRunner
 
-from engine import SigningKey
+from saanphaen.engine import SigningKey
+from saanphaen.web.cli import cli
+from saanphaen.web.core.config.settings_file import SETTINGS_FILE_VARIABLE
 from tests.support.command import Command
 from tests.support.servers.fake_dns import refusing_port
-from web.cli import cli
-from web.core.config.settings_file import SETTINGS_FILE_VARIABLE
 
 MAY_MAKE_ONE = {"db upgrade", "demo", "init", "restore"}
 NEED_NONE = {

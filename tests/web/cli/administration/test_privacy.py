@@ -10,10 +10,10 @@ import pytest
 from click.testing import CliRunner, Result
 from sqlalchemy import update
 
+from saanphaen.web.administration.privacy.inventory_page import as_markdown
+from saanphaen.web.cli import cli
+from saanphaen.workflows.organization.models import Person, PositionAppointment
 from tests.support.plans.drafting import LAMPANG, open_drafting
-from web.administration.privacy.inventory_page import as_markdown
-from web.cli import cli
-from workflows.organization.models import Person, PositionAppointment
 
 PERSON = "demo-th52-planner"
 
@@ -35,7 +35,7 @@ def run(database: Path, *arguments: str, answer: str | None = None) -> Result:
 
 
 def name_in(database: Path) -> str:
-    from workflows.install import open_engine
+    from saanphaen.workflows.install import open_engine
 
     engine = open_engine(f"sqlite:///{database}")
     with engine.reading() as read:

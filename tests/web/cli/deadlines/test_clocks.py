@@ -8,10 +8,10 @@ import json
 import pytest
 from sqlalchemy import select
 
+from saanphaen.workflows.core.calendar import withdraw_holiday
+from saanphaen.workflows.core.calendar.models import Holiday
+from saanphaen.workflows.install import open_engine
 from tests.support.command import Command
-from workflows.core.calendar import withdraw_holiday
-from workflows.core.calendar.models import Holiday
-from workflows.install import open_engine
 
 SONGKRAN = ("clocks", "explain", "--start", "2026-04-08", "--unit", "working", "--area", "TH-52")
 

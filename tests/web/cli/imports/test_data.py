@@ -6,10 +6,10 @@ import json
 
 import pytest
 
+from saanphaen.workflows import install
 from tests.support.command import Command
 from tests.support.imports.list_files import workbook
 from tests.support.speedups.database_cache import fill_once
-from workflows import install
 
 HOTELS = "รายการ,หน่วย,2565,2566\nโรงแรม,แห่ง,120,130\n"
 

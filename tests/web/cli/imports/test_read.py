@@ -5,11 +5,11 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
+from saanphaen.web.cli.language import use_language
+from saanphaen.web.core.text.imports.spreadsheets import describe_import_finding
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
 from tests.support.imports.import_pages import run_read_command
 from tests.support.imports.list_files import HEADS, INDICATORS, PEOPLE, PROJECT_HEADS, PROJECTS, csv_text, workbook
-from web.cli.language import use_language
-from web.core.text.imports.spreadsheets import describe_import_finding
-from workflows.imports.readers.findings import Code, ReaderFinding
 
 
 def test_lines_and_findings_come_in_the_form_in_which_lists_are_compared(tmp_path: Path) -> None:

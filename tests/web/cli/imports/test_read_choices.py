@@ -5,11 +5,11 @@ import shlex
 
 import pytest
 
+from saanphaen.web.core.text.imports.interpretation_labels import ASPECTS, COMMON_VALUES, VALUES
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
+from saanphaen.workflows.imports.readers.pipeline import validation
 from tests.support.imports.import_pages import run_read_command
 from tests.support.imports.list_files import workbook
-from web.core.text.imports.interpretation_labels import ASPECTS, COMMON_VALUES, VALUES
-from workflows.imports.readers.interpretation.choices import Aspect
-from workflows.imports.readers.pipeline import validation
 
 
 @pytest.fixture

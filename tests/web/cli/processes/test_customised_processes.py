@@ -8,24 +8,24 @@ from contextlib import closing
 import pytest
 from lxml import html
 
-from engine import SYSTEM, Actor, DiagramSteps
+from saanphaen.engine import SYSTEM, Actor, DiagramSteps
+from saanphaen.workflows import install
+from saanphaen.workflows.deadlines.due_dates.escalation_defaults import DEFAULT, SHIPPED_POLICIES
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_changes import save_escalation_policy
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
+from saanphaen.workflows.notifications.templates import newest_wording, save_wording
+from saanphaen.workflows.plans.documents import form_versions
+from saanphaen.workflows.plans.documents.models import Template
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.processes import definitions
+from saanphaen.workflows.processes.shipped import commands
+from saanphaen.workflows.simulation.test_runs.outcomes import TrialRunOutcome
+from saanphaen.workflows.simulation.test_runs.scenarios import save_scenario, scenarios_of
+from saanphaen.workflows.simulation.test_runs.script import Script
 from tests.support.administration.installation import Machine
 from tests.support.processes.customising import approve, days_of, drafts_of, in_force, plan, ship, with_renamed_task
 from tests.support.processes.drafts import send
 from tests.support.processes.statutory_step import FIRST, SECOND
-from workflows import install
-from workflows.deadlines.due_dates.escalation_defaults import DEFAULT, SHIPPED_POLICIES
-from workflows.deadlines.due_dates.escalation_policy_changes import save_escalation_policy
-from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
-from workflows.notifications.templates import newest_wording, save_wording
-from workflows.plans.documents import form_versions
-from workflows.plans.documents.models import Template
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.processes import definitions
-from workflows.processes.shipped import commands
-from workflows.simulation.test_runs.outcomes import TrialRunOutcome
-from workflows.simulation.test_runs.scenarios import save_scenario, scenarios_of
-from workflows.simulation.test_runs.script import Script
 
 TABLE = b"""<definitions xmlns="https://www.omg.org/spec/DMN/20191111/MODEL/" id="d" name="d" namespace="office">
 <decision id="limit" name="limit"><decisionTable><input><inputExpression><text>title</text></inputExpression></input>

@@ -11,8 +11,8 @@ from click.testing import CliRunner, Result
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
+from saanphaen.web.cli import cli
 from tests.unit.engine.decisions.models import decision, dmn, input_data, literal, needs, table
-from web.cli import cli
 
 MODEL = dmn(
     input_data("due", "date")

@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.organization.roles import ROLES
 from tests.support.command import Command
 from tests.support.engine.bpmn import process
-from workflows.core.process_ids import SHIPPED
-from workflows.install import open_engine
-from workflows.organization.roles import ROLES
 
 
 def test_the_shipped_processes_are_deployed_once(prepared: Command) -> None:

@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
+from saanphaen.web.cli import cli
 from tests.support.engine.bpmn_xml import bpmn_file, line
 from tests.unit.engine.decisions.models import decision, dmn, literal
-from web.cli import cli
 
 GOOD = bpmn_file('<bpmn:startEvent id="s"/><bpmn:task id="x"/><bpmn:endEvent id="e"/>' + line("s", "x", "e"))
 LONE = r'"\uD83D"'  # half of a pair of UTF-16, which no text has
@@ -21,7 +21,7 @@ LONE = r'"\uD83D"'  # half of a pair of UTF-16, which no text has
 
 def run(*arguments: str | bytes, given: bytes = b"", **environment: str) -> tuple[int, str, str]:
     """Run the command in a process of its own, whose locale knows no Unicode."""
-    command = [os.fsencode(sys.executable), b"-m", b"web.cli", *map(os.fsencode, arguments)]
+    command = [os.fsencode(sys.executable), b"-m", b"saanphaen.web.cli", *map(os.fsencode, arguments)]
     found = subprocess.run(
         command,
         input=given,

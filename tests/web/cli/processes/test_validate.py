@@ -13,14 +13,14 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner, Result
 
-from engine import GATE_RULES
-from engine import validate as check
+from saanphaen.engine import GATE_RULES
+from saanphaen.engine import validate as check
+from saanphaen.web.cli import cli
+from saanphaen.workflows import install
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.deploy_rules.declarations import read_declarations
 from tests.support.engine.bpmn import process
 from tests.support.engine.bpmn_xml import bpmn_file, line
-from web.cli import cli
-from workflows import install
-from workflows.processes.definitions import bundle
-from workflows.processes.deploy_rules.declarations import read_declarations
 
 LINE = re.compile(r"\S+?:\S+: (warning: )?[a-z_]+: .+ · .+")
 GOOD = bpmn_file('<bpmn:startEvent id="s"/><bpmn:task id="x"/>' + line("s", "x"))
@@ -214,7 +214,7 @@ def test_a_broken_contract_is_found_without_importing_the_areas() -> None:
     for name, content in files.items():
         Path(name).write_bytes(content)
     script = (
-        "import atexit, sys; from web.cli import main;"
+        "import atexit, sys; from saanphaen.web.cli import main;"
         "atexit.register(lambda: print(*sys.modules, file=sys.stderr)); main()"
     )
 
@@ -223,7 +223,7 @@ def test_a_broken_contract_is_found_without_importing_the_areas() -> None:
     )
 
     modules = alone.stderr.decode().split()
-    assert "workflows.install" not in modules
+    assert "saanphaen.workflows.install" not in modules
     assert len(modules) <= 900
     found = [(problem["rule"], problem["message"]) for problem in json.loads(alone.stdout)["problems"]]
     assert {"needed_step_missing", "unknown_handler"} <= {rule for rule, _ in found}

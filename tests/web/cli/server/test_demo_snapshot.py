@@ -11,14 +11,14 @@ import pytest
 from click.testing import CliRunner
 from sqlalchemy import select
 
-from engine import SystemClock
+from saanphaen.engine import SystemClock
+from saanphaen.web.cli import cli, demo, demo_snapshot
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.demo_clock import DemoClock
+from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.plans.models import PlanFile
 from tests.support.simulation.demo import START, demo_app
-from web.cli import cli, demo, demo_snapshot
-from web.core.config.settings import Settings
-from web.core.demo_clock import DemoClock
-from workflows.core.files.store import DirectoryStore
-from workflows.install import open_engine
-from workflows.plans.models import PlanFile
 
 SITE = "http://127.0.0.1:8000"
 

@@ -20,7 +20,7 @@ HEAVY = {
     "xlsxwriter",
     "prometheus_client",
     "segno",
-    "workflows.simulation.replay",
+    "saanphaen.workflows.simulation.replay",
 }
 
 

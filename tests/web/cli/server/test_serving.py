@@ -11,9 +11,9 @@ from urllib.request import urlopen
 
 import pytest
 
+from saanphaen.web.core.config.running_processes import find_running_processes
+from saanphaen.web.core.config.settings import Settings
 from tests.support.command import Command
-from web.core.config.running_processes import find_running_processes
-from web.core.config.settings import Settings
 
 
 def test_the_server_answers_without_linux_system_calls(prepared: Command) -> None:
@@ -21,7 +21,7 @@ def test_the_server_answers_without_linux_system_calls(prepared: Command) -> Non
         "import os, resource, select\n"
         "for module, name in (os, 'sched_getaffinity'), (resource, 'RLIMIT_AS'), (select, 'epoll'):\n"
         "    vars(module).pop(name, None)\n"
-        "from web.cli import main; main()"
+        "from saanphaen.web.cli import main; main()"
     )
     settings = {"SAANPHAEN_SETTINGS": "", "SAANPHAEN_SECRET_KEY": "k" * 40, "SAANPHAEN_WORKERS": "1"}
     with socket.create_server(("127.0.0.1", 0)) as listener:

@@ -15,14 +15,14 @@ from pathlib import Path
 import pytest
 from sqlalchemy import text
 
-from engine import head_revision
+from saanphaen.engine import head_revision
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.http.assets import DIST
+from saanphaen.web.core.http.request_limits import MAX_ORDINARY_BYTES
+from saanphaen.workflows.install import open_engine
 from tests.soak.harness.browser import Browser
 from tests.soak.harness.site import Site, wait_for
 from tests.soak.harness.staff import PLANNERS, hire
-from web.core.config.settings import Settings
-from web.core.http.assets import DIST
-from web.core.http.request_limits import MAX_ORDINARY_BYTES
-from workflows.install import open_engine
 
 PATIENCE = 20.0  # seconds; whoever was kept out by the callers below waited for longer, or for ever
 MANY = 30  # callers; the pages have four threads

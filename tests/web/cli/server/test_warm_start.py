@@ -11,18 +11,18 @@ import pytest
 from jinja2 import DictLoader, Environment, pass_context
 from sqlalchemy import select
 
-from engine import sqlite3
+from saanphaen.engine import sqlite3
+from saanphaen.web.cli.prebuild import prebuild
+from saanphaen.web.cli.serve.warm_up import warm_up
+from saanphaen.web.core.composition import PREFETCH_HEADER, reading
+from saanphaen.web.core.help import guide
+from saanphaen.web.core.runtime.compiled_templates import CompiledTemplates, compile_templates
+from saanphaen.web.plans.attachments.integrity_alerts import report_broken_seal
+from saanphaen.web.simulation.demo.people import PLANNER
+from saanphaen.workflows.plans.models import Document, PlanFile
 from tests.support.environment.captured_logs import capture_logs
 from tests.support.simulation.demo import demo_app
 from tests.support.web import new_browser
-from web.cli.prebuild import prebuild
-from web.cli.serve.warm_up import warm_up
-from web.core.composition import PREFETCH_HEADER, reading
-from web.core.help import guide
-from web.core.runtime.compiled_templates import CompiledTemplates, compile_templates
-from web.plans.attachments.integrity_alerts import report_broken_seal
-from web.simulation.demo.people import PLANNER
-from workflows.plans.models import Document, PlanFile
 
 PLAN = "FY2571-NEW/TH-52"
 

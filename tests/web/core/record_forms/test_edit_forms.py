@@ -6,15 +6,15 @@ from decimal import Decimal
 import pytest
 from lxml import html
 
+from saanphaen.web.core.record_forms import Form, Text
+from saanphaen.web.core.record_forms.versions import digest
+from saanphaen.web.participation.partnerships.forms import AgreementFields
+from saanphaen.workflows.participation.partnerships.models import Commitment, Partnership
+from saanphaen.workflows.participation.surveys.commands import create_survey
+from saanphaen.workflows.participation.surveys.models import Survey
 from tests.support.budget.project_changes import ChangeOffice
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
 from tests.support.participation.partnerships import pledge, proposed
-from web.core.record_forms import Form, Text
-from web.core.record_forms.versions import digest
-from web.participation.partnerships.forms import AgreementFields
-from workflows.participation.partnerships.models import Commitment, Partnership
-from workflows.participation.surveys.commands import create_survey
-from workflows.participation.surveys.models import Survey
 
 SETTINGS = "/surveys/1/questions"
 AGREEMENT = "/partnerships/1/edit"

@@ -11,14 +11,14 @@ from types import CodeType, FunctionType, ModuleType
 
 import pytest
 
-import web
+from saanphaen import web
+from saanphaen.web.api.application import create_api
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.web.core.record_forms import EditForm
+from saanphaen.web.simulation.demo.views import blueprint as demo_blueprint
 from tests.support.product import Product
 from tests.web.core.record_forms import routes
 from tests.web.core.record_forms.routes import NoOverwrite, OwnVersion, Versioned
-from web.api.application import create_api
-from web.core.composition import EXTENSION
-from web.core.record_forms import EditForm
-from web.simulation.demo.views import blueprint as demo_blueprint
 
 ROOT = Path(web.__file__).parents[1]
 READING_METHODS = {"GET", "HEAD", "OPTIONS"}
@@ -52,7 +52,7 @@ def names_in(code):
 def reached_from(view):
     """Return the classes and the names that a view uses, also through the functions of its own area."""
     view = inspect.unwrap(view)
-    area = ".".join(view.__module__.split(".")[:2])
+    area = ".".join(view.__module__.split(".")[:3])
     waiting, seen, classes, names = [view], set(), set(), set()
     while waiting:
         function = waiting.pop()
@@ -72,7 +72,7 @@ def reached_from(view):
 
 def edit_forms(base=EditForm):
     for form in base.__subclasses__():
-        if form.__module__.startswith("web."):
+        if form.__module__.startswith("saanphaen.web."):
             yield from edit_forms(form) if form.__subclasses__() else [form]
 
 

@@ -5,7 +5,7 @@ from decimal import Decimal
 from flask import render_template_string
 from lxml import html
 
-from web.core.record_forms import Form, Money, Number, WholeNumber
+from saanphaen.web.core.record_forms import Form, Money, Number, WholeNumber
 
 FIELDS = '{% from "macros/form.html" import form_fields with context %}{{ form_fields(form) }}'
 

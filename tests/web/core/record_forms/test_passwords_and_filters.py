@@ -5,7 +5,7 @@ import datetime as dt
 from flask import render_template_string
 from lxml import html
 
-from web.core.record_forms import FilterForm, Form, Password, Text, TypedDay
+from saanphaen.web.core.record_forms import FilterForm, Form, Password, Text, TypedDay
 
 FOLD = '{% from "macros/form.html" import folded_form with context %}{{ folded_form(form, "Close") }}'
 

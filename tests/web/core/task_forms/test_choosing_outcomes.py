@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
+from saanphaen.workflows.plans.errors import ObservationRequired
 from tests.support.plans.reviewing_bodies import MEETING, ReviewStory, fields_of
 from tests.support.product import Product
-from workflows.plans.errors import ObservationRequired
 
 FIRST, SECOND = "v:outcomes:s0", "v:outcomes:s1"
 

@@ -15,23 +15,23 @@ import pytest
 from lxml import html
 from werkzeug.test import TestResponse
 
-import web
-from engine import compile_expression
+from saanphaen import web
+from saanphaen.engine import compile_expression
+from saanphaen.web.core.task_forms import BoundForm, FieldType, TaskForm, parse_form
+from saanphaen.web.core.task_forms.answer_checks import AnswerChecker
+from saanphaen.web.core.task_forms.date_limits import Days, KnownDay
+from saanphaen.web.core.task_forms.process_variables import UnreadableValue, feel_text, read_value
+from saanphaen.web.core.task_forms.values import value_to_inputs
+from saanphaen.web.processes.editor.forms.document import FormDocument
+from saanphaen.web.processes.editor.forms.field_keys import rename_key_references
+from saanphaen.web.processes.editor.forms.field_settings import apply_settings, open_settings, submit_settings
+from saanphaen.web.processes.tasks.page_sections.older_forms import upgraded_form_schema
+from saanphaen.web.processes.test_runs.forms import submit_with_examples
+from saanphaen.workflows.processes import definitions
 from tests.support.core.task_forms import DATE, NOON, TODAY, date_fields, form, typed
 from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
 from tests.support.product import Product
 from tests.support.web import Office
-from web.core.task_forms import BoundForm, FieldType, TaskForm, parse_form
-from web.core.task_forms.answer_checks import AnswerChecker
-from web.core.task_forms.date_limits import Days, KnownDay
-from web.core.task_forms.process_variables import UnreadableValue, feel_text, read_value
-from web.core.task_forms.values import value_to_inputs
-from web.processes.editor.forms.document import FormDocument
-from web.processes.editor.forms.field_keys import rename_key_references
-from web.processes.editor.forms.field_settings import apply_settings, open_settings, submit_settings
-from web.processes.tasks.page_sections.older_forms import upgraded_form_schema
-from web.processes.test_runs.forms import submit_with_examples
-from workflows.processes import definitions
 
 START = {**DATE, "key": "start", "dateLabel": "Start"}
 DAYS = Days(

@@ -7,14 +7,14 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
+from saanphaen.web.core.task_forms import TaskForm, parse_form
+from saanphaen.web.processes.tasks.page_sections.older_forms import upgraded_form_schema
+from saanphaen.workflows.plans.models import Attendance
+from saanphaen.workflows.processes import definitions
 from tests.support.core.entry_tables import KNOWN, evaluate, table
 from tests.support.core.task_forms import TODAY, date_fields, form, typed
 from tests.support.plans.task_steps import PLANNER, begin, filled, to_the_draft
 from tests.support.product import Product
-from web.core.task_forms import TaskForm, parse_form
-from web.processes.tasks.page_sections.older_forms import upgraded_form_schema
-from workflows.plans.models import Attendance
-from workflows.processes import definitions
 
 SHIPPED = Path(definitions.__file__).parent
 MINUTES = [

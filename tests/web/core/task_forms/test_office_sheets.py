@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from saanphaen.web.core.task_forms import BoundForm
 from tests.support.core.entry_tables import (
     ANSWERS,
     MINUTES,
@@ -16,7 +17,6 @@ from tests.support.core.entry_tables import (
     table,
 )
 from tests.support.core.task_forms import typed
-from web.core.task_forms import BoundForm
 
 pytestmark = pytest.mark.usefixtures("english")
 LETTERS = {"attended": "c", "represented": "r", "absent": "a", "accepted": "y", "partly": "p", "declined": "n", "": "_"}

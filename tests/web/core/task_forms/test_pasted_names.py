@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from saanphaen.web.core.task_forms import BoundForm
 from tests.support.core.entry_tables import remarks, shipped, table
 from tests.support.core.task_forms import TODAY, typed
-from web.core.task_forms import BoundForm
 
 pytestmark = pytest.mark.usefixtures("english")
 INVITED = {

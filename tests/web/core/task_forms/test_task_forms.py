@@ -9,9 +9,9 @@ from urllib.parse import quote
 
 import pytest
 
-from engine.feel import compile_expression
+from saanphaen.engine.feel import compile_expression
+from saanphaen.web.core.task_forms import FormSchemaError, parse_form
 from tests.support.core.task_forms import BUDGET, DATE, NOON, OUTCOME, TEXT, TODAY, form, typed
-from web.core.task_forms import FormSchemaError, parse_form
 
 pytestmark = pytest.mark.usefixtures("english")
 

@@ -7,22 +7,22 @@ from random import Random
 
 import pytest
 
+from saanphaen.web.budget.monitoring.spending.forms import Percent
+from saanphaen.web.core.record_forms.fields import Money, Number, TypedDay, WholeNumber
+from saanphaen.web.core.task_forms import process_variables
+from saanphaen.web.core.task_forms.values import Wrong, read_value
+from saanphaen.web.core.text.value_messages import INVALID_AMOUNT, INVALID_YEAR
+from saanphaen.web.plans.projects.fields import normalise_field_text
+from saanphaen.web.processes.text.tables.cells import cell_to_feel
+from saanphaen.workflows.budget.action_plans.ranking.commands import RankingAmountInvalid
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.core.thai import SHORT_MONTHS, comparison_key
+from saanphaen.workflows.core.typed_values.numbers import parse_figure
+from saanphaen.workflows.imports.readers.values.amounts import read_money
+from saanphaen.workflows.plans.content.editing.form_fields import normalize_input, without_unit
+from saanphaen.workflows.plans.content.projects.cell_edits import _parse_cell
+from saanphaen.workflows.plans.data_requests.answers import read_answer
 from tests.support.core.task_forms import form, typed
-from web.budget.monitoring.spending.forms import Percent
-from web.core.record_forms.fields import Money, Number, TypedDay, WholeNumber
-from web.core.task_forms import process_variables
-from web.core.task_forms.values import Wrong, read_value
-from web.core.text.value_messages import INVALID_AMOUNT, INVALID_YEAR
-from web.plans.projects.fields import normalise_field_text
-from web.processes.text.tables.cells import cell_to_feel
-from workflows.budget.action_plans.ranking.commands import RankingAmountInvalid
-from workflows.core.money import format_baht
-from workflows.core.thai import SHORT_MONTHS, comparison_key
-from workflows.core.typed_values.numbers import parse_figure
-from workflows.imports.readers.values.amounts import read_money
-from workflows.plans.content.editing.form_fields import normalize_input, without_unit
-from workflows.plans.content.projects.cell_edits import _parse_cell
-from workflows.plans.data_requests.answers import read_answer
 
 pytestmark = pytest.mark.usefixtures("english")
 

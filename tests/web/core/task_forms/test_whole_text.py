@@ -9,17 +9,17 @@ import pytest
 from lxml import html
 from sqlalchemy import func, select
 
+from saanphaen.web.core.task_forms import field_tree, parsed_form
+from saanphaen.web.core.text.typed_text import as_typed, clean_text
+from saanphaen.web.processes.tasks.completion.error_display import attach_error_to_form
+from saanphaen.workflows.plans.errors import CalendarRefused, InputTooLate, NoticeTooShort, ReasonRequired
+from saanphaen.workflows.plans.models import Opinion
 from tests.support.core.task_forms import TEXT, form, typed
 from tests.support.participation.answers import single_form_consultation
 from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
 from tests.support.plans.task_steps import to_the_draft
 from tests.support.product import Product
 from tests.support.web import Office
-from web.core.task_forms import field_tree, parsed_form
-from web.core.text.typed_text import as_typed, clean_text
-from web.processes.tasks.completion.error_display import attach_error_to_form
-from workflows.plans.errors import CalendarRefused, InputTooLate, NoticeTooShort, ReasonRequired
-from workflows.plans.models import Opinion
 
 LIST = {"type": "dynamiclist", "path": "rows", "label": "Rows", "components": [TEXT]}
 SAID = "ขอให้ลำดับพื้นที่แล้งซ้ำซากก่อน และใช้ข้อมูลฐานปีล่าสุด " * 2
@@ -52,7 +52,7 @@ def test_a_pasted_table_is_shown_as_one_and_markup_stays_text() -> None:
 @pytest.mark.usefixtures("english")
 def test_too_many_rows_are_called_that_and_shown_again(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(parsed_form, "MAX_ROWS", 2)
-    monkeypatch.setattr("web.core.task_forms.messages.MAX_ROWS", 2)
+    monkeypatch.setattr("saanphaen.web.core.task_forms.messages.MAX_ROWS", 2)
     rows = {f"rows:n{number}:title": f"ข้อ {number}" for number in range(3)}
 
     bound = form(LIST).submit({}, typed(**{"rows:row": ["n0", "n1", "n2"]}, **rows))

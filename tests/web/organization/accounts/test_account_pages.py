@@ -9,13 +9,13 @@ from pathlib import Path
 import pytest
 from lxml import html
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.core.calendar import day_of, moment_of
+from saanphaen.workflows.organization.positions.appointments import appoint, register_person
 from tests.support.organization.staffed_installation import PLANNERS, StaffedInstallation, code_in, set_password
 from tests.support.organization.staffing_forms import staffing_inputs
 from tests.support.servers.smtp_process import SmtpProcess
 from tests.support.web import PASSWORD
-from workflows.core.calendar import day_of, moment_of
-from workflows.organization.positions.appointments import appoint, register_person
 
 ADMINISTRATORS = "/positions/system_admin@TH"
 

@@ -7,10 +7,10 @@ from html import unescape
 
 import pytest
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.organization.accounts import service
+from saanphaen.workflows.organization.roles import ADMIN
 from tests.support.web import GOVERNOR, PASSWORD, PLANNERS, Office
-from web.organization.accounts import service
-from workflows.organization.roles import ADMIN
 
 
 def test_whoever_signs_in_finds_the_own_name_and_capacity_on_every_page(office: Office) -> None:

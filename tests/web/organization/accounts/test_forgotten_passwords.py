@@ -10,13 +10,13 @@ from typing import Any
 import pytest
 from sqlalchemy import event
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.organization.accounts.authentication.worker import PasswordRequests
+from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
+from saanphaen.web.organization.accounts.service import create_account, disable_account
 from tests.support.organization.staffed_installation import StaffedInstallation, code_in, set_password
 from tests.support.servers.smtp_process import SmtpProcess
 from tests.support.web import PASSWORD
-from web.organization.accounts.authentication.worker import PasswordRequests
-from web.organization.accounts.credentials.password_hashing import hash_password
-from web.organization.accounts.service import create_account, disable_account
 
 NEW = "ข้าวเหนียว น้ำพริกอ่อง"
 PEOPLE = {"kanda": "kanda@lampang.go.th", "wipa": "saraban@lampang.go.th", "somchai": "saraban@lampang.go.th"}

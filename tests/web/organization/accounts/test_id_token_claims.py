@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from engine import SystemClock
+from saanphaen.engine import SystemClock
+from saanphaen.web.organization.accounts.authentication.provider_client import _visitor
 from tests.support.environment.captured_logs import capture_logs
 from tests.support.organization.single_sign_on import at_provider, come, prepared, site
 from tests.support.servers.openid_provider import CLIENT
-from web.organization.accounts.authentication.provider_client import _visitor
 
 __all__ = ["prepared", "site"]
 

@@ -8,17 +8,17 @@ from typing import Any
 import pytest
 from joserfc.jwk import ECKey
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.cli.doctor import providers as doctor
+from saanphaen.web.cli.doctor.findings import Status
+from saanphaen.web.organization.accounts import identities, service
+from saanphaen.web.organization.accounts.authentication.provider_status import CACHE_DURATION
+from saanphaen.web.organization.accounts.credentials import two_factor
+from saanphaen.web.organization.accounts.invites.invitees import count_invitees
+from saanphaen.workflows.organization.models import Person
 from tests.support.organization.single_sign_on import EMAIL, Site, at_provider, come, prepared, site
 from tests.support.organization.staffed_installation import SITE
 from tests.support.web import PASSWORD, Browser
-from web.cli.doctor import providers as doctor
-from web.cli.doctor.findings import Status
-from web.organization.accounts import identities, service
-from web.organization.accounts.authentication.provider_status import CACHE_DURATION
-from web.organization.accounts.credentials import two_factor
-from web.organization.accounts.invites.invitees import count_invitees
-from workflows.organization.models import Person
 
 __all__ = ["prepared", "site"]
 

@@ -4,7 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from web.organization.accounts.credentials.password_hashing import Hasher, hash_password, matches_password_hash
+from saanphaen.web.organization.accounts.credentials.password_hashing import (
+    Hasher,
+    hash_password,
+    matches_password_hash,
+)
 
 
 def test_a_password_is_known_again_and_no_other() -> None:

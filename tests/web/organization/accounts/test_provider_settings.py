@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from web.core.config.settings import Settings, SettingsError
+from saanphaen.web.core.config.settings import Settings, SettingsError
 
 KEY = {"SAANPHAEN_SECRET_KEY": "k" * 40}
 OFFICE = """

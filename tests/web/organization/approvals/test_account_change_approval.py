@@ -8,6 +8,15 @@ import re
 import pytest
 from sqlalchemy import select
 
+from saanphaen.web.organization.accounts.credentials.one_time_links import LinkStatus, find_link
+from saanphaen.web.organization.accounts.models import Account, OneTimeLink, SecondFactor
+from saanphaen.web.organization.accounts.service import any_account, disable_account
+from saanphaen.workflows.organization.approvals.models import ChangeRequest
+from saanphaen.workflows.organization.models import ActingOrder, Person, PositionAppointment, Unit
+from saanphaen.workflows.organization.positions.capacities import holders_of
+from saanphaen.workflows.organization.safeguards.last_administrator import is_only_administrator
+from saanphaen.workflows.organization.safeguards.two_person_rule import save_rule
+from saanphaen.workflows.plans.models import PlanStep
 from tests.support.core.task_forms import date_fields
 from tests.support.organization.appointments import POSITION, SLIP, TODAY, account, holding, kept, name, order
 from tests.support.organization.approvals import ALONE, WAS_ALONE
@@ -21,15 +30,6 @@ from tests.support.plans.plan_pages import upload
 from tests.support.product import Product
 from tests.support.web import PASSWORD, Office
 from tests.web.organization.approvals.conftest import FIRST, SECOND
-from web.organization.accounts.credentials.one_time_links import LinkStatus, find_link
-from web.organization.accounts.models import Account, OneTimeLink, SecondFactor
-from web.organization.accounts.service import any_account, disable_account
-from workflows.organization.approvals.models import ChangeRequest
-from workflows.organization.models import ActingOrder, Person, PositionAppointment, Unit
-from workflows.organization.positions.capacities import holders_of
-from workflows.organization.safeguards.last_administrator import is_only_administrator
-from workflows.organization.safeguards.two_person_rule import save_rule
-from workflows.plans.models import PlanStep
 
 
 def is_alone(product: Product) -> bool:

@@ -8,7 +8,16 @@ import pytest
 from lxml import html
 from sqlalchemy import select, update
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.notifications.models import Delivery, Notification
+from saanphaen.workflows.organization.approvals.models import ChangeRequest
+from saanphaen.workflows.organization.delegation.absences import substitutes_of_absent
+from saanphaen.workflows.organization.models import ActingOrder, Person, PositionAppointment, RegisterCorrection
+from saanphaen.workflows.organization.positions.appointments import appoint, end_appointment
+from saanphaen.workflows.organization.positions.capacities import capacities_of
+from saanphaen.workflows.organization.positions.dates import end_of_day
+from saanphaen.workflows.organization.positions.reversals import correct_appointment
+from saanphaen.workflows.organization.positions.successions import appoint_successor
 from tests.support.administration.audit import search
 from tests.support.core.conversions import run_conversion
 from tests.support.core.task_forms import date_fields
@@ -31,15 +40,6 @@ from tests.support.organization.demo_people import AUDITOR, DEPUTY, GOVERNOR, HE
 from tests.support.organization.staffing_forms import send_staffing_form, staffing_inputs
 from tests.support.pages.page_text import words
 from tests.support.product import Product
-from workflows.notifications.models import Delivery, Notification
-from workflows.organization.approvals.models import ChangeRequest
-from workflows.organization.delegation.absences import substitutes_of_absent
-from workflows.organization.models import ActingOrder, Person, PositionAppointment, RegisterCorrection
-from workflows.organization.positions.appointments import appoint, end_appointment
-from workflows.organization.positions.capacities import capacities_of
-from workflows.organization.positions.dates import end_of_day
-from workflows.organization.positions.reversals import correct_appointment
-from workflows.organization.positions.successions import appoint_successor
 
 
 def an_officer(product: Product) -> PositionAppointment:

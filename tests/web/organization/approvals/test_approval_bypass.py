@@ -6,7 +6,18 @@ import datetime as dt
 
 from sqlalchemy import select
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.core.calendar import day_of, moment_of
+from saanphaen.workflows.core.calendar.queries import working_hours_in_force
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import EscalationLevel
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_changes import (
+    assign_escalation_policy,
+    save_escalation_policy,
+)
+from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import PolicyTarget, read_escalation_policies
+from saanphaen.workflows.organization.approvals.change_queries import find_changes
+from saanphaen.workflows.organization.models import ActingOrder, Person, PositionAppointment
+from saanphaen.workflows.organization.positions.appointments import appoint
 from tests.support.core.task_forms import date_fields
 from tests.support.deadlines.calendar_forms import hours, seen
 from tests.support.organization.appointments import AGENCY, DAY, FIRST_DAY, LAST_DAY, TODAY, held, placed, term
@@ -19,14 +30,6 @@ from tests.support.pages.page_text import words
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.organization.approvals.conftest import SECOND
-from workflows.core.calendar import day_of, moment_of
-from workflows.core.calendar.queries import working_hours_in_force
-from workflows.deadlines.due_dates.escalation_policy import EscalationLevel
-from workflows.deadlines.due_dates.escalation_policy_changes import assign_escalation_policy, save_escalation_policy
-from workflows.deadlines.due_dates.escalation_policy_lookup import PolicyTarget, read_escalation_policies
-from workflows.organization.approvals.change_queries import find_changes
-from workflows.organization.models import ActingOrder, Person, PositionAppointment
-from workflows.organization.positions.appointments import appoint
 
 GOVERNOR = "demo-th52-governor"
 INSIDE = "province_committee@TH-52"

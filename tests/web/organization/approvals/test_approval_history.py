@@ -7,7 +7,15 @@ import datetime as dt
 from lxml import html
 from sqlalchemy import select
 
-from engine import SYSTEM, Actor
+from saanphaen.engine import SYSTEM, Actor
+from saanphaen.web.core.text.formatting import describe_finished_received_overdue
+from saanphaen.workflows.organization.approvals.models import ChangeRequest
+from saanphaen.workflows.organization.delegation.absences import record_absence
+from saanphaen.workflows.organization.models import ActingOrder, Person, PositionAppointment
+from saanphaen.workflows.organization.positions.acting_orders import withdraw_order
+from saanphaen.workflows.organization.positions.appointments import appoint, end_appointment
+from saanphaen.workflows.plans.models import PlanStep
+from saanphaen.workflows.processes.repairs import list_repair_requests
 from tests.support.administration.audit import report, search
 from tests.support.core.task_forms import date_fields
 from tests.support.deadlines.calendar_forms import REISSUE, shown_effects, wanted
@@ -21,14 +29,6 @@ from tests.support.plans.plan_pages import upload
 from tests.support.product import Product
 from tests.web.organization.approvals.conftest import FIRST, SECOND
 from tests.web.plans.cycles.board import desk
-from web.core.text.formatting import describe_finished_received_overdue
-from workflows.organization.approvals.models import ChangeRequest
-from workflows.organization.delegation.absences import record_absence
-from workflows.organization.models import ActingOrder, Person, PositionAppointment
-from workflows.organization.positions.acting_orders import withdraw_order
-from workflows.organization.positions.appointments import appoint, end_appointment
-from workflows.plans.models import PlanStep
-from workflows.processes.repairs import list_repair_requests
 
 PLANNER, PLANNERS = "demo-th52-planner", "province_strategy@TH-52"
 NO_HOLDER = "ช่วงเวลานั้นไม่มีผู้ดำรงตำแหน่งที่จะมอบอำนาจ"

@@ -4,6 +4,10 @@ from unittest.mock import Mock
 
 from lxml import html
 
+from saanphaen.web.administration.operations import approvals
+from saanphaen.web.core.forms.change_commands import ACTION_LABELS
+from saanphaen.workflows.organization.approvals import changes
+from saanphaen.workflows.organization.approvals.change_queries import get_change
 from tests.support.organization.approvals import LEVEL
 from tests.support.organization.change_forms import differences, send_all
 from tests.support.organization.staff_list_pages import (
@@ -18,10 +22,6 @@ from tests.support.organization.staff_list_pages import (
 )
 from tests.support.pages.edit_forms import send_edit_form
 from tests.support.pages.page_text import words
-from web.administration.operations import approvals
-from web.core.forms.change_commands import ACTION_LABELS
-from workflows.organization.approvals import changes
-from workflows.organization.approvals.change_queries import get_change
 
 
 def texts(response, path):

@@ -7,6 +7,12 @@ import re
 
 from sqlalchemy import select
 
+from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.web.plans.plan_page.page import ALL_PARTS_TAB
+from saanphaen.workflows.organization.models import ActingOrder, Person, PositionAppointment
+from saanphaen.workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX
+from saanphaen.workflows.organization.positions.dates import start_of_day
+from saanphaen.workflows.organization.safeguards.two_person_rule import actions_needing_approval
 from tests.support.core.task_forms import date_fields
 from tests.support.organization.appointments import POSITION, TODAY, account, kept, name, order
 from tests.support.organization.approvals import ALONE
@@ -19,12 +25,6 @@ from tests.support.plans.plan_pages import upload
 from tests.support.processes.repairs import WHY, hidden_preview_fields
 from tests.support.product import Product
 from tests.web.organization.approvals.conftest import FIRST, SECOND
-from web.core.text.formatting import bangkok_date
-from web.plans.plan_page.page import ALL_PARTS_TAB
-from workflows.organization.models import ActingOrder, Person, PositionAppointment
-from workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX
-from workflows.organization.positions.dates import start_of_day
-from workflows.organization.safeguards.two_person_rule import actions_needing_approval
 
 OFFICE, PLANNER = "/positions/province_office_head@TH-52", "demo-th52-planner"
 

@@ -12,7 +12,13 @@ from lxml import html
 from openpyxl import load_workbook
 from sqlalchemy import delete, select
 
-from engine import SYSTEM, Actor
+from saanphaen.engine import SYSTEM, Actor
+from saanphaen.web.administration.audit import views
+from saanphaen.workflows.organization.models import ActingOrder, Person, RegisterCorrection
+from saanphaen.workflows.organization.positions.acting_orders import withdraw_order
+from saanphaen.workflows.organization.positions.corrections import FOR_AUDITORS
+from saanphaen.workflows.organization.positions.term_history import record_import_operator
+from saanphaen.workflows.plans.models import PlanFile
 from tests.acceptance.story import LETTER, MEETING
 from tests.support.administration.audit import found, search
 from tests.support.core.task_forms import date_fields
@@ -25,12 +31,6 @@ from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.organization.approvals.conftest import FIRST, SECOND
-from web.administration.audit import views
-from workflows.organization.models import ActingOrder, Person, RegisterCorrection
-from workflows.organization.positions.acting_orders import withdraw_order
-from workflows.organization.positions.corrections import FOR_AUDITORS
-from workflows.organization.positions.term_history import record_import_operator
-from workflows.plans.models import PlanFile
 
 UNIT = "TH-52"
 

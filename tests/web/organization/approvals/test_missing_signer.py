@@ -5,7 +5,14 @@ from __future__ import annotations
 from lxml import html
 from sqlalchemy import select
 
-from engine import SYSTEM, Actor
+from saanphaen.engine import SYSTEM, Actor
+from saanphaen.web.cli.doctor.database import _check_stuck_work
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.organization.approvals.models import ChangeRequest
+from saanphaen.workflows.organization.models import ActingOrder, PositionAppointment
+from saanphaen.workflows.organization.positions.appointments import appoint, end_appointment
+from saanphaen.workflows.organization.positions.capacities import capacities_of
+from saanphaen.workflows.organization.positions.dates import end_of_day
 from tests.support.core.task_forms import date_fields
 from tests.support.organization.appointments import (
     DAY,
@@ -29,13 +36,6 @@ from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.plan_pages import upload
 from tests.support.product import Product
 from tests.web.organization.approvals.conftest import FIRST, SECOND
-from web.cli.doctor.database import _check_stuck_work
-from workflows.notifications.models import Notification
-from workflows.organization.approvals.models import ChangeRequest
-from workflows.organization.models import ActingOrder, PositionAppointment
-from workflows.organization.positions.appointments import appoint, end_appointment
-from workflows.organization.positions.capacities import capacities_of
-from workflows.organization.positions.dates import end_of_day
 
 BARRED, NOBODY_SIGNS = "จึงลงนามแทนในแผนนี้ไม่ได้", "แต่ไม่มีผู้ลงนามได้"
 IN_PLACE = order(HEAD) | {"v:kind": "in_place"} | date_fields("end", TODAY + 40 * DAY)

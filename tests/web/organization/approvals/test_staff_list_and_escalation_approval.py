@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
+from saanphaen.workflows.deadlines.due_dates import read_escalation_policies
+from saanphaen.workflows.organization.approvals.change_queries import find_changes
 from tests.support.organization.change_forms import differences
 from tests.support.organization.staff_list_pages import GOOD, fields, people, send, workbook
 from tests.support.pages.edit_forms import send_edit_form
 from tests.support.product import Product
 from tests.support.web import Browser
-from workflows.deadlines.due_dates import read_escalation_policies
-from workflows.organization.approvals.change_queries import find_changes
 
 
 def test_one_approval_covers_a_whole_list(two: Product, first: Browser, second: Browser) -> None:

@@ -11,14 +11,14 @@ from pathlib import Path
 import pytest
 from sqlalchemy import insert, select
 
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.notifications.templates import newest_wording
+from saanphaen.workflows.organization.approvals.change_queries import get_change
+from saanphaen.workflows.organization.approvals.models import ChangeRequest
 from tests.support.core.conversions import convert_stored_forms, make_pending
 from tests.support.organization.change_forms import REASON, differences, send_all
 from tests.support.product import Product
-from workflows.install import open_engine
-from workflows.notifications.models import Notification
-from workflows.notifications.templates import newest_wording
-from workflows.organization.approvals.change_queries import get_change
-from workflows.organization.approvals.models import ChangeRequest
 
 FIXTURE = Path(__file__).parents[3] / "fixtures" / "pending_configuration_forms.json.gz"
 

@@ -10,14 +10,14 @@ from pathlib import Path
 import pytest
 from sqlalchemy import insert
 
+from saanphaen.workflows.organization.approvals.change_queries import get_change
+from saanphaen.workflows.organization.approvals.models import ChangeRequest
+from saanphaen.workflows.organization.models import PositionAppointment, Unit
 from tests.support.core.conversions import convert_stored_forms
 from tests.support.imports.old_imports import migrate_in
 from tests.support.organization.change_forms import differences
 from tests.support.organization.staffing_forms import IDS, add_people, send_all
 from tests.support.pages.edit_forms import OpenForm
-from workflows.organization.approvals.change_queries import get_change
-from workflows.organization.approvals.models import ChangeRequest
-from workflows.organization.models import PositionAppointment, Unit
 
 FIXTURE = Path(__file__).parents[3] / "fixtures" / "pending_staffing_forms.json.gz"
 

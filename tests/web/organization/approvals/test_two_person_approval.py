@@ -7,7 +7,17 @@ import re
 
 from sqlalchemy import select
 
-from engine import Actor
+from saanphaen.engine import Actor
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import list_notifications
+from saanphaen.workflows.notifications.template_commands import ChangeMessageText
+from saanphaen.workflows.organization.approvals.change_queries import find_changes
+from saanphaen.workflows.organization.approvals.changes import submit
+from saanphaen.workflows.organization.models import Person, PositionAppointment
+from saanphaen.workflows.organization.people_search import Among, Others, find_selectable_person
+from saanphaen.workflows.organization.positions.capacities import holders_of
+from saanphaen.workflows.plans.editions.required_files import SendingStep, file_rules_for_step
+from saanphaen.workflows.plans.states import FileRole
 from tests.support.core.task_forms import date_fields
 from tests.support.organization.appointments import AGENCY, TODAY, held
 from tests.support.organization.approvals import ALONE, ask_for, day_off, days_off, send_text, waiting
@@ -18,16 +28,6 @@ from tests.support.pages.page_text import words
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.organization.approvals.conftest import FIRST, SECOND
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import list_notifications
-from workflows.notifications.template_commands import ChangeMessageText
-from workflows.organization.approvals.change_queries import find_changes
-from workflows.organization.approvals.changes import submit
-from workflows.organization.models import Person, PositionAppointment
-from workflows.organization.people_search import Among, Others, find_selectable_person
-from workflows.organization.positions.capacities import holders_of
-from workflows.plans.editions.required_files import SendingStep, file_rules_for_step
-from workflows.plans.states import FileRole
 
 WAITS = "ยังไม่มีการเปลี่ยนแปลง"
 

@@ -11,34 +11,34 @@ from contextlib import closing
 import pytest
 from sqlalchemy import select
 
-from engine import SYSTEM, Actor, NotAuthorized
+from saanphaen.engine import SYSTEM, Actor, NotAuthorized
+from saanphaen.web.organization.accounts.commands import AccountChangeRefused, IssueSignInSlip
+from saanphaen.web.organization.accounts.invitation_commands import InvitePeople
+from saanphaen.web.organization.accounts.models import AccountAction, OneTimeLink, SecondFactor
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.organization.approvals import changes
+from saanphaen.workflows.organization.approvals.authors import lacks_independent_check
+from saanphaen.workflows.organization.approvals.lifecycle import RequestAnswered
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest, RequestState
+from saanphaen.workflows.organization.approvals.unit_staff import invited_by_unit
+from saanphaen.workflows.organization.models import ActingOrder, PositionAppointment
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind
+from saanphaen.workflows.organization.roles import ADMIN, IN_PROVINCES, ROLES, UnitKind, position_for_unit
+from saanphaen.workflows.organization.safeguards.two_person_rule import save_rule, set_single_administrator
+from saanphaen.workflows.organization.staffing.appointments import (
+    AppointmentCandidate,
+    AppointPerson,
+    IssueActingOrder,
+    NameSuccessor,
+)
+from saanphaen.workflows.organization.staffing.people import CorrectPerson
+from saanphaen.workflows.organization.staffing.term_commands import TransferPerson
 from tests.support.core.task_forms import date_fields
 from tests.support.organization.staff_list_pages import fields, send, workbook
 from tests.support.organization.staffed_installation import PLANNERS, code_in, set_password
 from tests.support.organization.staffed_province import GOVERNOR, HASH, HEAD, SECRETARY, TODAY, Province, newcomer
 from tests.support.pages.page_text import words
 from tests.support.web import PASSWORD
-from web.organization.accounts.commands import AccountChangeRefused, IssueSignInSlip
-from web.organization.accounts.invitation_commands import InvitePeople
-from web.organization.accounts.models import AccountAction, OneTimeLink, SecondFactor
-from workflows.notifications.models import Notification
-from workflows.organization.approvals import changes
-from workflows.organization.approvals.authors import lacks_independent_check
-from workflows.organization.approvals.lifecycle import RequestAnswered
-from workflows.organization.approvals.models import ApprovalRequest, RequestState
-from workflows.organization.approvals.unit_staff import invited_by_unit
-from workflows.organization.models import ActingOrder, PositionAppointment
-from workflows.organization.positions.acting_orders import ActingKind
-from workflows.organization.roles import ADMIN, IN_PROVINCES, ROLES, UnitKind, position_for_unit
-from workflows.organization.safeguards.two_person_rule import save_rule, set_single_administrator
-from workflows.organization.staffing.appointments import (
-    AppointmentCandidate,
-    AppointPerson,
-    IssueActingOrder,
-    NameSuccessor,
-)
-from workflows.organization.staffing.people import CorrectPerson
-from workflows.organization.staffing.term_commands import TransferPerson
 
 
 @pytest.fixture

@@ -9,19 +9,19 @@ from contextlib import closing
 import pytest
 from sqlalchemy import select, update
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.organization.accounts.authentication.worker import PasswordRequests
+from saanphaen.web.organization.accounts.models import Account, OneTimeLink
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.organization.errors import AddressDiffers
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.organization.safeguards.two_person_rule import set_single_administrator
+from saanphaen.workflows.organization.staffing.appointments import AddMember, AppointmentCandidate, NameSuccessor
+from saanphaen.workflows.organization.staffing.term_commands import EndTerm, UndoAppointment
 from tests.support.core.task_forms import date_fields
 from tests.support.organization.staffed_installation import PLANNERS, code_in, set_password
 from tests.support.organization.staffed_province import TODAY, Province, newcomer
 from tests.support.pages.page_text import words
-from web.organization.accounts.authentication.worker import PasswordRequests
-from web.organization.accounts.models import Account, OneTimeLink
-from workflows.notifications.models import Notification
-from workflows.organization.errors import AddressDiffers
-from workflows.organization.models import PositionAppointment
-from workflows.organization.safeguards.two_person_rule import set_single_administrator
-from workflows.organization.staffing.appointments import AddMember, AppointmentCandidate, NameSuccessor
-from workflows.organization.staffing.term_commands import EndTerm, UndoAppointment
 
 OPEN_LINKS = select(OneTimeLink.id).where(OneTimeLink.replaced_at.is_(None))
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 import pytest
 from lxml import html
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.organization.positions.appointments import appoint, register_person
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.offices import add_office
 from tests.support.product import Product
-from workflows.organization.positions.appointments import appoint, register_person
-from workflows.organization.roles import UnitKind
-from workflows.organization.structure.offices import add_office
 
 ADMINISTRATOR, HEAD = "demo-th-system-admin", "demo-th52-head"
 POSITION = "/positions/province_strategy@TH-52"

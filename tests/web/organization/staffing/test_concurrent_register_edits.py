@@ -8,17 +8,17 @@ from html import unescape
 from lxml.html import fromstring
 from sqlalchemy import select
 
+from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.workflows.organization.approvals.change_queries import get_change
+from saanphaen.workflows.organization.approvals.commands import command_of
+from saanphaen.workflows.organization.models import Person, PositionAppointment, Unit
+from saanphaen.workflows.organization.positions.dates import last_day
 from tests.support.core.task_forms import date_fields
 from tests.support.organization.appointments import AGENCY_PAGE, holders
 from tests.support.organization.demo_people import ADMIN, GOVERNOR, HEAD
 from tests.support.organization.staffing_forms import send_staffing_form, undoing
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.product import Product
-from web.core.text.formatting import bangkok_date
-from workflows.organization.approvals.change_queries import get_change
-from workflows.organization.approvals.commands import command_of
-from workflows.organization.models import Person, PositionAppointment, Unit
-from workflows.organization.positions.dates import last_day
 
 SECOND_ADMIN, CLERK = "demo-th-second-admin", "demo-th52-agency"
 

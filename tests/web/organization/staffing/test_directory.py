@@ -9,19 +9,19 @@ from contextlib import closing
 import pytest
 from flask import Flask
 
-from engine import ProcessEngine
+from saanphaen.engine import ProcessEngine
+from saanphaen.web import create_app
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.display.people_directory import OrganizationDirectory
+from saanphaen.web.organization.accounts.demo import create_demo_accounts
+from saanphaen.workflows import install
+from saanphaen.workflows.organization.people_search import Among
+from saanphaen.workflows.organization.positions.acting_orders import withdraw_order
+from saanphaen.workflows.organization.positions.capacities import capacities_of
+from saanphaen.workflows.simulation.replay import people as cast
 from tests.support.clock import ManualClock
 from tests.support.speedups.database_cache import fill_once
 from tests.support.web import Browser
-from web import create_app
-from web.core.config.settings import Settings
-from web.core.display.people_directory import OrganizationDirectory
-from web.organization.accounts.demo import create_demo_accounts
-from workflows import install
-from workflows.organization.people_search import Among
-from workflows.organization.positions.acting_orders import withdraw_order
-from workflows.organization.positions.capacities import capacities_of
-from workflows.simulation.replay import people as cast
 
 MORNING = "2026-11-24T02:30:00+00:00"  # Tuesday 09:30 in Bangkok
 DEPUTY = "demo-th52-deputy"

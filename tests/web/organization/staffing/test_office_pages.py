@@ -8,17 +8,17 @@ import re
 import pytest
 from sqlalchemy import select
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.core.pagination import PAGE_SIZE
+from saanphaen.workflows.organization.models import Person, PositionAppointment, Unit
+from saanphaen.workflows.organization.positions.appointments import appoint, register_person
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.offices import add_office
 from tests.support.core.task_forms import date_fields
 from tests.support.organization.appointments import AGENCY_PAGE, holders, new_person
 from tests.support.organization.demo_people import ADMIN, GOVERNOR, HEAD
 from tests.support.organization.staffing_forms import send_staffing_form, staffing_inputs
 from tests.support.product import Product
-from web.core.pagination import PAGE_SIZE
-from workflows.organization.models import Person, PositionAppointment, Unit
-from workflows.organization.positions.appointments import appoint, register_person
-from workflows.organization.roles import UnitKind
-from workflows.organization.structure.offices import add_office
 
 PLANNER = "demo-th52-planner"
 LAMPANG = "/offices/TH-52"

@@ -10,6 +10,14 @@ import pytest
 from openpyxl import load_workbook
 from sqlalchemy import select
 
+from saanphaen.web.organization.staffing.staff_import.labels import REASON_MESSAGES
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.organization.approvals.changes import submit
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.organization.positions.appointments import appoint, correct_person, register_person
+from saanphaen.workflows.organization.positions.capacities import holders_of
+from saanphaen.workflows.organization.staff_import.reasons import StaffImportReason
+from saanphaen.workflows.organization.staffing.undo import UndoStaffImport
 from tests.support.core.conversions import run_conversion
 from tests.support.organization.demo_people import ADMIN
 from tests.support.organization.staff_list_pages import (
@@ -27,14 +35,6 @@ from tests.support.organization.staff_list_pages import (
     workbook,
 )
 from tests.support.product import Product
-from web.organization.staffing.staff_import.labels import REASON_MESSAGES
-from workflows.imports.models import StoredImport
-from workflows.organization.approvals.changes import submit
-from workflows.organization.models import Person
-from workflows.organization.positions.appointments import appoint, correct_person, register_person
-from workflows.organization.positions.capacities import holders_of
-from workflows.organization.staff_import.reasons import StaffImportReason
-from workflows.organization.staffing.undo import UndoStaffImport
 
 GOVERNOR = "demo-th52-governor"
 

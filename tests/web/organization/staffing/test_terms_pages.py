@@ -6,15 +6,20 @@ import datetime as dt
 
 from sqlalchemy import select
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.organization.models import Person, PositionAppointment
+from saanphaen.workflows.organization.positions.appointments import (
+    appoint,
+    end_appointment,
+    record_departure,
+    register_person,
+)
 from tests.support.core.task_forms import date_fields
 from tests.support.organization.appointments import AGENCY_PAGE, holders, new_person
 from tests.support.organization.demo_people import ADMIN, GOVERNOR, HEAD
 from tests.support.organization.staffing_forms import send_staffing_form, staffing_inputs, undoing
 from tests.support.product import Product
 from tests.support.web import Browser
-from workflows.organization.models import Person, PositionAppointment
-from workflows.organization.positions.appointments import appoint, end_appointment, record_departure, register_person
 
 PAGE = "/people/demo-th52-agency"
 POSITION = "agency@TH-52-AGRI"

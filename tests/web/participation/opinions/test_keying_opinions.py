@@ -7,6 +7,10 @@ import pytest
 from sqlalchemy import select
 from werkzeug.datastructures import FileStorage
 
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.participation.opinions.intake.receipts import find_opinion
+from saanphaen.workflows.plans.models import Opinion
 from tests.support.imports.list_files import workbook
 from tests.support.participation.opinion_pages import DESK, OpinionRegisterClient
 from tests.support.participation.opinions import (
@@ -17,10 +21,6 @@ from tests.support.participation.opinions import (
     round_transaction,
     uid_of,
 )
-from workflows.imports.models import StoredImport
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.participation.opinions.intake.receipts import find_opinion
-from workflows.plans.models import Opinion
 
 
 @pytest.fixture

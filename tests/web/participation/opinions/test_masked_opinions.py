@@ -4,11 +4,11 @@ import io
 from contextlib import closing
 from zipfile import ZipFile
 
+from saanphaen.workflows.core.personal_data.masking import NUMBER_PLACEHOLDER
+from saanphaen.workflows.plans.states import OpinionState
 from tests.support.participation.opinion_pages import DESK, OpinionRegisterClient
 from tests.support.participation.opinions import enter_opinions, group_opinions, open_hearing
 from tests.support.plans.drafting import LAMPANG
-from workflows.core.personal_data.masking import NUMBER_PLACEHOLDER
-from workflows.plans.states import OpinionState
 
 PART = "-00203-"
 TEXT = f"ขอฝาย 1-1017{PART}45-0"

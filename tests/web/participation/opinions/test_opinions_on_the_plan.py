@@ -4,11 +4,11 @@ from contextlib import closing
 
 from lxml import html
 
+from saanphaen.workflows.participation.opinions.answers import agency_tasks
+from saanphaen.workflows.simulation.replay.people import agency_position
 from tests.support.participation.opinions import enter_opinions, group_opinions, open_hearing, round_transaction
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import WRITERS
-from workflows.participation.opinions.answers import agency_tasks
-from workflows.simulation.replay.people import agency_position
 
 AGENCY, DESK = agency_position("TH-52"), f"/plans/{LAMPANG}/opinions/1"
 

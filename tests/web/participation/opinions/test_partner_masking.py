@@ -5,6 +5,11 @@ from __future__ import annotations
 from lxml import html
 from sqlalchemy import select
 
+from saanphaen.workflows.core.form_values import rows
+from saanphaen.workflows.core.personal_data.masking import NAME_PLACEHOLDER, NUMBER_PLACEHOLDER
+from saanphaen.workflows.plans.consultation.unamended_drafts import find_unamended_editions
+from saanphaen.workflows.plans.models import Consultation, Observation
+from saanphaen.workflows.simulation.replay.people import agency_position
 from tests.support.files.hostile_files import jpeg
 from tests.support.organization.demo_people import browser_in_position
 from tests.support.pages.page_text import fetch_texts
@@ -15,11 +20,6 @@ from tests.support.plans.plan_pages import A_PDF, fetch, files_of, send, taken
 from tests.support.plans.task_steps import GOVERNOR, LAMPHUN, PLANNER, begin, filled, to_the_draft, upload
 from tests.support.plans.working_copy import WRITER, write
 from tests.support.product import Product
-from workflows.core.form_values import rows
-from workflows.core.personal_data.masking import NAME_PLACEHOLDER, NUMBER_PLACEHOLDER
-from workflows.plans.consultation.unamended_drafts import find_unamended_editions
-from workflows.plans.models import Consultation, Observation
-from workflows.simulation.replay.people import agency_position
 
 PARTNER, PART = "cluster_office@NU1", {"HX-Request": "true"}
 OPINION = "ให้ความเห็นต่อร่างแผน"

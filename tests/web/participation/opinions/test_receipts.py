@@ -12,18 +12,18 @@ import pytest
 from lxml import html
 from sqlalchemy import update
 
+from saanphaen.web.administration.privacy.retention import purge_expired
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.web.public.worker import Teller
+from saanphaen.workflows.participation.opinions.intake.receipts import issue
+from saanphaen.workflows.participation.opinions.models import Contact
+from saanphaen.workflows.participation.opinions.process.closing import publish
+from saanphaen.workflows.plans.models import Document, Opinion, OpinionGroup
 from tests.support.budget.promises import BEFORE, PROMISED, explain, promise, resolve, set_budget, submit
 from tests.support.environment.captured_logs import capture_logs
 from tests.support.participation.opinions import enter_opinions, group_opinions, open_hearing, round_transaction
 from tests.support.participation.public_client import PAGES, SAY, post, public_page_text, rows, send_public_opinion
 from tests.support.servers.smtp_process import running_smtp_server
-from web.administration.privacy.retention import purge_expired
-from web.core.composition import EXTENSION
-from web.public.worker import Teller
-from workflows.participation.opinions.intake.receipts import issue
-from workflows.participation.opinions.models import Contact
-from workflows.participation.opinions.process.closing import publish
-from workflows.plans.models import Document, Opinion, OpinionGroup
 
 SITE, WISH, REASON = "https://plan.example.go.th", "ขอถนนเข้าบ้านป่าตาล", "ถนนสายนี้เป็นของกรมทางหลวง"
 
@@ -180,7 +180,7 @@ def test_the_privacy_notice_mentions_stored_addresses_after_email_is_turned_off(
         return "อีเมล หากท่านให้ไว้" in mailing.app.test_client().get("/p/privacy").text
 
     receipt = send_public_opinion(mailing, WISH, {"email": "malee@example.com"})
-    monkeypatch.setattr("web.public.opinion_form.has_mail", lambda _settings: False)
+    monkeypatch.setattr("saanphaen.web.public.opinion_form.has_mail", lambda _settings: False)
     while_stored = is_mentioned()
     post(mailing, f"{receipt}/forget")
 

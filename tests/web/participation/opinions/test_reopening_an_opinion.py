@@ -4,10 +4,10 @@ from contextlib import closing
 
 from sqlalchemy import select
 
+from saanphaen.workflows.plans.models import Opinion
 from tests.support.participation.opinion_pages import OpinionRegisterClient
 from tests.support.participation.opinions import group_opinions, open_hearing
 from tests.support.plans.drafting import LAMPANG
-from workflows.plans.models import Opinion
 
 
 def open_tasks(product):

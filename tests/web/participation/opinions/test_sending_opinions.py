@@ -11,7 +11,14 @@ import pytest
 from lxml import html
 from sqlalchemy import event
 
-from engine import DatabaseUnavailable
+from saanphaen.engine import DatabaseUnavailable
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.participation.opinions.comment_period import open_comment_period
+from saanphaen.workflows.participation.opinions.intake import public_submission
+from saanphaen.workflows.participation.opinions.intake.rate_limits import Forgetting
+from saanphaen.workflows.participation.opinions.models import Counter, Receipt
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.plans.models import Consultation, Opinion
 from tests.benchmarks import served
 from tests.benchmarks.application.public import publish_sample_plans
 from tests.benchmarks.application.public_sending import (
@@ -23,13 +30,6 @@ from tests.benchmarks.application.public_sending import (
 from tests.benchmarks.run import BenchmarkRun
 from tests.support.participation.opinions import CHAPTER, group_opinions, open_hearing, round_transaction, uid_of
 from tests.support.participation.public_client import SAY, post, public_page_text, rows, send_public_opinion, ticket
-from workflows.install import open_engine
-from workflows.participation.opinions.comment_period import open_comment_period
-from workflows.participation.opinions.intake import public_submission
-from workflows.participation.opinions.intake.rate_limits import Forgetting
-from workflows.participation.opinions.models import Counter, Receipt
-from workflows.participation.opinions.rounds import Round
-from workflows.plans.models import Consultation, Opinion
 
 WISH = "ขอฝายสําหรับบ้านป่าตาล 🙏\n<b>please</b>"
 

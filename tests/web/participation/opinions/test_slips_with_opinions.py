@@ -6,6 +6,11 @@ from contextlib import closing
 import pytest
 from lxml import html
 
+from saanphaen.workflows.core.personal_data.masking import PUBLIC
+from saanphaen.workflows.participation.opinions.answers.reason_templates import OnlyATemplate
+from saanphaen.workflows.participation.opinions.intake.exporting import export_opinions
+from saanphaen.workflows.participation.opinions.intake.public_text import release_as_proposed
+from saanphaen.workflows.plans.models import Opinion
 from tests.support.organization.demo_people import PLANNER
 from tests.support.participation.answers import REPORT, to_amending
 from tests.support.participation.opinion_pages import OpinionRegisterClient
@@ -19,11 +24,6 @@ from tests.support.participation.opinions import (
 )
 from tests.support.participation.public_client import post, public_page_text, rows, send_public_opinion
 from tests.support.plans.drafting import CYCLE, LAMPANG
-from workflows.core.personal_data.masking import PUBLIC
-from workflows.participation.opinions.answers.reason_templates import OnlyATemplate
-from workflows.participation.opinions.intake.exporting import export_opinions
-from workflows.participation.opinions.intake.public_text import release_as_proposed
-from workflows.plans.models import Opinion
 
 
 @pytest.fixture

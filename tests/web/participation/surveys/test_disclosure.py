@@ -3,7 +3,7 @@
 import random
 from itertools import product
 
-from workflows.participation.surveys.results import visible_groups
+from saanphaen.workflows.participation.surveys.results import visible_groups
 
 
 def test_a_small_group_is_joined_by_the_next_smallest():

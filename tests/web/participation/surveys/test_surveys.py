@@ -6,23 +6,23 @@ import pytest
 from lxml import html
 from openpyxl import load_workbook
 
+from saanphaen.web.administration.privacy.retention import purge_expired
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.workflows.imports.codec import dump
+from saanphaen.workflows.participation.surveys.models import Survey, SurveyReply, WrittenAnswer
+from saanphaen.workflows.participation.surveys.questions import QuestionKind, SurveyQuestion
+from saanphaen.workflows.participation.surveys.results import Tally
+from saanphaen.workflows.plans.content.objects.kinds import Need
+from saanphaen.workflows.plans.content.queries import working_copy
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.editions.required_files import missing_files_at_step, signing_step_for
+from saanphaen.workflows.plans.models import PlanFile
+from saanphaen.workflows.simulation.replay.participation.surveys import add_survey
 from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.files.scanner_outage import scanner_outage
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.participation.stakeholders import fill_register
 from tests.support.participation.surveys import results_of, submit
-from web.administration.privacy.retention import purge_expired
-from web.core.composition import EXTENSION
-from workflows.imports.codec import dump
-from workflows.participation.surveys.models import Survey, SurveyReply, WrittenAnswer
-from workflows.participation.surveys.questions import QuestionKind, SurveyQuestion
-from workflows.participation.surveys.results import Tally
-from workflows.plans.content.objects.kinds import Need
-from workflows.plans.content.queries import working_copy
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.editions.required_files import missing_files_at_step, signing_step_for
-from workflows.plans.models import PlanFile
-from workflows.simulation.replay.participation.surveys import add_survey
 
 PUBLIC, ROADS = "/p/survey/1", "ถนนและการเดินทาง"
 

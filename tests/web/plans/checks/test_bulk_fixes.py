@@ -9,7 +9,20 @@ import pytest
 from lxml import html
 from sqlalchemy import func, select
 
-from engine import NotAuthorized
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.plans.content import commands, queries
+from saanphaen.workflows.plans.content.checks.findings import list_open_findings
+from saanphaen.workflows.plans.content.checks.fixes.command import apply_bulk_fix
+from saanphaen.workflows.plans.content.history import undo
+from saanphaen.workflows.plans.content.models import ContentChange
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Guideline, Issue, Project, ProjectSet
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Baseline, Kind, Link, Money, Party, Place, Typed, YearValue
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import Observation
+from saanphaen.workflows.plans.queries.remarks import remarks_for_plans
+from saanphaen.workflows.plans.states import CarriedBy
+from saanphaen.workflows.plans.tracking.carried_remarks import CONSULTATION_PROMISE_BODY, carry_over_open_remarks
 from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.pages.page_text import fetch_texts
@@ -17,19 +30,6 @@ from tests.support.plans.drafting import LAMPANG as PLAN
 from tests.support.plans.plan_pages import LAMPANG, send
 from tests.support.plans.working_copy import FINDINGS, WRITER, do, fill, projects
 from tests.unit.plans.content.plans import plan
-from workflows.plans.content import commands, queries
-from workflows.plans.content.checks.findings import list_open_findings
-from workflows.plans.content.checks.fixes.command import apply_bulk_fix
-from workflows.plans.content.history import undo
-from workflows.plans.content.models import ContentChange
-from workflows.plans.content.objects.kinds import Activity, Guideline, Issue, Project, ProjectSet
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Baseline, Kind, Link, Money, Party, Place, Typed, YearValue
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import Observation
-from workflows.plans.queries.remarks import remarks_for_plans
-from workflows.plans.states import CarriedBy
-from workflows.plans.tracking.carried_remarks import CONSULTATION_PROMISE_BODY, carry_over_open_remarks
 
 
 def open_form(browser, cause: str):

@@ -12,6 +12,15 @@ from lxml import html
 from sqlalchemy import event, select, text
 from werkzeug.datastructures import MultiDict
 
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.workflows.plans.content import commands, queries
+from saanphaen.workflows.plans.content.checks.blocking_rules import FindingsBlock, open_findings
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Issue, Project
+from saanphaen.workflows.plans.content.objects.values import Kind, Link, Money, Party, Place
+from saanphaen.workflows.plans.editions.required_files import EnclosuresMissing
+from saanphaen.workflows.plans.models import Observation
+from saanphaen.workflows.plans.references.trees import trees_for
+from saanphaen.workflows.plans.review.recalls import recall
 from tests.support.command import Command
 from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.crawl import traced_statements
@@ -23,15 +32,6 @@ from tests.support.plans.plan_pages import DRAFT_FORMS, LAMPANG, send, taken
 from tests.support.plans.working_copy import FINDINGS, WRITER, key_of, sign, to_signature, write
 from tests.support.plans.writing import DESK, add_content_object, chapter
 from tests.support.product import Product
-from web.core.composition import EXTENSION
-from workflows.plans.content import commands, queries
-from workflows.plans.content.checks.blocking_rules import FindingsBlock, open_findings
-from workflows.plans.content.objects.kinds import Activity, Issue, Project
-from workflows.plans.content.objects.values import Kind, Link, Money, Party, Place
-from workflows.plans.editions.required_files import EnclosuresMissing
-from workflows.plans.models import Observation
-from workflows.plans.references.trees import trees_for
-from workflows.plans.review.recalls import recall
 
 
 def test_what_blocks_stands_before_the_button_and_who_signs_reads_why_it_was_set_aside(drafting: Product) -> None:

@@ -8,13 +8,13 @@ import random
 import pytest
 from lxml import etree, html
 
-from engine import SYSTEM, Severity
+from saanphaen.engine import SYSTEM, Severity
+from saanphaen.web.processes.text.findings import DescribedProblem
+from saanphaen.web.processes.text.grouped_findings import grouped_findings
+from saanphaen.workflows.processes.definitions import bundle
 from tests.support.processes.deletions import deletable, without
 from tests.support.product import Product
 from tests.support.web import Browser
-from web.processes.text.findings import DescribedProblem
-from web.processes.text.grouped_findings import grouped_findings
-from workflows.processes.definitions import bundle
 
 PLAN = "provincial-plan"
 DIAGRAM = bundle(PLAN)[f"{PLAN}.bpmn"]

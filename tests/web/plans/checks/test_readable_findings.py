@@ -8,18 +8,18 @@ import pytest
 from flask_babel import force_locale
 from lxml import html
 
-from engine import SYSTEM, DeploymentRejected, validate
+from saanphaen.engine import SYSTEM, DeploymentRejected, validate
+from saanphaen.web.processes.drafts.labels import describe_violation
+from saanphaen.web.processes.start import find_case_subjects
+from saanphaen.web.processes.text.findings import describe_problems
+from saanphaen.workflows.organization.custom_cases import case_business_key
+from saanphaen.workflows.organization.translations.catalogue import has_thai
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.deploy_rules.required_steps import REQUIRED_STEP_GONE
+from saanphaen.workflows.processes.deploy_rules.table_contracts import table_contracts
+from saanphaen.workflows.processes.drafts.new_process import new_diagram
 from tests.support.engine.bpmn import process
 from tests.unit.engine.decisions.models import decision, dmn, literal, table
-from web.processes.drafts.labels import describe_violation
-from web.processes.start import find_case_subjects
-from web.processes.text.findings import describe_problems
-from workflows.organization.custom_cases import case_business_key
-from workflows.organization.translations.catalogue import has_thai
-from workflows.processes.definitions import bundle
-from workflows.processes.deploy_rules.required_steps import REQUIRED_STEP_GONE
-from workflows.processes.deploy_rules.table_contracts import table_contracts
-from workflows.processes.drafts.new_process import new_diagram
 
 
 def new_draft(office, files):

@@ -2,14 +2,14 @@
 
 import pytest
 
+from saanphaen.workflows.plans.content.objects.kinds import Issue, Project
+from saanphaen.workflows.plans.content.objects.values import Party
+from saanphaen.workflows.plans.content.project_reader.duplicates import find_duplicates, project_identity
+from saanphaen.workflows.plans.content.similarity.similar_pairs import areas_of, find_similar_pairs
 from tests.support.organization.demo_people import browser_of
 from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.working_copy import FINDINGS
 from tests.support.plans.writing import WRITERS, add_content_object, content_of
-from workflows.plans.content.objects.kinds import Issue, Project
-from workflows.plans.content.objects.values import Party
-from workflows.plans.content.project_reader.duplicates import find_duplicates, project_identity
-from workflows.plans.content.similarity.similar_pairs import areas_of, find_similar_pairs
 
 
 def test_national_links_are_suggested_until_a_person_confirms_them(drafting):

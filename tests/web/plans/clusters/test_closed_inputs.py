@@ -6,18 +6,18 @@ import datetime as dt
 
 from lxml import html
 
+from saanphaen.workflows.core.form_values import as_day
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.process.join_open_cycle import join_cycle, proposed_dates
+from saanphaen.workflows.plans.process.undo_reschedule import undo_rescheduling
+from saanphaen.workflows.plans.queries.cycle import calendar_of
+from saanphaen.workflows.plans.schedule.cycles import get_cycle
+from saanphaen.workflows.plans.schedule.rescheduling import preview
 from tests.acceptance.story import MEETING, UNITS
 from tests.support.pages.form_users import text_at_xpath
 from tests.support.plans.cluster_inputs import INPUT, OFFICE, bodies, read
 from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import NESDC
-from workflows.core.form_values import as_day
-from workflows.plans import commands
-from workflows.plans.process.join_open_cycle import join_cycle, proposed_dates
-from workflows.plans.process.undo_reschedule import undo_rescheduling
-from workflows.plans.queries.cycle import calendar_of
-from workflows.plans.schedule.cycles import get_cycle
-from workflows.plans.schedule.rescheduling import preview
 
 __all__ = ["bodies"]
 

@@ -6,11 +6,11 @@ import io
 
 from lxml import html
 
+from saanphaen.workflows.plans.states import FileRole
 from tests.acceptance.story import A_PDF, LETTER, MEETING
 from tests.support.pages.form_users import text_at_xpath
 from tests.support.plans.cluster_inputs import INPUT, OFFICE, bodies, read
 from tests.support.plans.reviewing_bodies import ReviewStory
-from workflows.plans.states import FileRole
 
 __all__ = ["bodies"]
 CLUSTER = "NU1"

@@ -11,26 +11,26 @@ import pytest
 from lxml import html
 from sqlalchemy import select, update
 
+from saanphaen.workflows.plans.content import commands, queries
+from saanphaen.workflows.plans.content.checks.findings import list_open_findings
+from saanphaen.workflows.plans.content.models import ContentChange
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.rows import file_of_items
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.objects.values import Money, Place
+from saanphaen.workflows.plans.content.similarity import duplicate_search
+from saanphaen.workflows.plans.content.similarity.duplicate_search import DuplicateSearchRunner
+from saanphaen.workflows.plans.documents.forms import fill_forms
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.editions.lifecycle import get_document, get_edition, seal_edition
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.states import EditionState
 from tests.support.command import Command
 from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.offers import CLUSTER, CYCLE, FIRE, LAMPANG, LAMPHUN, ROAD, SEEKING, PlanDrafters
 from tests.support.plans.printing import SEALED
 from tests.support.plans.writing import form_in
 from tests.support.product import Product
-from workflows.plans.content import commands, queries
-from workflows.plans.content.checks.findings import list_open_findings
-from workflows.plans.content.models import ContentChange
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.rows import file_of_items
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.values import Money, Place
-from workflows.plans.content.similarity import duplicate_search
-from workflows.plans.content.similarity.duplicate_search import DuplicateSearchRunner
-from workflows.plans.documents.forms import fill_forms
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.editions.lifecycle import get_document, get_edition, seal_edition
-from workflows.plans.models import Document
-from workflows.plans.states import EditionState
 
 OFFERING = "เสนอโครงการแล้ว และยังเสนอเพิ่มได้"
 STATES, SUMMARY = "//*[@data-offers]//@data-offer-state", "//*[@data-error-summary]"

@@ -4,14 +4,14 @@ from contextlib import closing
 
 import pytest
 
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.participation.stakeholders.queries import list_stakeholders
 from tests.support.command import Command
 from tests.support.imports.list_files import workbook
 from tests.support.organization.staff_list_pages import send
 from tests.support.plans.exchange import texts
 from tests.support.plans.paper_records import LoneOffice
 from tests.support.plans.writing import form_in
-from workflows.organization.models import PositionAppointment
-from workflows.participation.stakeholders.queries import list_stakeholders
 
 STAKEHOLDERS = "/participation/NU2/stakeholders"
 

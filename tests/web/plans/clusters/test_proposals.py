@@ -7,6 +7,15 @@ from contextlib import closing
 import pytest
 from sqlalchemy import update
 
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.checks.funding_findings import requested_by_partner
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.offers.record import open_disagreements
+from saanphaen.workflows.plans.content.offers.sending import propose_to_province, withdraw
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import Document
 from tests.support.core.task_forms import date_fields
 from tests.support.pages.crawl import Visitor, traced_statements
 from tests.support.pages.page_text import fetch_texts
@@ -15,15 +24,6 @@ from tests.support.plans.proposals import propose_for_office
 from tests.support.plans.submitted_content import submit_content
 from tests.support.product import Product
 from tests.support.speedups.sampling import rounds
-from workflows.plans.content import commands
-from workflows.plans.content.checks.funding_findings import requested_by_partner
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.offers.record import open_disagreements
-from workflows.plans.content.offers.sending import propose_to_province, withdraw
-from workflows.plans.content.storage.working_copy import edit_working_copy
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import Document
 
 AGENCY, LOCAL = "agency@TH-52-AGRI", "local_government@TH-52-PAO"
 PROPOSALS = f"/plans/{LAMPANG}/proposals"

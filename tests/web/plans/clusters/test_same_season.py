@@ -5,22 +5,22 @@ from dataclasses import replace
 
 import pytest
 
+from saanphaen.workflows.budget.action_plans.process.opening import open_action_plans
+from saanphaen.workflows.install import units_for_cycle
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.checks.funding_findings import funding_findings
+from saanphaen.workflows.plans.content.linking.planned_projects import match_proposals
+from saanphaen.workflows.plans.content.objects.kinds import Guideline, Issue, Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
+from saanphaen.workflows.plans.content.objects.values import Kind, Link, Party, Place
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.simulation.replay.fy2570 import NESDC
 from tests.support.budget.action_plans import add_project
 from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.offers import CLUSTER, FIRE, LAMPANG, ROAD, PlanDrafters
 from tests.support.plans.proposals import propose_for_office
 from tests.support.product import Product
-from workflows.budget.action_plans.process.opening import open_action_plans
-from workflows.install import units_for_cycle
-from workflows.plans.content import commands
-from workflows.plans.content.checks.funding_findings import funding_findings
-from workflows.plans.content.linking.planned_projects import match_proposals
-from workflows.plans.content.objects.kinds import Guideline, Issue, Project
-from workflows.plans.content.objects.tree import Content, Item, PlanFrame
-from workflows.plans.content.objects.values import Kind, Link, Party, Place
-from workflows.plans.content.storage.working_copy import edit_working_copy
-from workflows.plans.editions.lifecycle import get_document
-from workflows.simulation.replay.fy2570 import NESDC
 
 OFFICE = "TH-52-AGRI"
 CONFLICTS = "//*[@data-funding-conflict]"
@@ -100,7 +100,9 @@ def test_the_planner_and_the_signer_see_requests_that_conflict_with_other_plans(
     assert fetch_texts(annual.browser, task_url(annual, "rank"), f"{CONFLICTS}//a") == [FIRE, ROAD]
     assert len(fetch_texts(annual.browser, f"{annual.url}/ranking", CONFLICTS)) == 2
     product.act(annual.key, "rank", {})
-    monkeypatch.setattr("web.budget.action_plans.ranking.task_page.added_steps", lambda _: {"committee_resolution"})
+    monkeypatch.setattr(
+        "saanphaen.web.budget.action_plans.ranking.task_page.added_steps", lambda _: {"committee_resolution"}
+    )
     assert fetch_texts(annual.browser, task_url(annual, "committee_resolution"), f"{CONFLICTS}//a") == [FIRE, ROAD]
     meeting = {"meeting_no": "3/2569", "meeting_date": product.day(0), "comment": "ตามที่เสนอ"}
     product.act(annual.key, "committee_resolution", meeting, "approve")

@@ -7,15 +7,15 @@ import gzip
 import pytest
 from lxml import html
 
+from saanphaen.workflows import install
+from saanphaen.workflows.organization import geography
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.rules.steps import usual_calendar
+from saanphaen.workflows.plans.schedule.cycles import NewCycle, create_cycle, issue, set_calendar
+from saanphaen.workflows.plans.states import CycleKind
 from tests.support.pages.crawl import Visitor, traced_statements
 from tests.support.product import NESDC, Product
 from tests.web.plans.cycles.board import CYCLE, cell, desk, rows
-from workflows import install
-from workflows.organization import geography
-from workflows.plans import commands
-from workflows.plans.rules.steps import usual_calendar
-from workflows.plans.schedule.cycles import NewCycle, create_cycle, issue, set_calendar
-from workflows.plans.states import CycleKind
 
 
 def test_the_list_of_plans_links_to_the_cycle_and_names_its_next_date(product: Product) -> None:

@@ -8,16 +8,16 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
+from saanphaen.workflows.budget.action_plans.process.opening import open_action_plans
+from saanphaen.workflows.core.form_values import as_day
+from saanphaen.workflows.install import units_for_cycle
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.process.cancellation import cancel_plan
+from saanphaen.workflows.plans.schedule.cycles import get_cycle
 from tests.support.deadlines.calendar_forms import new_cycle
 from tests.support.pages.form_users import FormUsers, Page, text_at_xpath
 from tests.support.product import NESDC, Product
 from tests.web.plans.cycles.board import CYCLE, desk, rows
-from workflows.budget.action_plans.process.opening import open_action_plans
-from workflows.core.form_values import as_day
-from workflows.install import units_for_cycle
-from workflows.plans.models import Document
-from workflows.plans.process.cancellation import cancel_plan
-from workflows.plans.schedule.cycles import get_cycle
 
 ADDRESS = f"/cycles/{CYCLE}/units"
 ERRORS = "//*[@data-error-summary]"

@@ -8,19 +8,19 @@ from html import unescape
 import pytest
 from sqlalchemy import select
 
+from saanphaen.workflows import install
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.organization.positions.appointments import end_appointment
+from saanphaen.workflows.organization.units import units_below
+from saanphaen.workflows.plans.commands import criteria_recorder_groups, was_opened_as_announced
+from saanphaen.workflows.plans.errors import YearOutsidePeriod
+from saanphaen.workflows.plans.process.cancellation import cancel_cycle
+from saanphaen.workflows.plans.rules.steps import usual_calendar
+from saanphaen.workflows.plans.schedule.cycles import NewCycle, create_cycle, get_cycle, why_not_open
+from saanphaen.workflows.plans.states import CycleKind
 from tests.support.deadlines.calendar_forms import new_cycle
 from tests.support.product import NESDC, Product
 from tests.web.plans.cycles.board import UNITS, desk
-from workflows import install
-from workflows.organization.models import PositionAppointment
-from workflows.organization.positions.appointments import end_appointment
-from workflows.organization.units import units_below
-from workflows.plans.commands import criteria_recorder_groups, was_opened_as_announced
-from workflows.plans.errors import YearOutsidePeriod
-from workflows.plans.process.cancellation import cancel_cycle
-from workflows.plans.rules.steps import usual_calendar
-from workflows.plans.schedule.cycles import NewCycle, create_cycle, get_cycle, why_not_open
-from workflows.plans.states import CycleKind
 
 
 def test_the_form_begins_with_the_last_cycle(product: Product) -> None:

@@ -9,16 +9,16 @@ from html import unescape
 import pytest
 from lxml import html
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.plans.commands import reissue_due
+from saanphaen.workflows.plans.errors import CancelledPlanRescheduled
+from saanphaen.workflows.plans.process.cancellation import cancel_plan
+from saanphaen.workflows.plans.schedule.cycles import close as close_cycle
+from saanphaen.workflows.plans.schedule.cycles import get_cycle
 from tests.support.deadlines.calendar_forms import REISSUE, shown_effects, wanted
 from tests.support.pages.form_users import text_at_xpath
 from tests.support.product import NESDC, Product
 from tests.web.plans.cycles.board import CYCLE, cell, desk
-from workflows.plans.commands import reissue_due
-from workflows.plans.errors import CancelledPlanRescheduled
-from workflows.plans.process.cancellation import cancel_plan
-from workflows.plans.schedule.cycles import close as close_cycle
-from workflows.plans.schedule.cycles import get_cycle
 
 
 def test_a_re_issue_is_looked_at_first_and_then_moves_the_open_tasks_even_after_expiry(product: Product) -> None:

@@ -4,12 +4,12 @@ from contextlib import closing
 
 import pytest
 
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.step_edits import NewStep, insert_step
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.plans.exchange import texts
 from tests.support.plans.signing_files import LAMPANG
 from tests.support.processes.drafts import approved_by_committee
-from workflows.processes.definitions import bundle
-from workflows.processes.step_edits import NewStep, insert_step
 
 RESOLUTION = "//*[@data-facts]/li[@data-last-decision]"
 

@@ -6,17 +6,17 @@ import datetime as dt
 
 from sqlalchemy import select
 
+from saanphaen.workflows.deadlines.overview.board_stages import column_of
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.organization.positions.capacities import holders_of
+from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.plans.queries import CellState, plan_page
+from saanphaen.workflows.plans.queries.board import board
 from tests.acceptance.story import LETTER
 from tests.support.pages.page_text import text_of
 from tests.support.plans.decisions import BY_19_MARCH, DOUBT, PLANNER, bodies, once_screened, region_says
 from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
 from tests.support.product import NESDC
-from workflows.deadlines.overview.board_stages import column_of
-from workflows.organization.models import PositionAppointment
-from workflows.organization.positions.capacities import holders_of
-from workflows.organization.roles import ADMIN
-from workflows.plans.queries import CellState, plan_page
-from workflows.plans.queries.board import board
 
 __all__ = ["bodies"]
 

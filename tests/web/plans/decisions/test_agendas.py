@@ -4,7 +4,10 @@ from __future__ import annotations
 
 from lxml import html
 
-from engine import Task
+from saanphaen.engine import Task
+from saanphaen.web.deadlines.conversation.thread import RECENT_ENTRIES
+from saanphaen.workflows.plans.queries import observations, plan_summaries
+from saanphaen.workflows.plans.states import FileRole
 from tests.acceptance.story import LETTER
 from tests.support.pages.form_users import FormUsers, text_at_xpath
 from tests.support.pages.page_text import text_of
@@ -12,9 +15,6 @@ from tests.support.plans.cluster_inputs import bodies
 from tests.support.plans.decisions import BOTH, about, agenda, screened
 from tests.support.plans.reviewing_bodies import MEETING, ReviewStory, fields_of
 from tests.support.product import NESDC
-from web.deadlines.conversation.thread import RECENT_ENTRIES
-from workflows.plans.queries import observations, plan_summaries
-from workflows.plans.states import FileRole
 
 __all__ = ["bodies"]
 

@@ -5,13 +5,13 @@ from __future__ import annotations
 import pytest
 from lxml import html
 
+from saanphaen.workflows.plans.documents import print_data
 from tests.acceptance.story import LETTER
 from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.drafting import CYCLE, LAMPANG
 from tests.support.plans.offers import CLUSTER, PlanDrafters
 from tests.support.plans.plan_pages import send, taken
 from tests.support.product import Product
-from workflows.plans.documents import print_data
 
 MILLIONS = {1: 1, 2: 2, 3: 4, 4: 8}
 """What the one project of each edition asks for."""

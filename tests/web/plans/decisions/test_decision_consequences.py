@@ -5,6 +5,8 @@ from __future__ import annotations
 import datetime as dt
 import re
 
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.plans.review import agendas
 from tests.acceptance.story import LETTER
 from tests.support.pages.page_text import text_of
 from tests.support.plans.decisions import (
@@ -21,8 +23,6 @@ from tests.support.plans.decisions import (
 )
 from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
 from tests.support.product import NESDC
-from workflows.core.calendar import day_of
-from workflows.plans.review import agendas
 
 __all__ = ["bodies"]
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.objects.kinds import Project
 from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.drafting import CYCLE
@@ -10,8 +12,6 @@ from tests.support.plans.plan_pages import LAMPANG, send, taken
 from tests.support.plans.working_copy import FINDINGS, WRITER, key_of, to_signature, write
 from tests.support.processes.skipped_steps import BASIS, skip_step
 from tests.support.product import Product
-from workflows.plans.content import commands
-from workflows.plans.content.objects.kinds import Project
 
 OMITTED_AMOUNTS_WARNING = "ไม่รวมจำนวนเงินที่ตัวเลข หน่วยนับ หรือปีไม่ชัดเจน {} รายการ"
 WARNINGS_XPATH = "//*[@data-amounts-left-out]"

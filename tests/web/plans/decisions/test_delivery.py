@@ -7,17 +7,17 @@ import io
 import pytest
 from sqlalchemy import select
 
-from engine import JobKind
+from saanphaen.engine import JobKind
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.errors import DecisionOnItsWay
+from saanphaen.workflows.plans.models import PlanStep
+from saanphaen.workflows.plans.process import completion
+from saanphaen.workflows.plans.review import delivery
+from saanphaen.workflows.plans.review.recorded_decisions import decisions_recorded_in_task
+from saanphaen.workflows.plans.states import FileRole
+from saanphaen.workflows.simulation.replay.player import sample_pdf
 from tests.support.pages.page_text import text_of
 from tests.support.plans.decisions import BOTH, WHY, agenda, bodies, corrections, once_screened, region_says
-from workflows.plans import commands
-from workflows.plans.errors import DecisionOnItsWay
-from workflows.plans.models import PlanStep
-from workflows.plans.process import completion
-from workflows.plans.review import delivery
-from workflows.plans.review.recorded_decisions import decisions_recorded_in_task
-from workflows.plans.states import FileRole
-from workflows.simulation.replay.player import sample_pdf
 
 __all__ = ["bodies"]
 

@@ -11,7 +11,12 @@ from pathlib import Path
 import pytest
 from sqlalchemy import select
 
-from engine import DecidedByOthers, ObstacleCode, RepairAct, RepairPlan, RepairStep, Task
+from saanphaen.engine import DecidedByOthers, ObstacleCode, RepairAct, RepairPlan, RepairStep, Task
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.editions.lifecycle import files_of, get_document, get_edition, planner_group_of
+from saanphaen.workflows.plans.errors import EditionFrozen
+from saanphaen.workflows.plans.handover.shown_content import parse_shown_editions
+from saanphaen.workflows.plans.models import Decision
 from tests.acceptance.story import MEETING
 from tests.support.pages.page_text import words_at
 from tests.support.plans import reviewing_bodies
@@ -19,11 +24,6 @@ from tests.support.plans.plan_pages import A_PDF
 from tests.support.plans.reviewing_bodies import SAME_MEETING, ReviewStory, fields_of
 from tests.support.plans.signing_files import SIGN, before_the_button, decided, refusal
 from tests.support.product import Product
-from workflows.plans import commands
-from workflows.plans.editions.lifecycle import files_of, get_document, get_edition, planner_group_of
-from workflows.plans.errors import EditionFrozen
-from workflows.plans.handover.shown_content import parse_shown_editions
-from workflows.plans.models import Decision
 
 BOOK = "แผน.pdf"
 APPROVE = reviewing_bodies.MEETING | {"v:outcome": "approve"}

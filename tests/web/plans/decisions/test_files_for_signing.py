@@ -9,7 +9,15 @@ from lxml import html
 from sqlalchemy import select
 from werkzeug.test import TestResponse
 
-from engine import downgrade, open_database, upgrade
+from saanphaen.engine import downgrade, open_database, upgrade
+from saanphaen.workflows.participation.opinions.answers.lost_effects import (
+    explain_losses,
+    list_lost_effects,
+    rounds_with_effects,
+)
+from saanphaen.workflows.plans.models import Consultation, PlanFile, Sending
+from saanphaen.workflows.plans.states import uninvited
+from saanphaen.workflows.processes import definitions
 from tests.acceptance.story import LETTER, MEETING
 from tests.support.pages.page_text import words_at
 from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
@@ -26,10 +34,6 @@ from tests.support.plans.signing_files import (
     story,
     take_out,
 )
-from workflows.participation.opinions.answers.lost_effects import explain_losses, list_lost_effects, rounds_with_effects
-from workflows.plans.models import Consultation, PlanFile, Sending
-from workflows.plans.states import uninvited
-from workflows.processes import definitions
 
 __all__ = ["story"]
 
@@ -233,7 +237,7 @@ def test_an_upgrade_gives_a_closed_round_the_edition_back_that_it_was_on(story: 
     with database.connect() as connection:
         assert connection.scalars(select(Consultation.edition_number)).all() == [2]
 
-    upgrade(database)
+    upgrade(database, engine_only=False)
 
     with database.connect() as connection:
         assert connection.execute(select(Consultation.edition_number, Consultation.amended_number)).all() == [(1, 2)]

@@ -8,7 +8,15 @@ import pytest
 from lxml import html
 from sqlalchemy import select, update
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import list_notifications
+from saanphaen.workflows.organization.positions.appointments import appoint
+from saanphaen.workflows.plans.errors import NotTheEndingBody
+from saanphaen.workflows.plans.models import Cycle, Observation
+from saanphaen.workflows.plans.queries.remarks import observations
+from saanphaen.workflows.plans.schedule import due_dates
 from tests.acceptance.story import LETTER
 from tests.support.pages.page_text import text_of
 from tests.support.plans.decisions import (
@@ -24,14 +32,6 @@ from tests.support.plans.decisions import (
 )
 from tests.support.plans.reviewing_bodies import MEETING, ReviewStory, fields_of
 from tests.support.product import NESDC
-from workflows.core.calendar import day_of
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import list_notifications
-from workflows.organization.positions.appointments import appoint
-from workflows.plans.errors import NotTheEndingBody
-from workflows.plans.models import Cycle, Observation
-from workflows.plans.queries.remarks import observations
-from workflows.plans.schedule import due_dates
 
 __all__ = ["bodies"]
 

@@ -7,15 +7,15 @@ import re
 from lxml import html
 from sqlalchemy import event
 
-from engine import Task
+from saanphaen.engine import Task
+from saanphaen.workflows.plans.queries import observations
+from saanphaen.workflows.plans.states import FileRole
 from tests.acceptance.story import LETTER
 from tests.acceptance.story import MEETING as HELD
 from tests.support.pages.page_text import text_of
 from tests.support.plans.decisions import WHY, agenda, bodies, correct, corrections, once_screened, recall
 from tests.support.plans.reviewing_bodies import MEETING, ReviewStory, fields_of
 from tests.support.product import NESDC
-from workflows.plans.queries import observations
-from workflows.plans.states import FileRole
 
 __all__ = ["bodies"]
 

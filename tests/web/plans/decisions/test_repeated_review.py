@@ -7,6 +7,7 @@ import io
 import pytest
 from lxml import html
 
+from saanphaen.workflows.plans.rules.meeting_numbers import meeting_number
 from tests.acceptance.story import A_PDF, LETTER
 from tests.support.pages.page_text import text_of
 from tests.support.plans.cluster_inputs import bodies
@@ -14,7 +15,6 @@ from tests.support.plans.decisions import BOTH, about
 from tests.support.plans.reviewing_bodies import MEETING, ReviewStory, fields_of
 from tests.support.product import NESDC
 from tests.support.speedups.scenario_cache import cached_scenario_step
-from workflows.plans.rules.meeting_numbers import meeting_number
 
 __all__ = ["bodies"]
 

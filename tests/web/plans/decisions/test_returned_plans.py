@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from lxml import html
 
+from saanphaen.workflows.plans import commands
 from tests.support.pages.form_users import FormUsers, Page, text_at_xpath
 from tests.support.plans.plan_pages import A_PDF
 from tests.support.plans.task_steps import PLANNER, mark_of, to_the_draft, upload
 from tests.support.product import Product
-from workflows.plans import commands
 
 REASON, REMARK = "ตัวชี้วัดไม่มีข้อมูลฐาน", "ระบุพื้นที่เป้าหมายของโครงการแหล่งน้ำ"
 

@@ -8,12 +8,12 @@ from pathlib import Path
 
 import pytest
 
+from saanphaen.workflows.plans.editions.lifecycle import get_document, get_edition, seal_edition
+from saanphaen.workflows.plans.states import EditionState
 from tests.support.plans.plan_pages import A_PDF
 from tests.support.plans.task_steps import GOVERNOR, PLANNER, mark_of, to_the_draft, upload
 from tests.support.product import Product
 from tests.support.web import Browser
-from workflows.plans.editions.lifecycle import get_document, get_edition, seal_edition
-from workflows.plans.states import EditionState
 
 LETTER = {"v:document_number": "ลพ 0017.2/ว 812", "v:outcome": "sign"}
 

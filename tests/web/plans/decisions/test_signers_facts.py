@@ -4,17 +4,17 @@ from contextlib import closing
 
 import pytest
 
+from saanphaen.workflows.plans.content.commands import add
+from saanphaen.workflows.plans.content.models import Offer
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project, Section
+from saanphaen.workflows.plans.content.objects.values import Money
+from saanphaen.workflows.plans.content.offers.events import Act, Requested, Side, new_event
+from saanphaen.workflows.plans.content.offers.follow_up import add_partner_events
+from saanphaen.workflows.plans.content.offers.sending import offer_projects
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
+from saanphaen.workflows.plans.editions.lifecycle import get_document
 from tests.support.plans.exchange import texts
 from tests.support.plans.paper_records import LoneOffice, decided
-from workflows.plans.content.commands import add
-from workflows.plans.content.models import Offer
-from workflows.plans.content.objects.kinds import Activity, Project, Section
-from workflows.plans.content.objects.values import Money
-from workflows.plans.content.offers.events import Act, Requested, Side, new_event
-from workflows.plans.content.offers.follow_up import add_partner_events
-from workflows.plans.content.offers.sending import offer_projects
-from workflows.plans.content.storage.working_copy import edit_working_copy
-from workflows.plans.editions.lifecycle import get_document
 
 
 @pytest.fixture

@@ -10,7 +10,14 @@ import pytest
 from lxml import html
 from sqlalchemy import update
 
-from engine import SYSTEM, Actor, TaskState
+from saanphaen.engine import SYSTEM, Actor, TaskState
+from saanphaen.web.core.text.formatting import bangkok_date, long_date
+from saanphaen.workflows.core.calendar import end_of
+from saanphaen.workflows.organization.authority import OwnWork
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind
+from saanphaen.workflows.organization.positions.capacities import capacities_of
+from saanphaen.workflows.plans.models import CycleDue, Document
 from tests.support.files.letters import letters_of_all
 from tests.support.organization.demo_people import browser_in_position
 from tests.support.pages.page_text import texts_in
@@ -27,13 +34,6 @@ from tests.support.plans.task_steps import (
     upload,
 )
 from tests.support.product import Product
-from web.core.text.formatting import bangkok_date, long_date
-from workflows.core.calendar import end_of
-from workflows.organization.authority import OwnWork
-from workflows.organization.models import PositionAppointment
-from workflows.organization.positions.acting_orders import ActingKind
-from workflows.organization.positions.capacities import capacities_of
-from workflows.plans.models import CycleDue, Document
 
 __all__ = ["product"]
 

@@ -11,6 +11,14 @@ from urllib.parse import quote
 from lxml import html
 from sqlalchemy import select
 
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.documents.form_versions import render_sample, styles_for
+from saanphaen.workflows.plans.documents.models import Template
+from saanphaen.workflows.plans.documents.rendering.style import shipped_layout, shipped_source
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import Edition
 from tests.support.command import Command
 from tests.support.organization.approvals import approve
 from tests.support.organization.demo_people import PLANNER
@@ -20,14 +28,6 @@ from tests.support.plans.plan_pages import LAMPANG, files_of, send
 from tests.support.plans.printing import FONT
 from tests.support.product import Product
 from tests.web.organization.approvals.conftest import SECOND
-from web.core.composition import EXTENSION
-from workflows.plans.content import commands
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.documents.form_versions import render_sample, styles_for
-from workflows.plans.documents.models import Template
-from workflows.plans.documents.rendering.style import shipped_layout, shipped_source
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import Edition
 
 
 def test_forms_are_printed_of_a_draft_awaited_when_sealed_and_checked_by_anybody(

@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 from lxml import html
 
+from saanphaen.workflows.install import search_indexer
+from saanphaen.workflows.plans.documents import forms
 from tests.support.files.letters import docx_text
 from tests.support.plans.task_steps import product, to_the_signature
-from workflows.install import search_indexer
-from workflows.plans.documents import forms
 
 __all__ = ["product"]
 PLANNER, GOVERNOR = "demo-th51-planner", "demo-th51-governor"

@@ -14,6 +14,18 @@ import pytest
 from lxml import html
 from sqlalchemy import delete, select
 
+from saanphaen.web.administration.privacy.retention import rules
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.workflows.core.files.reencoding import reencode
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.objects.kinds import Project, Section
+from saanphaen.workflows.plans.content.storage.images import add_image
+from saanphaen.workflows.plans.documents import forms, print_data
+from saanphaen.workflows.plans.documents.book_jobs import BookRenderer
+from saanphaen.workflows.plans.documents.errors import NotPrinted, PrintProblem
+from saanphaen.workflows.plans.documents.models import BookPrinting, Template
+from saanphaen.workflows.plans.documents.print_orders import list_generated_documents
+from saanphaen.workflows.plans.documents.render_job import FormRenderer
 from tests.support.command import Command
 from tests.support.files.letters import docx_text
 from tests.support.organization.demo_people import PLANNER
@@ -24,18 +36,6 @@ from tests.support.plans.printing import NEXT_YEAR
 from tests.support.plans.rich_chapter import paragraph, rich_blocks
 from tests.support.plans.word_chapter import map_png
 from tests.support.product import Product
-from web.administration.privacy.retention import rules
-from web.core.composition import EXTENSION
-from workflows.core.files.reencoding import reencode
-from workflows.plans.content import commands
-from workflows.plans.content.objects.kinds import Project, Section
-from workflows.plans.content.storage.images import add_image
-from workflows.plans.documents import forms, print_data
-from workflows.plans.documents.book_jobs import BookRenderer
-from workflows.plans.documents.errors import NotPrinted, PrintProblem
-from workflows.plans.documents.models import BookPrinting, Template
-from workflows.plans.documents.print_orders import list_generated_documents
-from workflows.plans.documents.render_job import FormRenderer
 
 
 def words_in(docx: bytes) -> str:

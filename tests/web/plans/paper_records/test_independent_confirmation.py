@@ -8,18 +8,18 @@ from contextlib import closing
 import pytest
 from sqlalchemy import select
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.organization.accounts.account_log import AccountActionKind, log_account_action
+from saanphaen.workflows.budget.project_changes.models import ProjectChange
+from saanphaen.workflows.imports.undo import UNDO_REASON
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.organization.approvals.authors import account_access_grants_between
+from saanphaen.workflows.organization.models import ActingOrder, PositionAppointment
+from saanphaen.workflows.organization.positions.acting_orders import ActingKind
+from saanphaen.workflows.organization.positions.appointments import appoint, end_appointment
+from saanphaen.workflows.organization.roles import ADMIN
 from tests.support.budget.project_changes import ChangeOffice, change_at_committee
 from tests.support.plans.paper_records import LoneOffice
-from web.organization.accounts.account_log import AccountActionKind, log_account_action
-from workflows.budget.project_changes.models import ProjectChange
-from workflows.imports.undo import UNDO_REASON
-from workflows.notifications.models import Notification
-from workflows.organization.approvals.authors import account_access_grants_between
-from workflows.organization.models import ActingOrder, PositionAppointment
-from workflows.organization.positions.acting_orders import ActingKind
-from workflows.organization.positions.appointments import appoint, end_appointment
-from workflows.organization.roles import ADMIN
 
 FLAG = "อาจเป็นบุคคลเดียวกัน"
 PLANNER = "province_strategy@TH-55"

@@ -10,16 +10,16 @@ import pytest
 from lxml import html
 from sqlalchemy import update
 
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.organization.approvals.models import ApprovalFile, ApprovalRequest
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.editions.files import unreferenced_hashes
+from saanphaen.workflows.plans.models import Cycle, DataReturn, Decision, FileRead, Opinion
 from tests.acceptance.story import A_PDF
 from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.pages.form_users import text_at_xpath
 from tests.support.plans.paper_records import ADOPTED, AGENCY, LoneOffice, ago, decided
-from workflows.notifications.models import Notification
-from workflows.organization.approvals.models import ApprovalFile, ApprovalRequest
-from workflows.plans.content import commands
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.editions.files import unreferenced_hashes
-from workflows.plans.models import Cycle, DataReturn, Decision, FileRead, Opinion
 
 MARKUP = "<script>alert(1)</script>"
 LETTER = {"document_number": "นร 1112/ว 77", "document_date": ADOPTED}

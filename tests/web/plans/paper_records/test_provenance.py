@@ -11,21 +11,21 @@ from lxml import html
 from openpyxl import load_workbook
 from sqlalchemy import select
 
-from engine import RepairAct, RepairPlan, RepairStep
+from saanphaen.engine import RepairAct, RepairPlan, RepairStep
+from saanphaen.workflows.core.calendar import read_calendar
+from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.workflows.deadlines.overview.forecasts import _durations_of, _latest_plans
+from saanphaen.workflows.deadlines.overview.on_time_rates import Rate, months_until, on_time_rates
+from saanphaen.workflows.deadlines.overview.visibility import find_visible_units
+from saanphaen.workflows.plans.access.visibility import NATION, Sight
+from saanphaen.workflows.plans.documents.official_letters.printing import list_plan_letters
+from saanphaen.workflows.plans.models import Decision, Document, PlanStep
+from saanphaen.workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply
+from saanphaen.workflows.plans.states import CycleKind
 from tests.support.administration.audit import behind_the_back
 from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.plans.paper_records import ADOPTED, AGENCY, NAMES, LoneOffice, ago, decided
 from tests.support.web import new_browser
-from workflows.core.calendar import read_calendar
-from workflows.deadlines.due_dates.models import TaskDeadline
-from workflows.deadlines.overview.forecasts import _durations_of, _latest_plans
-from workflows.deadlines.overview.on_time_rates import Rate, months_until, on_time_rates
-from workflows.deadlines.overview.visibility import find_visible_units
-from workflows.plans.access.visibility import NATION, Sight
-from workflows.plans.documents.official_letters.printing import list_plan_letters
-from workflows.plans.models import Decision, Document, PlanStep
-from workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply
-from workflows.plans.states import CycleKind
 
 LETTER = "บันทึกจากหนังสือที่ นร 1112/ว 77 ลงวันที่ 24 พฤศจิกายน 2569 โดย"
 CIRCULAR = f"{LETTER} {NAMES['planner']} · ยืนยันโดย {NAMES['secretary']}"

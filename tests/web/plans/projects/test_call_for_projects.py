@@ -8,6 +8,22 @@ import io
 import pytest
 from sqlalchemy import func, select
 
+from saanphaen.workflows.notifications.messages import list_notifications
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.call.drafts import send_drafts
+from saanphaen.workflows.plans.content.call.errors import CallClosed, DraftsUnsent
+from saanphaen.workflows.plans.content.call.invitations import close_call, invite
+from saanphaen.workflows.plans.content.models import Offer
+from saanphaen.workflows.plans.content.objects.funders import Funder, funder_of
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Issue, Project
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Party
+from saanphaen.workflows.plans.content.offers.answering import OfferReply, record_offer_answer
+from saanphaen.workflows.plans.content.offers.sending import withdraw
+from saanphaen.workflows.plans.content.queries import working_copy
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.states import intake_key
 from tests.support.imports.list_files import workbook
 from tests.support.imports.project_lists import agency, take
 from tests.support.organization.demo_people import PLANNER
@@ -15,22 +31,6 @@ from tests.support.pages.page_text import find_elements, texts_at
 from tests.support.plans.drafting import LAMPANG as PLAN
 from tests.support.plans.plan_pages import LAMPANG
 from tests.support.plans.writing_pages import AGRI, plan
-from workflows.notifications.messages import list_notifications
-from workflows.plans.content import commands
-from workflows.plans.content.call.drafts import send_drafts
-from workflows.plans.content.call.errors import CallClosed, DraftsUnsent
-from workflows.plans.content.call.invitations import close_call, invite
-from workflows.plans.content.models import Offer
-from workflows.plans.content.objects.funders import Funder, funder_of
-from workflows.plans.content.objects.kinds import Activity, Issue, Project
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Party
-from workflows.plans.content.offers.answering import OfferReply, record_offer_answer
-from workflows.plans.content.offers.sending import withdraw
-from workflows.plans.content.queries import working_copy
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.states import intake_key
 
 CALL = f"{LAMPANG}/call"
 PROPOSALS = f"{LAMPANG}/proposals"

@@ -6,18 +6,18 @@ import datetime as dt
 
 import pytest
 
+from saanphaen.workflows.plans.content import queries
+from saanphaen.workflows.plans.content.objects.kinds import Guideline, Indicator, Issue, Project, ProjectSet
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
+from saanphaen.workflows.plans.content.objects.unmatched_names import list_unmatched_names
+from saanphaen.workflows.plans.content.objects.values import Answer, Kind, Link
+from saanphaen.workflows.plans.content.projects.project_issues import issue_ids_of
 from tests.support.imports.list_files import workbook
 from tests.support.imports.project_lists import answer_questions, take, upload
 from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.plan_pages import LAMPANG
 from tests.support.plans.working_copy import FINDINGS, WRITER, do, fill
-from workflows.plans.content import queries
-from workflows.plans.content.objects.kinds import Guideline, Indicator, Issue, Project, ProjectSet
-from workflows.plans.content.objects.tree import Content, Item, PlanFrame
-from workflows.plans.content.objects.unmatched_names import list_unmatched_names
-from workflows.plans.content.objects.values import Answer, Kind, Link
-from workflows.plans.content.projects.project_issues import issue_ids_of
 
 FRAME = PlanFrame(
     plan="FY2571-NEW/TH-52", unit="TH-52", level="province", first_year=2028, last_year=2032, fiscal_year=2028

@@ -11,16 +11,16 @@ from alembic.migration import MigrationContext
 from alembic.operations import Operations
 from openpyxl import load_workbook
 
-import migrations
+from saanphaen import migrations
+from saanphaen.workflows.plans.access.visibility import NATION, Sight
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Issue, Project
+from saanphaen.workflows.plans.content.objects.tree import Item, ObjectOrigin
+from saanphaen.workflows.plans.content.objects.values import Alignment, Kind, Link, Money
+from saanphaen.workflows.plans.content.projects.project_search import get_search_scope, money_by_unit
+from saanphaen.workflows.plans.editions.lifecycle import get_document
 from tests.support.pages.page_text import texts_at
 from tests.support.plans.submitted_content import submit_content
 from tests.support.product import NESDC, Product
-from workflows.plans.access.visibility import NATION, Sight
-from workflows.plans.content.objects.kinds import Activity, Issue, Project
-from workflows.plans.content.objects.tree import Item, ObjectOrigin
-from workflows.plans.content.objects.values import Alignment, Kind, Link, Money
-from workflows.plans.content.projects.project_search import get_search_scope, money_by_unit
-from workflows.plans.editions.lifecycle import get_document
 
 COPIED = "Counted in the cluster's plan"
 OTHER_PLAN = "A province lists it as the cluster's money, or the reverse"

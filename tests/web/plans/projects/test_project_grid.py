@@ -8,6 +8,11 @@ import pytest
 from lxml import html
 from openpyxl import load_workbook
 
+from saanphaen.workflows.plans.content.editing.name_resolution import CREATE_PREFIX, resolve_names
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Issue, Project, ProjectSet
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.unmatched_names import typed_names_in_plan_order
+from saanphaen.workflows.plans.content.objects.values import Kind, Link, Money, Party
 from tests.support.imports.project_lists import agency, take, upload
 from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.edit_forms import OpenForm, send_edit_form
@@ -15,11 +20,6 @@ from tests.support.pages.page_text import texts_at
 from tests.support.plans.plan_pages import LAMPANG
 from tests.support.plans.writing import form_in
 from tests.support.plans.writing_pages import AGRI, DUE, PROJECTS, Window, plan
-from workflows.plans.content.editing.name_resolution import CREATE_PREFIX, resolve_names
-from workflows.plans.content.objects.kinds import Activity, Issue, Project, ProjectSet
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.unmatched_names import typed_names_in_plan_order
-from workflows.plans.content.objects.values import Kind, Link, Money, Party
 
 CELLS, CHANGES = f"{LAMPANG}/project-cells", f"{LAMPANG}/project-changes"
 CUT = {"change": "cut", "percent": "๑๐%"}

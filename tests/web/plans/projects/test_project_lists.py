@@ -10,6 +10,18 @@ from lxml import html
 from openpyxl import load_workbook
 from sqlalchemy import delete, event
 
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.web.core.text.typed_text import with_whole_places
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.models import SealedProject
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Guideline, Indicator, Issue, Programme, Project
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Money, Place
+from saanphaen.workflows.plans.content.queries import working_copy
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
+from saanphaen.workflows.plans.editions.lifecycle import get_document, last_edition, seal_edition
+from saanphaen.workflows.plans.states import EditionState
 from tests.support.command import Command
 from tests.support.imports.list_files import workbook
 from tests.support.imports.project_lists import HEADS, agency, answer_questions, take, upload
@@ -18,18 +30,6 @@ from tests.support.pages.page_text import texts_at
 from tests.support.plans.drafting import LAMPANG as PLAN
 from tests.support.plans.plan_pages import LAMPANG, send
 from tests.support.product import Product
-from web.core.composition import EXTENSION
-from web.core.text.typed_text import with_whole_places
-from workflows.organization.models import Person
-from workflows.plans.content import commands
-from workflows.plans.content.models import SealedProject
-from workflows.plans.content.objects.kinds import Activity, Guideline, Indicator, Issue, Programme, Project
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Money, Place
-from workflows.plans.content.queries import working_copy
-from workflows.plans.content.storage.working_copy import edit_working_copy
-from workflows.plans.editions.lifecycle import get_document, last_edition, seal_edition
-from workflows.plans.states import EditionState
 
 
 def test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_again(drafting: Product) -> None:

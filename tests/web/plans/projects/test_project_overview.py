@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from lxml import html
 
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Indicator, Project
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Money
 from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.page_text import texts_at
 from tests.support.plans.writing_pages import PAGE, Window, plan
-from workflows.plans.content.objects.kinds import Activity, Indicator, Project
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Money
 
 
 def test_the_grid_leads_to_the_overview_and_its_action_to_the_form(drafting):

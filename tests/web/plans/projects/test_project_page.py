@@ -10,16 +10,16 @@ from itertools import combinations
 import pytest
 from lxml import html
 
+from saanphaen.web.plans.projects.maps import MapMarker, district_seat_position, draw_provinces, is_within_provinces
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Guideline, Issue, Project, ProjectSet
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Code, Kind, Link, Money, Party, Place, Stage, Typed
 from tests.support.imports.project_lists import agency
 from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.page_text import texts_at
 from tests.support.plans.writing import form_in
 from tests.support.plans.writing_pages import PAGE, Window, plan
 from tests.support.product import Product
-from web.plans.projects.maps import MapMarker, district_seat_position, draw_provinces, is_within_provinces
-from workflows.plans.content.objects.kinds import Activity, Guideline, Issue, Project, ProjectSet
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Code, Kind, Link, Money, Party, Place, Stage, Typed
 
 
 def test_what_is_typed_goes_into_its_object_once(drafting: Product) -> None:

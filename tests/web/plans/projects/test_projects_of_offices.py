@@ -11,7 +11,13 @@ from lxml import html
 from openpyxl import load_workbook
 from sqlalchemy import select
 
-from engine import TaskFilter
+from saanphaen.engine import TaskFilter
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.plans.content.assignments.assign_parts import assignable_offices
+from saanphaen.workflows.plans.content.models import ContentAssignment
+from saanphaen.workflows.plans.content.objects.kinds import Guideline, Indicator, Issue, Project, ProjectSet
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Kind, Link, Party, YearValue
 from tests.support.imports.list_files import workbook
 from tests.support.imports.project_lists import HEADS, agency, choose_columns, take, upload
 from tests.support.organization.demo_people import PLANNER
@@ -22,12 +28,6 @@ from tests.support.plans.plan_pages import LAMPANG
 from tests.support.plans.writing import form_in
 from tests.support.plans.writing_pages import AGRI, DUE, PROJECTS, Window, plan
 from tests.support.product import Product
-from workflows.imports.models import StoredImport
-from workflows.plans.content.assignments.assign_parts import assignable_offices
-from workflows.plans.content.models import ContentAssignment
-from workflows.plans.content.objects.kinds import Guideline, Indicator, Issue, Project, ProjectSet
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Kind, Link, Party, YearValue
 
 
 def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: Product) -> None:

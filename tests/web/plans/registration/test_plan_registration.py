@@ -9,7 +9,20 @@ import pytest
 from lxml import html
 from sqlalchemy import update
 
-from engine import SYSTEM, NotAuthorized
+from saanphaen.engine import SYSTEM, NotAuthorized
+from saanphaen.web.organization.accounts.account_log import operator_name
+from saanphaen.workflows import install
+from saanphaen.workflows.organization.structure.installation_scope import set_served_unit
+from saanphaen.workflows.plans import commands
+from saanphaen.workflows.plans.content.new_plan.copying import can_carry_over, carry_over
+from saanphaen.workflows.plans.content.queries import edition_content
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.errors import PlanClosed
+from saanphaen.workflows.plans.models import Cycle
+from saanphaen.workflows.plans.registration.period import FiscalYearRange
+from saanphaen.workflows.plans.registration.queries import check_unit
+from saanphaen.workflows.plans.schedule import cycles
+from saanphaen.workflows.plans.states import CycleKind
 from tests.support.command import Command
 from tests.support.files import word_files
 from tests.support.imports.list_files import csv_text, workbook
@@ -31,19 +44,6 @@ from tests.support.plans.registration import (
     values_of,
 )
 from tests.support.product import NESDC, Product
-from web.organization.accounts.account_log import operator_name
-from workflows import install
-from workflows.organization.structure.installation_scope import set_served_unit
-from workflows.plans import commands
-from workflows.plans.content.new_plan.copying import can_carry_over, carry_over
-from workflows.plans.content.queries import edition_content
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.errors import PlanClosed
-from workflows.plans.models import Cycle
-from workflows.plans.registration.period import FiscalYearRange
-from workflows.plans.registration.queries import check_unit
-from workflows.plans.schedule import cycles
-from workflows.plans.states import CycleKind
 
 KEY = "FY2566-REG1/TH-52"
 
@@ -91,7 +91,7 @@ def test_nothing_is_registered_until_a_second_person_has_seen_the_totals(product
 
 
 def test_the_second_person_sees_the_personal_data_in_the_book(product, monkeypatch):
-    monkeypatch.setattr("web.plans.attachments.personal_data.WAIT_SECONDS", 60)
+    monkeypatch.setattr("saanphaen.web.plans.attachments.personal_data.WAIT_SECONDS", 60)
     book = word_files.document(word_files.p("ติดต่อผู้ประสานงานโครงการ โทร 080-000-0123"))
     sent = send(browser_of(product, PLANNER), filled(book=upload(book, "book.docx")))
     page = html.fromstring(browser_of(product, "governor@TH-52").get(sent.location).text)
@@ -101,7 +101,7 @@ def test_the_second_person_sees_the_personal_data_in_the_book(product, monkeypat
 
 @pytest.mark.both_databases
 def test_a_registered_plan_is_marked_searched_public_and_no_cycle(both, monkeypatch):
-    monkeypatch.setattr("web.plans.attachments.personal_data.WAIT_SECONDS", 60)
+    monkeypatch.setattr("saanphaen.web.plans.attachments.personal_data.WAIT_SECONDS", 60)
     assert on_page(both, filled()) == f"/plans/{KEY}"
     planner, visitor = browser_of(both, PLANNER), both.app.test_client()
     assert f"บันทึกจากหนังสือ {LETTER} โดย" in planner.get(f"/plans/{KEY}").text

@@ -4,10 +4,10 @@ import datetime as dt
 
 import pytest
 
+from saanphaen.workflows.plans.documents.rendering.pdf import render_builtin_template
+from saanphaen.workflows.plans.seals.sealing import Sealer
+from saanphaen.workflows.plans.seals.statement import EmbeddedData, SealStatement
 from tests.support.product import MORNING
-from workflows.plans.documents.rendering.pdf import render_builtin_template
-from workflows.plans.seals.sealing import Sealer
-from workflows.plans.seals.statement import EmbeddedData, SealStatement
 
 NOW = dt.datetime.fromisoformat(MORNING)
 DATA = EmbeddedData("plan.json", '{"name": "ฝาย 中"}'.encode(), description="ข้อมูลแผน")

@@ -7,10 +7,10 @@ from pyhanko.pdf_utils import generic
 from pyhanko.pdf_utils.incremental_writer import IncrementalPdfFileWriter
 from pypdf import PdfReader
 
+from saanphaen.workflows.plans.seals.later_changes import later_changes
+from saanphaen.workflows.plans.seals.office_key import OfficeKey
 from tests.support.plans.seal_checks import countersigned, timestamped, with_validation_data
 from tests.web.plans.seals.conftest import NOW
-from workflows.plans.seals.later_changes import later_changes
-from workflows.plans.seals.office_key import OfficeKey
 
 DRAWING = b"0 0 500 800 re f"
 

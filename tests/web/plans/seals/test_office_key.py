@@ -23,22 +23,22 @@ from cryptography.hazmat.primitives.serialization import (
 )
 from pyhanko.pdf_utils.reader import PdfFileReader
 
-from engine import SystemClock
+from saanphaen.engine import SystemClock
+from saanphaen.web.cli import demo
+from saanphaen.web.cli.doctor.office_key import office_key
+from saanphaen.web.core.config.settings import Settings, SettingsError, read_variables
+from saanphaen.web.core.outbound import timestamps
+from saanphaen.web.core.outbound.http_client import HttpResponse, NotReached
+from saanphaen.web.organization.accounts.account_log import operator_name
+from saanphaen.web.plans.seals import office_seal
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.plans.seals import pades
+from saanphaen.workflows.plans.seals.errors import KeyRefused
+from saanphaen.workflows.plans.seals.office_key import OfficeKey
+from saanphaen.workflows.plans.seals.register import format_fingerprint
 from tests.support.command import Command
 from tests.support.plans.seal_checks import timestamper
 from tests.web.plans.seals.conftest import STATEMENT
-from web.cli import demo
-from web.cli.doctor.office_key import office_key
-from web.core.config.settings import Settings, SettingsError, read_variables
-from web.core.outbound import timestamps
-from web.core.outbound.http_client import HttpResponse, NotReached
-from web.organization.accounts.account_log import operator_name
-from web.plans.seals import office_seal
-from workflows.install import open_engine
-from workflows.plans.seals import pades
-from workflows.plans.seals.errors import KeyRefused
-from workflows.plans.seals.office_key import OfficeKey
-from workflows.plans.seals.register import format_fingerprint
 
 
 @pytest.fixture

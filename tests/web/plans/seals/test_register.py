@@ -6,12 +6,12 @@ import io
 from cryptography.hazmat.primitives.serialization import Encoding
 from lxml import html
 
-from engine import Actor
+from saanphaen.engine import Actor
+from saanphaen.workflows.organization.approvals import changes
+from saanphaen.workflows.plans.seals.office_key import OfficeKey
+from saanphaen.workflows.plans.seals.register import default_name, format_fingerprint
 from tests.support.plans.seals import give_key
 from tests.web.plans.seals.conftest import NOW
-from workflows.organization.approvals import changes
-from workflows.plans.seals.office_key import OfficeKey
-from workflows.plans.seals.register import default_name, format_fingerprint
 
 ADMIN = "demo-th-system-admin"
 

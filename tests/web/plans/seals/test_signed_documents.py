@@ -7,22 +7,22 @@ from dataclasses import replace
 import pytest
 from lxml import html
 
+from saanphaen.workflows.plans.content.queries import content_file
+from saanphaen.workflows.plans.documents import forms, print_data
+from saanphaen.workflows.plans.documents.book_jobs import BookRenderer
+from saanphaen.workflows.plans.documents.models import Letterhead
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind
+from saanphaen.workflows.plans.documents.rendering.letter_layout import build_letter, sample_facts
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.documents.signatures import online_signature
+from saanphaen.workflows.plans.models import Decision
+from saanphaen.workflows.plans.seals.statement import seal_note
+from saanphaen.workflows.plans.seals.verification import check_file
 from tests.support.files.letters import docx_text
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.seals import bring_to_signature, give_key, seal_of, sign_plan
 from tests.support.plans.writing import add_content_object, chapter
 from tests.web.plans.seals.conftest import NOW
-from workflows.plans.content.queries import content_file
-from workflows.plans.documents import forms, print_data
-from workflows.plans.documents.book_jobs import BookRenderer
-from workflows.plans.documents.models import Letterhead
-from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.documents.rendering.letter_layout import build_letter, sample_facts
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.documents.signatures import online_signature
-from workflows.plans.models import Decision
-from workflows.plans.seals.statement import seal_note
-from workflows.plans.seals.verification import check_file
 
 LETTERS = f"/plans/{LAMPANG}/letters"
 SEALED = seal_note(is_sealed=True)

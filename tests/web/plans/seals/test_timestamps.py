@@ -7,10 +7,10 @@ import pytest
 from asn1crypto import cms, tsp
 from pyhanko.pdf_utils.reader import PdfFileReader
 
+from saanphaen.workflows.plans.seals import pades
+from saanphaen.workflows.plans.seals.sealing import Sealer
 from tests.support.plans.seal_checks import timestamp_key, timestamper
 from tests.web.plans.seals.conftest import NOW, STATEMENT
-from workflows.plans.seals import pades
-from workflows.plans.seals.sealing import Sealer
 
 SIGNER = ("time_stamp_token", "content", "signer_infos", 0)
 CERTIFICATES = ("time_stamp_token", "content", "certificates")

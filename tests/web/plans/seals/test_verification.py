@@ -19,17 +19,17 @@ from pyhanko_certvalidator import ValidationContext
 from pypdf import PdfReader, PdfWriter
 from pypdf.generic import NameObject, RectangleObject
 
+from saanphaen.workflows.participation.documents.meetings import pack
+from saanphaen.workflows.plans.seals import embedding, pades
+from saanphaen.workflows.plans.seals.errors import SealRefused
+from saanphaen.workflows.plans.seals.office_key import OfficeKey
+from saanphaen.workflows.plans.seals.sealing import Sealer
+from saanphaen.workflows.plans.seals.verification import check_file, verify_for_import
 from tests.support.environment.programs import program
 from tests.support.plans.seal_checks import countersigned, timestamped, timestamper, with_validation_data
 from tests.support.plans.seals import swap_attachment, trust, withdraw
 from tests.support.web import new_browser
 from tests.web.plans.seals.conftest import DATA, NOW, STATEMENT
-from workflows.participation.documents.meetings import pack
-from workflows.plans.seals import embedding, pades
-from workflows.plans.seals.errors import SealRefused
-from workflows.plans.seals.office_key import OfficeKey
-from workflows.plans.seals.sealing import Sealer
-from workflows.plans.seals.verification import check_file, verify_for_import
 
 BOX = (0, 0, 200, 50)
 

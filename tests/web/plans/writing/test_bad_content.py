@@ -10,6 +10,14 @@ import pytest
 from lxml import html
 from sqlalchemy import select, text
 
+from saanphaen.workflows.imports.readers.sheets import MAX_COLUMNS
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.objects.kinds import Indicator, Issue, Project
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.storage.seal_monitor import SealWatch
+from saanphaen.workflows.plans.documents.models import Template
+from saanphaen.workflows.plans.documents.render_job import FormRenderer
+from saanphaen.workflows.plans.documents.rendering.style import shipped_layout, shipped_source
 from tests.acceptance.story import LETTER
 from tests.support.imports.list_files import OLE, delimited_text, workbook
 from tests.support.imports.project_lists import agency, take, upload
@@ -31,14 +39,6 @@ from tests.support.plans.writing import (
 )
 from tests.support.plans.writing_pages import PAGE, Window, plan
 from tests.support.product import Product
-from workflows.imports.readers.sheets import MAX_COLUMNS
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.objects.kinds import Indicator, Issue, Project
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.storage.seal_monitor import SealWatch
-from workflows.plans.documents.models import Template
-from workflows.plans.documents.render_job import FormRenderer
-from workflows.plans.documents.rendering.style import shipped_layout, shipped_source
 
 FINDINGS = "//*[@id='findings']//li"
 
@@ -174,7 +174,7 @@ def test_a_file_that_is_none_is_locked_or_too_large_is_refused_with_its_reason(d
     assert ({one.status_code for one in answers}, len(set(reasons)), content_of(drafting).items) == ({422}, 5, {})
     assert ("รหัสผ่าน" in reasons[3], str(MAX_COLUMNS) in reasons[4]) == (True, True)
     good = workbook(("ชื่อโครงการ", "ปี 2571"), ("ฝาย", 5_000))
-    monkeypatch.setattr("workflows.imports.readers.formats.format_detection.MAX_FILE_BYTES", len(good) - 1)
+    monkeypatch.setattr("saanphaen.workflows.imports.readers.formats.format_detection.MAX_FILE_BYTES", len(good) - 1)
     assert "60 MB" in texts_at(upload(planner, good), "//*[@data-error-summary]")[0], "a byte too many"
 
 

@@ -6,6 +6,8 @@ from decimal import Decimal
 
 import pytest
 
+from saanphaen.workflows.plans.content.objects.kinds import Indicator, Issue
+from saanphaen.workflows.plans.content.objects.values import Baseline
 from tests.support.data.catalogue import NAME, SOURCE, UNIT
 from tests.support.data.statistics import imported
 from tests.support.organization.demo_people import browser_of
@@ -16,8 +18,6 @@ from tests.support.plans.plan_pages import files_of, send
 from tests.support.plans.working_copy import FINDINGS, sign, to_signature
 from tests.support.plans.writing import DESK, WRITERS, add_content_object, content_of, form_in, save_object_form
 from tests.support.plans.writing_pages import LINK, OFFERED, PICK, TARGETS, record
-from workflows.plans.content.objects.kinds import Indicator, Issue
-from workflows.plans.content.objects.values import Baseline
 
 
 @pytest.fixture

@@ -11,6 +11,20 @@ from contextlib import closing
 import pytest
 from sqlalchemy import update
 
+from saanphaen.web.administration.backups.data_folder import DataFolder, identity_at
+from saanphaen.web.administration.backups.stores import referenced_upload_hashes
+from saanphaen.web.administration.privacy.retention import purge_expired
+from saanphaen.web.cli.doctor.stored_data.uploads import uploads
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.workflows.core.richtext.blocks import Image
+from saanphaen.workflows.plans.content import commands
+from saanphaen.workflows.plans.content.errors import ImageUnavailable, SealBroken
+from saanphaen.workflows.plans.content.new_plan.copying import carry_over
+from saanphaen.workflows.plans.content.objects.kinds import Section
+from saanphaen.workflows.plans.content.storage.seal_monitor import SealWatch
+from saanphaen.workflows.plans.editions.integrity import ensure_intact
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import Edition
 from tests.support.files.images import illustrated, picture, store_of, stored
 from tests.support.participation.opinions import open_hearing, publish_draft
 from tests.support.plans.drafting import LAMPANG
@@ -19,20 +33,6 @@ from tests.support.plans.rich_chapter import rich_blocks
 from tests.support.plans.seal_checks import alarmed
 from tests.support.plans.writing import DESK
 from tests.support.plans.writing_pages import AGRI, PUBLIC, newest_file, two, writer_browser
-from web.administration.backups.data_folder import DataFolder, identity_at
-from web.administration.backups.stores import referenced_upload_hashes
-from web.administration.privacy.retention import purge_expired
-from web.cli.doctor.stored_data.uploads import uploads
-from web.core.composition import EXTENSION
-from workflows.core.richtext.blocks import Image
-from workflows.plans.content import commands
-from workflows.plans.content.errors import ImageUnavailable, SealBroken
-from workflows.plans.content.new_plan.copying import carry_over
-from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.storage.seal_monitor import SealWatch
-from workflows.plans.editions.integrity import ensure_intact
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import Edition
 
 
 def upload(browser, data):

@@ -8,6 +8,17 @@ from pathlib import Path
 import pytest
 from sqlalchemy import select, update
 
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.web.plans.checks.comparison import money_differences
+from saanphaen.workflows.organization.bodies import DecisionBody
+from saanphaen.workflows.plans.content import commands, queries
+from saanphaen.workflows.plans.content.history.point_in_time import content_file_at
+from saanphaen.workflows.plans.content.new_plan import copying
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Issue, ProjectSet, Target
+from saanphaen.workflows.plans.content.objects.values import Money
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import Cycle, Edition, FileRead
+from saanphaen.workflows.plans.review.decisions import DecisionTarget, add_observation
 from tests.support.command import Command
 from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.page_text import fetch_texts
@@ -16,17 +27,6 @@ from tests.support.plans.plan_pages import LAMPANG, send, taken
 from tests.support.plans.working_copy import TEXT, alter, consulted_and_returned, invite, page_of, write
 from tests.support.plans.writing import DESK, add_content_object, chapter, content_of
 from tests.support.product import Product
-from web.core.composition import EXTENSION
-from web.plans.checks.comparison import money_differences
-from workflows.organization.bodies import DecisionBody
-from workflows.plans.content import commands, queries
-from workflows.plans.content.history.point_in_time import content_file_at
-from workflows.plans.content.new_plan import copying
-from workflows.plans.content.objects.kinds import Activity, Issue, ProjectSet, Target
-from workflows.plans.content.objects.values import Money
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import Cycle, Edition, FileRead
-from workflows.plans.review.decisions import DecisionTarget, add_observation
 
 SENTENCES = "//*[@data-sentences]/li"
 EDITS = "//del | //ins"

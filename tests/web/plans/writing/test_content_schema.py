@@ -8,21 +8,21 @@ from pathlib import Path
 
 import orjson
 
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.workflows.plans.content import queries
+from saanphaen.workflows.plans.content.diff.file_comparison import compare_content_files
+from saanphaen.workflows.plans.content.new_plan.copying import carry_over
+from saanphaen.workflows.plans.content.objects.rows import file_of_items, read_file
+from saanphaen.workflows.plans.content.storage import sealing
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
+from saanphaen.workflows.plans.editions import lifecycle
+from saanphaen.workflows.plans.states import DocumentState, EditionState
 from tests.support.command import Command
 from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.rich_chapter import rich_blocks
 from tests.support.plans.writing import WRITERS, save_object_form
 from tests.support.product import Product
-from web.core.composition import EXTENSION
-from workflows.plans.content import queries
-from workflows.plans.content.diff.file_comparison import compare_content_files
-from workflows.plans.content.new_plan.copying import carry_over
-from workflows.plans.content.objects.rows import file_of_items, read_file
-from workflows.plans.content.storage import sealing
-from workflows.plans.content.storage.working_copy import edit_working_copy
-from workflows.plans.editions import lifecycle
-from workflows.plans.states import DocumentState, EditionState
 
 OLD = (Path(__file__).parents[3] / "fixtures/content_schema_1.json").read_bytes()  # written by commit d5d552fb
 SHA256 = "2b0e83cd9135ba5276a6405c29e2eac9646194e2a8f695f7872b994b6626e3b2"

@@ -5,12 +5,12 @@ from __future__ import annotations
 import pytest
 from lxml import html
 
+from saanphaen.workflows.plans.content.objects.kinds import Issue, Section
 from tests.support.files.images import illustrated
 from tests.support.pages.page_text import texts_at
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import DESK, add_content_object, chapter, content_of
 from tests.support.plans.writing_pages import writer_browser
-from workflows.plans.content.objects.kinds import Issue, Section
 
 EDITION = f"/plans/{LAMPANG}?tab=chapters"
 FILLED_BUTTON = "//main//*[contains(@class, 'btn-primary')]"

@@ -5,6 +5,14 @@ from __future__ import annotations
 import pytest
 from lxml import html
 
+from saanphaen.workflows.plans.content.linking.issues import find_issue, with_derived_issues
+from saanphaen.workflows.plans.content.objects.issue_numbers import item_label, numbered_issues
+from saanphaen.workflows.plans.content.objects.kinds import Issue, Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Kind, Link
+from saanphaen.workflows.plans.content.projects.project_issues import issues_of
+from saanphaen.workflows.plans.documents.forms import lay_out_book
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
 from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.plan_pages import LAMPANG
@@ -12,14 +20,6 @@ from tests.support.plans.printing import SEALED, as_file
 from tests.support.plans.working_copy import FINDINGS
 from tests.support.plans.writing import DESK, add_content_object, content_of, form_in, save_object_form
 from tests.unit.plans.content.plans import FRAME
-from workflows.plans.content.linking.issues import find_issue, with_derived_issues
-from workflows.plans.content.objects.issue_numbers import item_label, numbered_issues
-from workflows.plans.content.objects.kinds import Issue, Project
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Kind, Link
-from workflows.plans.content.projects.project_issues import issues_of
-from workflows.plans.documents.forms import lay_out_book
-from workflows.plans.documents.rendering.style import DocumentStyle
 
 NAMES = ["ประเด็นที่ 1 คน", "ประเด็นที่ 2 เกษตร", "ประเด็นที่ 2 การค้า", "ประเด็นที่ 3 ป่า"]
 PROJECTS = [Project(name="งาน", links=(Link(kind=Kind.ISSUE, typed=name),)) for name in NAMES]

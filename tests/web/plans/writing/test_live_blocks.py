@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import datetime as dt
 
+from saanphaen.workflows.plans.content.assignments.assign_parts import assign
+from saanphaen.workflows.plans.content.objects.kinds import Project, Section
 from tests.support.data.catalogue import NAME
 from tests.support.organization.demo_people import browser_of
 from tests.support.pages.page_text import fetch_texts
@@ -11,8 +13,6 @@ from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.live_blocks import live, recorded
 from tests.support.plans.working_copy import FINDINGS
 from tests.support.plans.writing import DESK, WRITERS, add_content_object
-from workflows.plans.content.assignments.assign_parts import assign
-from workflows.plans.content.objects.kinds import Project, Section
 
 LIVE, AGENCY = f"{DESK}/live", "agency@TH-52-AGRI"
 

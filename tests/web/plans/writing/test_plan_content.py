@@ -9,7 +9,19 @@ from pathlib import Path
 from lxml import html
 from sqlalchemy import select, text, update
 
-from engine import Actor, NotAuthorized
+from saanphaen.engine import Actor, NotAuthorized
+from saanphaen.web.administration.backups.stores import referenced_upload_hashes
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.plans.content import commands, queries
+from saanphaen.workflows.plans.content.checks.blocking_rules import change_rule
+from saanphaen.workflows.plans.content.checks.findings import Gap
+from saanphaen.workflows.plans.content.models import ContentObject
+from saanphaen.workflows.plans.content.objects.kinds import Project, Section
+from saanphaen.workflows.plans.content.objects.values import Block, Run
+from saanphaen.workflows.plans.editions.required_files import Demand, SendingStep
+from saanphaen.workflows.plans.models import FileRead
+from saanphaen.workflows.plans.signing.authorship import is_author_of_task_plan
 from tests.support.administration.audit import SAME, report
 from tests.support.command import Command
 from tests.support.files.word_files import document, p
@@ -20,18 +32,6 @@ from tests.support.pages.page_text import words
 from tests.support.plans.drafting import LAMPANG as PLAN
 from tests.support.plans.plan_pages import LAMPANG, fetch, files_of, send
 from tests.support.product import Product
-from web.administration.backups.stores import referenced_upload_hashes
-from web.core.composition import EXTENSION
-from workflows.organization.models import PositionAppointment
-from workflows.plans.content import commands, queries
-from workflows.plans.content.checks.blocking_rules import change_rule
-from workflows.plans.content.checks.findings import Gap
-from workflows.plans.content.models import ContentObject
-from workflows.plans.content.objects.kinds import Project, Section
-from workflows.plans.content.objects.values import Block, Run
-from workflows.plans.editions.required_files import Demand, SendingStep
-from workflows.plans.models import FileRead
-from workflows.plans.signing.authorship import is_author_of_task_plan
 
 LIST = (("ชื่อโครงการ", "หน่วยงาน", "ปี 2571", "รวม"), ("สร้างฝาย", "ชมรมชาวนา", "2.5 ล้านบาท", 2_600_000))
 

@@ -7,6 +7,9 @@ from dataclasses import replace
 from flask import get_template_attribute
 from lxml import html
 
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind, Run
+from saanphaen.workflows.core.richtext.grid import build_cell, build_table
+from saanphaen.workflows.plans.models import Opinion
 from tests.support.files.images import illustrated
 from tests.support.pages.page_text import texts_at
 from tests.support.participation.opinions import publish_draft
@@ -16,9 +19,6 @@ from tests.support.plans.rich_chapter import MAP, frozen_blocks, numbered, rich_
 from tests.support.plans.working_copy import revise, rewrite
 from tests.support.plans.writing import DESK, form_in
 from tests.support.plans.writing_pages import PUBLIC, newest_file, writer_browser
-from workflows.core.richtext.blocks import Block, BlockKind, Run
-from workflows.core.richtext.grid import build_cell, build_table
-from workflows.plans.models import Opinion
 
 CELL = "ตาราง “งบประมาณรายปี” · แถวที่ 3 (พัฒนาแหล่งน้ำ) · คอลัมน์ที่ 4 (งบประมาณ (บาท) 2571)"
 

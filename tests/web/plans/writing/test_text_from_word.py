@@ -9,7 +9,11 @@ from pathlib import Path
 import pytest
 from lxml import html
 
-from engine import TaskFilter
+from saanphaen.engine import TaskFilter
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.workflows.plans.content.imports.paragraphs import text_of
+from saanphaen.workflows.plans.content.new_plan.default_chapters import numbered_chapters
+from saanphaen.workflows.plans.documents import forms
 from tests.support.command import Command
 from tests.support.files.word_files import BOLD, PICTURE, document, p, r, table
 from tests.support.files.word_text import TEXT, bold
@@ -24,10 +28,6 @@ from tests.support.plans.word_chapter import map_png, thai_chapter
 from tests.support.plans.writing import DESK, add_content_object, chapter, content_of, form_in, save_object_form
 from tests.support.plans.writing_pages import AGRI, assign_part
 from tests.support.product import Product
-from web.core.composition import EXTENSION
-from workflows.plans.content.imports.paragraphs import text_of
-from workflows.plans.content.new_plan.default_chapters import numbered_chapters
-from workflows.plans.documents import forms
 
 FORM = f"{LAMPANG}/import/text"
 
@@ -232,7 +232,7 @@ def test_a_chapter_with_a_map_and_a_table_is_previewed_imported_once_and_undone(
 
 
 def test_a_full_image_quota_keeps_the_text(drafting: Product, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("workflows.plans.content.storage.images.MAX_UPLOADED_BYTES", 10)
+    monkeypatch.setattr("saanphaen.workflows.plans.content.storage.images.MAX_UPLOADED_BYTES", 10)
     uid, planner = add_content_object(drafting, chapter("การบริหารจัดการน้ำ")), drafting.browser(PLANNER)
 
     address = upload(planner, file=thai_chapter()).location

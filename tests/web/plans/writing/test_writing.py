@@ -8,7 +8,14 @@ from decimal import Decimal
 from lxml import html
 from sqlalchemy import select, update
 
-from engine import TaskFilter
+from saanphaen.engine import TaskFilter
+from saanphaen.workflows.organization.bodies import DecisionBody
+from saanphaen.workflows.plans.content.assignments.assign_parts import assignable_offices
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Indicator, Issue, Need, Project, Section
+from saanphaen.workflows.plans.content.objects.values import Baseline, Money, Stage, Typed, YearValue
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import Cycle, Document, Edition
+from saanphaen.workflows.plans.review.decisions import DecisionTarget, add_observation
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.drafting import LAMPANG, open_drafting
@@ -25,13 +32,6 @@ from tests.support.plans.writing import (
     texts_of,
 )
 from tests.support.product import Product
-from workflows.organization.bodies import DecisionBody
-from workflows.plans.content.assignments.assign_parts import assignable_offices
-from workflows.plans.content.objects.kinds import Activity, Indicator, Issue, Need, Project, Section
-from workflows.plans.content.objects.values import Baseline, Money, Stage, Typed, YearValue
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import Cycle, Document, Edition
-from workflows.plans.review.decisions import DecisionTarget, add_observation
 
 
 def writer(product: Product):

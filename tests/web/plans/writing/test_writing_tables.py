@@ -6,19 +6,19 @@ import pytest
 from lxml import html
 from sqlalchemy import func, select
 
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind
+from saanphaen.workflows.core.richtext.grid import build_table
+from saanphaen.workflows.plans.content.editing.chapter_text import as_json
+from saanphaen.workflows.plans.content.history.point_in_time import content_file_at
+from saanphaen.workflows.plans.content.models import ContentChange
+from saanphaen.workflows.plans.content.objects.codec import dumps
+from saanphaen.workflows.plans.content.objects.kinds import Section
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.editions.lifecycle import get_document
 from tests.support.plans.drafting import LAMPANG, bring_to_draft
 from tests.support.plans.rich_chapter import paragraph, rich_blocks
 from tests.support.plans.writing import DESK, WRITERS, add_content_object, content_of, form_in, save_object_form
 from tests.support.product import Product
-from workflows.core.richtext.blocks import Block, BlockKind
-from workflows.core.richtext.grid import build_table
-from workflows.plans.content.editing.chapter_text import as_json
-from workflows.plans.content.history.point_in_time import content_file_at
-from workflows.plans.content.models import ContentChange
-from workflows.plans.content.objects.codec import dumps
-from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.editions.lifecycle import get_document
 
 
 class Chapter:
@@ -89,7 +89,7 @@ def test_the_log_stores_changed_rows_and_still_restores_every_version(database_u
     drafting = Product(database_url, tmp_path / "data")
     request.addfinalizer(drafting.close)
     bring_to_draft(drafting)
-    monkeypatch.setattr("workflows.plans.content.storage.chapter_log._PAGE_SIZE", 2)
+    monkeypatch.setattr("saanphaen.workflows.plans.content.storage.chapter_log._PAGE_SIZE", 2)
     table = build_table([[f"({row}:{column})" for column in range(10)] for row in range(200)])
     chapter = Chapter(drafting, (paragraph("above", "p"), Block(id="t", kind=BlockKind.TABLE, table=table)))
     versions = {}

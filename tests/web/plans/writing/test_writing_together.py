@@ -10,7 +10,15 @@ from lxml import html
 from openpyxl import load_workbook
 from sqlalchemy import event
 
-from engine import TaskFilter
+from saanphaen.engine import TaskFilter
+from saanphaen.web.administration.privacy.anonymisation import anonymise, preview
+from saanphaen.web.administration.privacy.person import named_subject
+from saanphaen.workflows.plans.content.editing.comments import CommentsOpen
+from saanphaen.workflows.plans.content.history.point_in_time import content_file_at
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Guideline, Issue, Project, Section
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Money, Party
+from saanphaen.workflows.plans.editions.lifecycle import get_document
 from tests.support.imports.project_lists import upload
 from tests.support.pages.page_text import texts_at
 from tests.support.plans.drafting import LAMPANG as PLAN
@@ -28,14 +36,6 @@ from tests.support.plans.writing import (
 from tests.support.plans.writing_pages import AGRI, PROJECTS, plan, two
 from tests.support.product import Product
 from tests.support.web import Browser
-from web.administration.privacy.anonymisation import anonymise, preview
-from web.administration.privacy.person import named_subject
-from workflows.plans.content.editing.comments import CommentsOpen
-from workflows.plans.content.history.point_in_time import content_file_at
-from workflows.plans.content.objects.kinds import Activity, Guideline, Issue, Project, Section
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Money, Party
-from workflows.plans.editions.lifecycle import get_document
 
 COMMENTS, CHANGES, PRESENT = (f"{DESK}/{page}" for page in ("comments", "changes", "present"))
 

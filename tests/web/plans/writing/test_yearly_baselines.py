@@ -4,6 +4,9 @@ from decimal import Decimal
 
 import pytest
 
+from saanphaen.workflows.plans.content.checks import finding_responses
+from saanphaen.workflows.plans.content.checks.cited_baselines import baseline_findings
+from saanphaen.workflows.plans.content.objects.kinds import Indicator, Issue
 from tests.support.data.catalogue import months
 from tests.support.organization.demo_people import browser_of
 from tests.support.pages.edit_forms import OpenForm, send_edit_form
@@ -13,9 +16,6 @@ from tests.support.plans.plan_pages import send, taken
 from tests.support.plans.working_copy import FINDINGS
 from tests.support.plans.writing import DESK, WRITERS, add_content_object, content_of
 from tests.support.plans.writing_pages import LINK, OFFERED, PICK, TARGETS, record
-from workflows.plans.content.checks import finding_responses
-from workflows.plans.content.checks.cited_baselines import baseline_findings
-from workflows.plans.content.objects.kinds import Indicator, Issue
 
 REVENUE = {"name": "รายได้จากผู้เยี่ยมเยือน", "unit": "ล้านบาท"}
 GROWTH = "อัตราการขยายตัวของรายได้จากการท่องเที่ยว เพิ่มขึ้นไม่น้อยกว่าร้อยละ 6 (ปี 2568) และร้อยละ 7 (ปี 2569)"

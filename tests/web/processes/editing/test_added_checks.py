@@ -12,21 +12,21 @@ import pytest
 from lxml.html import fromstring
 from sqlalchemy import select
 
-from engine import DiagramSteps
+from saanphaen.engine import DiagramSteps
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.organization.people_search import SHOWN
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.offices import add_office
+from saanphaen.workflows.plans.errors import ReasonRequired
+from saanphaen.workflows.plans.models import PlanFile
+from saanphaen.workflows.plans.queries.board import board
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.simulation.replay.people import district_office_position
 from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.plans.signing_files import LAMPANG, PLANNER, add, decided, opened, refusal, take_out
 from tests.support.processes.drafts import ADMIN, FILE
 from tests.support.product import Product
 from tests.support.web import Browser
-from workflows.notifications.models import Notification
-from workflows.organization.people_search import SHOWN
-from workflows.organization.roles import UnitKind
-from workflows.organization.structure.offices import add_office
-from workflows.plans.errors import ReasonRequired
-from workflows.plans.models import PlanFile
-from workflows.plans.queries.board import board
-from workflows.processes.definitions import bundle
-from workflows.simulation.replay.people import district_office_position
 
 GOVERNOR = f"governor@{LAMPANG}"
 _PAPERS = re.compile(r"(?:attendance|opinions)[-\d]*\.pdf")

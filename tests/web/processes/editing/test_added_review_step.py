@@ -7,11 +7,11 @@ from pathlib import Path
 
 from lxml import html
 
+from saanphaen.workflows.organization.positions.capacities import names_of_people
+from saanphaen.workflows.processes.definitions import form
 from tests.support.engine.bpmn import process
 from tests.support.product import Product
 from tests.support.web import GOVERNOR, PLANNERS
-from workflows.organization.positions.capacities import names_of_people
-from workflows.processes.definitions import form
 
 CHECK = {
     "id": "check",

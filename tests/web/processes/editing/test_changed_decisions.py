@@ -3,17 +3,17 @@
 import pytest
 from sqlalchemy import select
 
-from engine import DeploymentRejected, DiagramSteps
+from saanphaen.engine import DeploymentRejected, DiagramSteps
+from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.step_edits import NewStep, insert_step
 from tests.acceptance.story import MEETING
 from tests.support.pages.page_text import fetch_page
 from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.plans.signing_files import LAMPANG, add
 from tests.support.processes.drafts import ADMIN, FILE, PLAN, UNLAWFUL, approved_by_committee, refused, with_outcome
 from tests.support.processes.statutory_step import FIRST
-from workflows.deadlines.due_dates.models import TaskDeadline
-from workflows.notifications.models import Notification
-from workflows.processes.definitions import bundle
-from workflows.processes.step_edits import NewStep, insert_step
 
 HEAD = f"province_office_head@{LAMPANG}"
 

@@ -7,7 +7,7 @@ import re
 
 from werkzeug.test import TestResponse
 
-from engine import SYSTEM, DiagramSteps
+from saanphaen.engine import SYSTEM, DiagramSteps
 from tests.support.web import Browser, Office
 
 

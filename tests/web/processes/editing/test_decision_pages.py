@@ -9,7 +9,7 @@ import re
 
 import pytest
 
-from engine import DecisionGrids, DiagramSteps, Grid
+from saanphaen.engine import DecisionGrids, DiagramSteps, Grid
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.web import Browser, Office
 from tests.unit.engine.decisions.models import decision, dmn, literal
@@ -101,7 +101,7 @@ def test_rows_are_taken_as_far_as_they_can_be_read_and_the_rest_is_told(
 def test_rows_for_which_a_full_table_has_no_room_are_told(
     admin: Browser, office: Office, table: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("web.processes.editor.decisions.actions.MAX_RULES", 3)
+    monkeypatch.setattr("saanphaen.web.processes.editor.decisions.actions.MAX_RULES", 3)
     first = _sent(admin, table) | {"act": f"paste:{_cell(office, 0, 0)}", "pasted": "1\n1"}
     assert admin.post(table, first).status_code == 303
 

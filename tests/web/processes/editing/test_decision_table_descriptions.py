@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine import SYSTEM, DecisionGrids, Grid, GridColumn, GridRule, new_decision
+from saanphaen.engine import SYSTEM, DecisionGrids, Grid, GridColumn, GridRule, new_decision
 from tests.support.processes.statutory_step import statutory_process_files
 from tests.support.web import Browser, Office
 

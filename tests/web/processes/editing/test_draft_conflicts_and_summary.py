@@ -9,13 +9,13 @@ from html import unescape
 import pytest
 from lxml import html
 
-from engine import SYSTEM, DecisionGrids, DiagramSteps
+from saanphaen.engine import SYSTEM, DecisionGrids, DiagramSteps
+from saanphaen.web.processes.text.expressions.known_values import known_values_of_draft
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.deploy_rules.lost_results import lost_results
 from tests.support.engine.bpmn import process
 from tests.support.web import DECIDE_FILE, GOVERNOR, PLANNERS, Browser, Office
 from tests.unit.engine.decisions.models import decision, dmn
-from web.processes.text.expressions.known_values import known_values_of_draft
-from workflows.processes.definitions import bundle
-from workflows.processes.deploy_rules.lost_results import lost_results
 
 BY_ITSELF = {"HX-Request": "true"}
 DEPUTY, HEAD = "รองผู้ว่าราชการจังหวัด", "ผู้ว่าราชการจังหวัด"
@@ -70,7 +70,9 @@ def test_the_last_who_could_approve_is_warned_wherever_one_edits(
     admin: Browser, second: Browser, draft: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     administrators = {"admin", "wanida"}  # this office has a directory of its own, without positions
-    monkeypatch.setattr("workflows.processes.drafts.approvers.approvers", lambda _session, _now: administrators)
+    monkeypatch.setattr(
+        "saanphaen.workflows.processes.drafts.approvers.approvers", lambda _session, _now: administrators
+    )
 
     def warned(browser: Browser, place: str) -> bool:
         answer = browser.get(draft + place)

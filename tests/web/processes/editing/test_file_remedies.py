@@ -8,7 +8,10 @@ import re
 
 import pytest
 
-from engine import DeploymentRejected, with_layout
+from saanphaen.engine import DeploymentRejected, with_layout
+from saanphaen.web.processes.drafts.archives import pack_archive
+from saanphaen.web.processes.editor.quick_fixes import REMEDIES, FixAction
+from saanphaen.workflows.processes.deploy_rules.table_contracts import TABLE_RULES
 from tests.support.engine.bpmn import Builder, process
 from tests.support.processes.drafts import revision
 from tests.support.processes.invalid_diagrams import CASES
@@ -16,9 +19,6 @@ from tests.support.processes.quick_fix_cases import DECISION
 from tests.support.processes.statutory_step import FIRST, SECOND, files_of
 from tests.support.product import Product
 from tests.support.web import GOVERNOR, Browser
-from web.processes.drafts.archives import pack_archive
-from web.processes.editor.quick_fixes import REMEDIES, FixAction
-from workflows.processes.deploy_rules.table_contracts import TABLE_RULES
 
 
 def _diagram(key: str) -> bytes:

@@ -5,16 +5,16 @@ from contextlib import closing
 import pytest
 from lxml import html
 
-from engine import DiagramSteps
+from saanphaen.engine import DiagramSteps
+from saanphaen.web.processes.editor.steps.forms import step_settings_from_form
+from saanphaen.web.processes.text.choices import load_picker_choices
+from saanphaen.web.processes.text.versions import VersionDescriber
+from saanphaen.workflows.organization.assignees import role_at_level
+from saanphaen.workflows.participation.committees.process import CONTRACT
+from saanphaen.workflows.processes.bindings.binding import unit_variables
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.simulation.test_runs.start_data import planning_data
 from tests.support.plans.paper_records import LoneOffice
-from web.processes.editor.steps.forms import step_settings_from_form
-from web.processes.text.choices import load_picker_choices
-from web.processes.text.versions import VersionDescriber
-from workflows.organization.assignees import role_at_level
-from workflows.participation.committees.process import CONTRACT
-from workflows.processes.bindings.binding import unit_variables
-from workflows.processes.definitions import bundle
-from workflows.simulation.test_runs.start_data import planning_data
 
 FILES = bundle("committee-meeting")
 

@@ -11,13 +11,13 @@ from typing import Any
 import pytest
 from werkzeug.test import TestResponse
 
-from engine import SYSTEM, DiagramSteps, form_ids
+from saanphaen.engine import SYSTEM, DiagramSteps, form_ids
+from saanphaen.web.processes.editor.forms.answer_references import rename_in_conditions
+from saanphaen.web.processes.editor.forms.document import FormDocument
+from saanphaen.web.processes.editor.forms.field_settings import apply_settings, open_settings, submit_settings
+from saanphaen.workflows.processes import definitions
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value, send_edit_form
 from tests.support.web import Browser, Office
-from web.processes.editor.forms.answer_references import rename_in_conditions
-from web.processes.editor.forms.document import FormDocument
-from web.processes.editor.forms.field_settings import apply_settings, open_settings, submit_settings
-from workflows.processes import definitions
 
 
 @pytest.fixture

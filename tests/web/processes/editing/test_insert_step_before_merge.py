@@ -7,11 +7,11 @@ from dataclasses import replace
 import pytest
 from lxml import html
 
-from engine import ChangeRefused, DiagramSteps, Way
+from saanphaen.engine import ChangeRefused, DiagramSteps, Way
+from saanphaen.workflows.processes.definitions import bundle
 from tests.support.processes.statutory_step import FIRST, SECOND, statutory_process_files
 from tests.support.product import Product
 from tests.support.web import GOVERNOR, PLANNERS
-from workflows.processes.definitions import bundle
 
 FILE, COMMITTEE, EXEMPT = "provincial-plan.bpmn", "committee_resolution", "must_consult_to_committee_resolution"
 

@@ -10,7 +10,15 @@ from flask import get_template_attribute
 from lxml import html
 from sqlalchemy import text
 
-from engine import SYSTEM, NotAuthorized, downgrade
+from saanphaen.engine import SYSTEM, NotAuthorized, downgrade
+from saanphaen.web.core.display.whole_process import process_map
+from saanphaen.workflows.organization.positions.appointments import appoint
+from saanphaen.workflows.organization.positions.substitute_rules import Substitutes, change_substitute_rule
+from saanphaen.workflows.organization.staff_import.applying import load_register_snapshot
+from saanphaen.workflows.organization.staffing.added_roles import add_role
+from saanphaen.workflows.organization.structure.installation_scope import set_served_unit
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.step_edits import NewStep, insert_step, remove_step
 from tests.acceptance.story import MEETING
 from tests.support.organization.staff_lists import proposed, staff_line
 from tests.support.plans.reviewing_bodies import ReviewStory
@@ -19,14 +27,6 @@ from tests.support.processes.changed_plans import ProductStory
 from tests.support.processes.customising import approve
 from tests.support.processes.drafts import ADMIN, FILE, PLAN, REVIEW
 from tests.support.processes.statutory_step import FIRST, SECOND
-from web.core.display.whole_process import process_map
-from workflows.organization.positions.appointments import appoint
-from workflows.organization.positions.substitute_rules import Substitutes, change_substitute_rule
-from workflows.organization.staff_import.applying import load_register_snapshot
-from workflows.organization.staffing.added_roles import add_role
-from workflows.organization.structure.installation_scope import set_served_unit
-from workflows.processes.definitions import bundle
-from workflows.processes.step_edits import NewStep, insert_step, remove_step
 
 VACANT = "ยังไม่มีผู้ทำหน้าที่ “นิติกร”"
 
@@ -201,7 +201,9 @@ def test_an_added_role_in_imports_substitutes_and_a_downgrade(product, monkeypat
     proposal = proposed(officer, known=known, answers={"role:นิติกร": f"role:{role}"})
     assert [term.position for term in proposal.terms] == [f"{role}@{LAMPANG}"]
 
-    monkeypatch.setitem(sys.modules, "migrations.versions", None)  # An installation has no package of this name.
+    monkeypatch.setitem(
+        sys.modules, "saanphaen.migrations.versions", None
+    )  # An installation has no package of this name.
     downgrade(database, "20261231_0952")
 
     with database.connect() as connection:

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
+from saanphaen.web.processes.editor.building_blocks import STEPS
+from saanphaen.web.processes.editor.forms.document import FormDocument
+from saanphaen.web.processes.editor.forms.field_types import add_component
 from tests.support.web import Office
-from web.processes.editor.building_blocks import STEPS
-from web.processes.editor.forms.document import FormDocument
-from web.processes.editor.forms.field_types import add_component
 
 
 def test_a_draft_says_of_which_version_it_is_one(office: Office) -> None:

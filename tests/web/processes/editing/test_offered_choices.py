@@ -2,25 +2,25 @@
 
 import pytest
 
-from engine import DiagramSteps, ElementKind, Severity, validate
-from engine.validation import Known
-from tests.support.engine.bpmn import process
-from tests.support.processes.building_block_runs import play_pieces
-from web.processes.editor.building_blocks import (
+from saanphaen.engine import DiagramSteps, ElementKind, Severity, validate
+from saanphaen.engine.validation import Known
+from saanphaen.web.processes.editor.building_blocks import (
     READY_BLOCKS,
     STEPS,
     read_total_before,
     ready_blocks_for,
     single_steps_for,
 )
-from web.processes.text.choices import load_picker_choices
-from web.processes.text.expressions.condition_form import ConditionForm
-from web.processes.text.expressions.known_values import KnownValues
-from workflows.core.job_types import PLAN_FACTS, PLAN_FACTS_PROCESSES
-from workflows.install import rules
-from workflows.processes.definitions import bundle
-from workflows.processes.drafts.new_process import new_diagram
-from workflows.processes.step_edits import NewStep, insert_step
+from saanphaen.web.processes.text.choices import load_picker_choices
+from saanphaen.web.processes.text.expressions.condition_form import ConditionForm
+from saanphaen.web.processes.text.expressions.known_values import KnownValues
+from saanphaen.workflows.core.job_types import PLAN_FACTS, PLAN_FACTS_PROCESSES
+from saanphaen.workflows.install import rules
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.drafts.new_process import new_diagram
+from saanphaen.workflows.processes.step_edits import NewStep, insert_step
+from tests.support.engine.bpmn import process
+from tests.support.processes.building_block_runs import play_pieces
 
 NEW = "new"
 CALLED = {"z.bpmn": process("consultation").start().end().xml()}

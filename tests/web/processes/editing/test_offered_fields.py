@@ -5,17 +5,17 @@ import io
 import pytest
 from lxml import html
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.core.task_forms import parse_form
+from saanphaen.web.processes.editor.forms.actions import EditorSubmission, apply_submission
+from saanphaen.web.processes.editor.forms.document import LIST, FormDocument
+from saanphaen.web.processes.editor.forms.field_settings import apply_settings
+from saanphaen.web.processes.editor.forms.field_types import KINDS, NOT_IN_LISTS, OUTCOME, WITHOUT_ANSWER
+from saanphaen.workflows.processes import definitions
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.processes.changed_plans import ADMIN, PLAN, UNIT, ProductStory
 from tests.support.processes.trip_requests import PLANNER, browser_of, trip_files
 from tests.support.security.permissions import PDF
-from web.core.task_forms import parse_form
-from web.processes.editor.forms.actions import EditorSubmission, apply_submission
-from web.processes.editor.forms.document import LIST, FormDocument
-from web.processes.editor.forms.field_settings import apply_settings
-from web.processes.editor.forms.field_types import KINDS, NOT_IN_LISTS, OUTCOME, WITHOUT_ANSWER
-from workflows.processes import definitions
 
 
 @pytest.fixture(scope="module")

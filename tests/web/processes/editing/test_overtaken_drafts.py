@@ -8,7 +8,7 @@ import json
 import pytest
 from lxml import html
 
-from engine import Actor, DiagramSteps, DraftState
+from saanphaen.engine import Actor, DiagramSteps, DraftState
 from tests.support.engine.bpmn import process
 from tests.support.processes.drafts import send
 from tests.support.processes.statutory_step import FIRST, SECOND, files_of

@@ -7,23 +7,23 @@ from contextlib import closing
 
 import pytest
 
-from engine import SYSTEM, DiagramSteps, DraftState, validate
-from tests.support.engine.bpmn import process
-from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
-from tests.support.product import Product
-from tests.support.web import DECIDE_FILE, GOVERNOR, Browser, Office
-from web.processes.text.expressions.known_values import KnownValue
-from web.processes.text.expressions.result_roles import (
+from saanphaen.engine import SYSTEM, DiagramSteps, DraftState, validate
+from saanphaen.web.processes.text.expressions.known_values import KnownValue
+from saanphaen.web.processes.text.expressions.result_roles import (
     assignee_for_role,
     read_by_result,
     suggest_assignment,
     write_by_result,
 )
-from web.processes.text.findings import describe_problems
-from web.processes.text.lanes import analyse_lanes
-from workflows.install import rules
-from workflows.organization.positions.titles import position_title
-from workflows.processes.definitions import bundle
+from saanphaen.web.processes.text.findings import describe_problems
+from saanphaen.web.processes.text.lanes import analyse_lanes
+from saanphaen.workflows.install import rules
+from saanphaen.workflows.organization.positions.titles import position_title
+from saanphaen.workflows.processes.definitions import bundle
+from tests.support.engine.bpmn import process
+from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
+from tests.support.product import Product
+from tests.support.web import DECIDE_FILE, GOVERNOR, Browser, Office
 
 
 def _draft(office: Office, files: dict[str, bytes]) -> tuple[int, str]:

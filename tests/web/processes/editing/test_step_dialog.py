@@ -5,11 +5,11 @@ import re
 import pytest
 from lxml import html
 
-from engine import DiagramSteps
+from saanphaen.engine import DiagramSteps
+from saanphaen.web.processes.changes.drafts import describe_draft_changes
+from saanphaen.workflows.processes.step_edits import TOTAL, UNIT
 from tests.support.processes.drafts import ADMIN, FILE, PLAN
 from tests.support.processes.statutory_step import FIRST
-from web.processes.changes.drafts import describe_draft_changes
-from workflows.processes.step_edits import TOTAL, UNIT
 
 REVIEW = {
     "act": "before",

@@ -9,7 +9,7 @@ import re
 import pytest
 from werkzeug.test import TestResponse
 
-from engine import SYSTEM, DiagramSteps, Step
+from saanphaen.engine import SYSTEM, DiagramSteps, Step
 from tests.support.engine.bpmn import process
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.web import Browser, Office
@@ -25,7 +25,7 @@ def draft(admin: Browser, office: Office) -> str:
 
 @pytest.fixture
 def in_a_cycle(monkeypatch):
-    monkeypatch.setattr("web.processes.text.choices.PLANNING_PROCESSES", {"plan"})
+    monkeypatch.setattr("saanphaen.web.processes.text.choices.PLANNING_PROCESSES", {"plan"})
 
 
 def test_an_own_process_is_offered_no_cycle_dates(admin, draft):

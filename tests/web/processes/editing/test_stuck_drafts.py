@@ -6,7 +6,7 @@ from contextlib import closing
 
 from lxml import html
 
-from engine import Actor, ProcessEngine
+from saanphaen.engine import Actor, ProcessEngine
 from tests.support.engine.stuck_paths import version
 from tests.support.processes.statutory_step import FIRST, SECOND
 from tests.support.web import GOVERNOR

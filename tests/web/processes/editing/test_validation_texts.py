@@ -9,14 +9,14 @@ from pathlib import Path
 
 from flask_babel import force_locale
 
-from engine import feel
-from engine.validation import Known, validate
+from saanphaen.engine import feel
+from saanphaen.engine.validation import Known, validate
+from saanphaen.web.processes.text.findings import describe_problems
+from saanphaen.web.processes.text.parser_reasons import translate_parser_reason
+from saanphaen.workflows.processes.drafts.new_process import new_diagram
 from tests.support.engine.bpmn import process
 from tests.support.processes.invalid_diagrams import CASES
 from tests.support.web import Office
-from web.processes.text.findings import describe_problems
-from web.processes.text.parser_reasons import translate_parser_reason
-from workflows.processes.drafts.new_process import new_diagram
 
 SAID = {  # what has to be written just so
     "UTF",

@@ -9,7 +9,7 @@ from html import unescape
 
 import pytest
 
-from engine import InstanceState, StateConflict
+from saanphaen.engine import InstanceState, StateConflict
 from tests.support.engine.bpmn import process
 from tests.support.web import GOVERNOR, PLANNERS, Browser, Office
 

@@ -5,12 +5,12 @@ from contextlib import closing
 import lxml.html
 import pytest
 
-from engine import DecidedByOthers, Severity
+from saanphaen.engine import DecidedByOthers, Severity
+from saanphaen.workflows.processes.definitions import bundle
 from tests.support.participation.opinion_pages import OpinionRegisterClient
 from tests.support.participation.opinions import to_the_hearing
 from tests.support.plans.drafting import LAMPANG
 from tests.support.product import Product
-from workflows.processes.definitions import bundle
 
 
 def test_the_task_page_names_the_remedy(sqlite_url, tmp_path):

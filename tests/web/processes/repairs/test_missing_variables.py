@@ -9,7 +9,11 @@ from typing import Any
 
 import pytest
 
-from engine.validation import validate
+from saanphaen.engine.validation import validate
+from saanphaen.web.core.task_forms import TaskForm, parse_form
+from saanphaen.web.processes.text.expressions.result_roles import assignee_for_role
+from saanphaen.workflows import install
+from saanphaen.workflows.organization.custom_cases import NewCase, offices_for, start_case
 from tests.support.engine.bpmn import Builder, process
 from tests.support.processes.migration_pages import confirmation
 from tests.support.processes.repairs import WHY, hidden_preview_fields, preview_and_repair, require_two_person_approval
@@ -17,10 +21,6 @@ from tests.support.processes.statutory_step import SECOND
 from tests.support.processes.unassigned import as_earlier_releases
 from tests.support.product import Product, disable_two_person_rule
 from tests.support.web import Browser
-from web.core.task_forms import TaskForm, parse_form
-from web.processes.text.expressions.result_roles import assignee_for_role
-from workflows import install
-from workflows.organization.custom_cases import NewCase, offices_for, start_case
 
 ADMIN, OFFICE = "system_admin@TH", "หน่วยงานเจ้าของเรื่อง"
 DAYS = {"type": "number", "key": "days", "label": "จำนวนวันเดินทาง"}

@@ -7,12 +7,12 @@ from decimal import Decimal
 
 import pytest
 
-from engine import IncidentState, Instance
+from saanphaen.engine import IncidentState, Instance
+from saanphaen.web.administration.operations.worker import HeartbeatWriter
+from saanphaen.web.core.task_forms.process_variables import UnreadableValue, describe_variables, feel_text, read_value
 from tests.support.engine.bpmn import process
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.web import GOVERNOR, PLANNERS, Browser, Office
-from web.administration.operations.worker import HeartbeatWriter
-from web.core.task_forms.process_variables import UnreadableValue, describe_variables, feel_text, read_value
 
 ADMIN = "system_admin@TH"
 

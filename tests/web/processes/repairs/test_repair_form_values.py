@@ -6,11 +6,11 @@ import datetime as dt
 import re
 from decimal import Decimal
 
-from engine import SYSTEM, Task
+from saanphaen.engine import SYSTEM, Task
+from saanphaen.web.core.task_forms import Field, FieldType
+from saanphaen.web.core.task_forms.values import value_to_inputs
 from tests.support.processes.repairs import WHY, preview_and_repair, repair_form
 from tests.support.web import Browser, Office
-from web.core.task_forms import Field, FieldType
-from web.core.task_forms.values import value_to_inputs
 
 
 def _day(day: dt.date) -> dict[str, list[str]]:

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from sqlalchemy import text
 
-from engine import SYSTEM, InstanceState, Task
+from saanphaen.engine import SYSTEM, InstanceState, Task
 from tests.support.core.conversions import run_conversion
 from tests.support.engine.bpmn import process
 from tests.support.processes.repairs import (

@@ -6,7 +6,8 @@ import re
 
 from sqlalchemy import text
 
-from engine import InstanceState, Task
+from saanphaen.engine import InstanceState, Task
+from saanphaen.workflows.organization.safeguards.two_person_rule import TWO_PERSON_DEFAULTS
 from tests.support.pages.edit_forms import OpenForm, send_edit_form
 from tests.support.processes.repairs import (
     WHY,
@@ -16,7 +17,6 @@ from tests.support.processes.repairs import (
     require_two_person_approval,
 )
 from tests.support.web import Browser, Office
-from workflows.organization.safeguards.two_person_rule import TWO_PERSON_DEFAULTS
 
 
 def test_a_second_administrator_approves_and_the_history_names_both(

@@ -5,14 +5,14 @@ from __future__ import annotations
 import pytest
 from lxml import html
 
+from saanphaen.workflows.participation.documents.opinion_answers import EFFECT_STATUS_LABELS, adapt_edition_label
+from saanphaen.workflows.participation.opinions.answers.report import AnswerRow
+from saanphaen.workflows.plans.review.national_review import list_intake_statuses
+from saanphaen.workflows.plans.schedule.cycles import get_cycle
 from tests.support.organization.demo_people import AUDITOR
 from tests.support.pages.page_text import words
 from tests.support.plans.drafting import CYCLE, LAMPANG
 from tests.support.processes.skipped_steps import skip, to_invitation
-from workflows.participation.documents.opinion_answers import EFFECT_STATUS_LABELS, adapt_edition_label
-from workflows.participation.opinions.answers.report import AnswerRow
-from workflows.plans.review.national_review import list_intake_statuses
-from workflows.plans.schedule.cycles import get_cycle
 
 NATIONAL = ("screen", "regional_review", "policy_resolution", "cabinet_resolution")
 SKIPPED = "ข้ามขั้นตอนการพิจารณา"

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from lxml import html
 
-from engine import ObstacleCode, RepairAct, RepairPlan, RepairStep
+from saanphaen.engine import ObstacleCode, RepairAct, RepairPlan, RepairStep
 from tests.support.organization.demo_people import AUDITOR
 from tests.support.pages.page_text import words
 from tests.support.participation.comment_period import assume_meeting_day_over
@@ -138,7 +138,7 @@ def test_an_administrator_reads_why_no_repair_changes_the_edition_or_records_a_s
     assert "โปรดย้ายแผนกลับไปขั้นตอนที่หน่วยงานเลือกฉบับ" in words(previewed.text)
 
     with monkeypatch.context() as broken:
-        broken.setattr("workflows.plans.consultation.consultations.invite", lambda *_all, **_named: 1 / 0)
+        broken.setattr("saanphaen.workflows.plans.consultation.consultations.invite", lambda *_all, **_named: 1 / 0)
         drafting.act(LAMPANG, "sign_invitation", {"document_number": "ลป 0017/1", "outcome": "sign"})
         for _attempt in range(3):
             drafting.clock.advance(minutes=30)

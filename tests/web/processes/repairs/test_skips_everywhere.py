@@ -9,7 +9,13 @@ from flask import get_template_attribute
 from lxml import html
 from sqlalchemy import select
 
-from engine import Actor, ObstacleCode, RepairAct, RepairPlan, RepairStep
+from saanphaen.engine import Actor, ObstacleCode, RepairAct, RepairPlan, RepairStep
+from saanphaen.web.core import composition
+from saanphaen.web.core.task_forms.process_variables import ValueKind
+from saanphaen.workflows.organization.models import ActingOrder
+from saanphaen.workflows.plans.consultation import consultations
+from saanphaen.workflows.plans.queries import CellState, board
+from saanphaen.workflows.plans.queries.review.dossiers import build_dossiers
 from tests.support.engine.bpmn import process
 from tests.support.organization.demo_people import AUDITOR
 from tests.support.pages.page_text import words
@@ -27,12 +33,6 @@ from tests.support.processes.skipped_steps import (
     token_at,
 )
 from tests.support.product import Product
-from web.core import composition
-from web.core.task_forms.process_variables import ValueKind
-from workflows.organization.models import ActingOrder
-from workflows.plans.consultation import consultations
-from workflows.plans.queries import CellState, board
-from workflows.plans.queries.review.dossiers import build_dossiers
 
 NOT_NEEDED, PLANNER, DEPUTY = "ไม่ต้องดำเนินการแล้ว", "demo-th52-planner", "demo-th52-deputy"
 FORM = b'{"id": "f", "type": "default", "components": [{"type": "textfield", "key": "note", "label": "Note"}]}'

@@ -9,6 +9,11 @@ from io import BytesIO
 from lxml import html
 from openpyxl import load_workbook
 
+from saanphaen.web.notifications.messages.email_rendering import render_parcel
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.delivery.dispatch import Parcel
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import list_notifications as messages
 from tests.support.administration.audit import report
 from tests.support.organization.demo_people import AUDITOR
 from tests.support.pages.page_text import words
@@ -16,11 +21,6 @@ from tests.support.plans.drafting import CYCLE, LAMPANG
 from tests.support.processes.repairs import WHY
 from tests.support.processes.skipped_steps import BASIS, BOTH, FIRST, skip, to_invitation
 from tests.support.product import Product
-from web.notifications.messages.email_rendering import render_parcel
-from workflows.notifications.channels import Channel
-from workflows.notifications.delivery.dispatch import Parcel
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import list_notifications as messages
 
 LEFT_OUT_CELLS = '//td[contains(@class, "cell-left-out")]/a'
 BARE = '//*[not(contains(@class, "visually-hidden"))]/text()[normalize-space() = "ข้าม" or . = "skipped"]'

@@ -10,21 +10,21 @@ import pytest
 from lxml import html
 from sqlalchemy import delete, select, update
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.web.cli.doctor.database import _check_stuck_work
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.task_forms import TaskForm, parse_form
+from saanphaen.web.organization.accounts.models import Account
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.organization.positions.appointments import end_appointment
+from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.processes.definitions import bundle
 from tests.support.engine.bpmn import process
 from tests.support.pages.form_users import FormUsers, text_at_xpath
 from tests.support.plans.approval_steps import OVER_AT_ONCE
 from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import NESDC, Product
-from web.cli.doctor.database import _check_stuck_work
-from web.core.config.settings import Settings
-from web.core.task_forms import TaskForm, parse_form
-from web.organization.accounts.models import Account
-from workflows.organization.models import PositionAppointment
-from workflows.organization.positions.appointments import end_appointment
-from workflows.organization.roles import ADMIN
-from workflows.plans.models import Document
-from workflows.processes.definitions import bundle
 
 OFFICE, GOVERNOR = "province_strategy@TH-52", "governor@TH-50"
 
@@ -58,7 +58,9 @@ def test_whoever_closes_the_intake_reads_who_has_sent_by_now(product: Product) -
 
 
 def test_tasks_that_reach_nobody_are_listed_while_their_plan_goes_on(sqlite_url: str, tmp_path, monkeypatch) -> None:
-    monkeypatch.setattr("web.organization.accounts.unattended_tasks.BATCH_SIZE", 2)  # they stand on several pages
+    monkeypatch.setattr(
+        "saanphaen.web.organization.accounts.unattended_tasks.BATCH_SIZE", 2
+    )  # they stand on several pages
     product = Product(sqlite_url, tmp_path)
     plan = f"{product.open_cycle(['TH-52'])}/TH-52"
     product.act(plan, "work_plan", {})

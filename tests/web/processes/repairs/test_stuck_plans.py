@@ -9,6 +9,9 @@ import pytest
 from click.testing import CliRunner
 from lxml import html
 
+from saanphaen.web.cli.processes.migration import command
+from saanphaen.workflows.organization.positions.capacities import filter_filled_positions
+from saanphaen.workflows.plans.tracking.waiting_for import find_pending_steps
 from tests.support.processes.changed_plans import (
     ADMIN,
     JOIN,
@@ -21,9 +24,6 @@ from tests.support.processes.changed_plans import (
     deploy_with,
 )
 from tests.support.product import Product
-from web.cli.processes.migration import command
-from workflows.organization.positions.capacities import filter_filled_positions
-from workflows.plans.tracking.waiting_for import find_pending_steps
 
 
 @pytest.fixture
@@ -90,7 +90,7 @@ def test_closing_the_incident_does_not_hide_a_stuck_plan(product):
 def test_the_command_line_shows_the_preview(product, monkeypatch):
     story = ProductStory(product)
     deploy_with(product.engine, REVIEW, before="sign_submission")
-    monkeypatch.setattr("web.cli.context.open_installation", lambda: nullcontext(product.engine))
+    monkeypatch.setattr("saanphaen.web.cli.context.open_installation", lambda: nullcontext(product.engine))
 
     assert "will: ตรวจสอบข้อกฎหมาย (new)" in CliRunner().invoke(command, ["preview", PLAN, "1", "2"]).stdout
     (row,) = json.loads(CliRunner().invoke(command, ["preview", PLAN, "1", "2", "--json"]).stdout)

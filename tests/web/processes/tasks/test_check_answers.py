@@ -5,12 +5,12 @@ from __future__ import annotations
 import pytest
 from sqlalchemy import select
 
+from saanphaen.web.core.http.models import StoredPage
 from tests.support.deadlines.calendar_forms import a_day
 from tests.support.organization.demo_people import ADMIN, switched_browser
 from tests.support.plans.reviewing_bodies import fields_of
 from tests.support.plans.signatures import LAMPANG, returned_twice
 from tests.support.plans.signing_files import story
-from web.core.http.models import StoredPage
 
 __all__ = ["story"]
 BROWSER = {"Sec-Fetch-Mode": "navigate", "Accept": "text/html"}

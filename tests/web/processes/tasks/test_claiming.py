@@ -7,9 +7,9 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
+from saanphaen.workflows.processes.tasks.drafts import find_draft
 from tests.support.plans.reviewing_bodies import fields_of
 from tests.support.web import PLANNERS, Office
-from workflows.processes.tasks.drafts import find_draft
 
 NAMES = {"first": "หนึ่ง ทดสอบ", "second": "สอง ทดสอบ"}
 WAYS = {"autosave": ("draft", {}), "refused submit": ("complete", {"v:budget": "many"})}

@@ -9,8 +9,8 @@ from types import CodeType
 from jinja2 import ChoiceLoader, DictLoader
 from lxml import html
 
+from saanphaen.web.core.task_panels.slots import Contribution
 from tests.support.plans.drafting import LAMPANG
-from web.core.task_panels.slots import Contribution
 
 
 def templates_of(function, seen):

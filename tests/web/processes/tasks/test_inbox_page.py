@@ -9,9 +9,9 @@ import re
 import pytest
 from lxml import html
 
-from engine import Task, TaskList
+from saanphaen.engine import Task, TaskList
+from saanphaen.web.processes.tasks.inbox_page.lists import TAB_COUNT_LIMITS
 from tests.support.web import LAMPHUN, PLANNERS, Office
-from web.processes.tasks.inbox_page.lists import TAB_COUNT_LIMITS
 
 
 def test_tasks_are_grouped_by_urgency_with_counts(office: Office) -> None:
@@ -30,7 +30,7 @@ def test_tasks_are_grouped_by_urgency_with_counts(office: Office) -> None:
 def test_what_came_late_is_grouped_counted_and_filtered_apart(
     office: Office, monkeypatch: pytest.MonkeyPatch, tab: str
 ) -> None:
-    monkeypatch.setattr("web.processes.tasks.inbox_page.lists.PAGE_SIZE", 3)
+    monkeypatch.setattr("saanphaen.web.processes.tasks.inbox_page.lists.PAGE_SIZE", 3)
     if tab == "waiting":
         office.engine.complete(office.taken().id, {"title": "ก"}, "somchai")
     now, whose = office.clock.now(), LAMPHUN if tab == "waiting" else PLANNERS
@@ -54,7 +54,7 @@ def test_what_came_late_is_grouped_counted_and_filtered_apart(
 @pytest.mark.both_databases
 @pytest.mark.parametrize("page_size", [1, 3, 50])
 def test_a_raised_priority_is_shown_and_leads_its_group_from_any_page(office, monkeypatch, page_size):
-    monkeypatch.setattr("web.processes.tasks.inbox_page.lists.PAGE_SIZE", page_size)
+    monkeypatch.setattr("saanphaen.web.processes.tasks.inbox_page.lists.PAGE_SIZE", page_size)
     days = ("11-25", "12-21", "12-22", "12-23")
     soon, first, second, raised = (office.start(due=f"2026-{day}T16:30:00+07:00").id for day in days)
     with office.engine.unit_of_work() as uow:
@@ -82,7 +82,7 @@ def test_each_tab_shows_its_tasks(office: Office) -> None:
 
 
 def test_claimed_and_unclaimed_tasks_are_one_list_in_order_of_urgency(office, monkeypatch):
-    monkeypatch.setattr("web.processes.tasks.inbox_page.lists.PAGE_SIZE", 3)
+    monkeypatch.setattr("saanphaen.web.processes.tasks.inbox_page.lists.PAGE_SIZE", 3)
     makers = {24: office.taken, 23: office.start, 22: office.taken, 21: office.start}
     ids = [make(key=f"plan:{day}", due=f"2026-12-{day}T16:30:00+07:00").id for day, make in makers.items()][::-1]
     browser = office.browser("somchai")
@@ -153,7 +153,7 @@ def test_a_filter_in_the_address_narrows_the_list(office: Office) -> None:
 
 
 def test_pages_continue_and_a_made_up_continuation_is_refused(office: Office, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("web.processes.tasks.inbox_page.lists.PAGE_SIZE", 2)
+    monkeypatch.setattr("saanphaen.web.processes.tasks.inbox_page.lists.PAGE_SIZE", 2)
     for n in range(3):
         office.taken(key=f"plan:{n}")
     browser = office.browser("somchai")
@@ -168,7 +168,7 @@ def test_pages_continue_and_a_made_up_continuation_is_refused(office: Office, mo
 def test_a_group_that_goes_on_beyond_the_page_says_how_many_it_has(
     office: Office, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("web.processes.tasks.inbox_page.lists.PAGE_SIZE", 3)
+    monkeypatch.setattr("saanphaen.web.processes.tasks.inbox_page.lists.PAGE_SIZE", 3)
     late, today = "2026-11-20T16:30:00+07:00", "2026-11-24T16:30:00+07:00"
     for number, due in enumerate((late, late, today, today, today, None)):
         office.taken(key=f"plan:{number}", due=due)

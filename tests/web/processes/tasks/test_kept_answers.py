@@ -6,20 +6,20 @@ import re
 
 import pytest
 
+from saanphaen.web.processes.changes.forms import describe_form_changes
+from saanphaen.web.processes.editor.forms.actions import EditorSubmission, apply_submission
+from saanphaen.web.processes.editor.forms.document import component_hash
+from saanphaen.web.processes.tasks import uploads
+from saanphaen.web.processes.test_runs.forms import answer_with_examples
+from saanphaen.workflows.deadlines.conversation import form_files
+from saanphaen.workflows.simulation.test_runs.autoplay import play_to_end
+from saanphaen.workflows.simulation.test_runs.environment import environment_for_version
+from saanphaen.workflows.simulation.test_runs.runner import play_script
+from saanphaen.workflows.simulation.test_runs.script import Script
 from tests.support.engine.bpmn import process
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.processes.trip_requests import COMMENT, GOVERNOR, PLANNER, QUOTATION, TripRequest, browser_of
 from tests.support.security.permissions import PDF
-from web.processes.changes.forms import describe_form_changes
-from web.processes.editor.forms.actions import EditorSubmission, apply_submission
-from web.processes.editor.forms.document import component_hash
-from web.processes.tasks import uploads
-from web.processes.test_runs.forms import answer_with_examples
-from workflows.deadlines.conversation import form_files
-from workflows.simulation.test_runs.autoplay import play_to_end
-from workflows.simulation.test_runs.environment import environment_for_version
-from workflows.simulation.test_runs.runner import play_script
-from workflows.simulation.test_runs.script import Script
 
 ABROAD = {"type": "checkbox", "key": "abroad", "label": "Abroad"}
 FARE = {"id": "fare", "type": "number", "key": "fare", "label": "Air fare"}

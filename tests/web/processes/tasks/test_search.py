@@ -6,9 +6,9 @@ import re
 
 import pytest
 
-from engine import describe_subjects
+from saanphaen.engine import describe_subjects
+from saanphaen.workflows.organization.models import Person
 from tests.support.web import GOVERNOR, LAMPHUN, PLANNERS, Browser, Office
-from workflows.organization.models import Person
 
 LAMPANG, NEIGHBOUR = "plan:TH-52", "plan:TH-51"
 
@@ -131,7 +131,7 @@ def test_a_subject_is_found_by_its_new_words_only(planner: Browser, office: Offi
 
 
 def test_without_an_index_of_words_searches_find_the_same(planner: Browser, office: Office) -> None:
-    from engine.services import search
+    from saanphaen.engine.services import search
 
     with office.engine._database.engine.begin() as connection:
         for name in ("added", "changed", "removed"):

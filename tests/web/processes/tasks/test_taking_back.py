@@ -7,20 +7,20 @@ from contextlib import closing
 import pytest
 from lxml import html
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.budget.action_plans.process.opening import open_action_plans
+from saanphaen.workflows.install import units_for_cycle
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.organization.positions.appointments import appoint
+from saanphaen.workflows.organization.roles import CYCLE_MANAGER
+from saanphaen.workflows.participation.committees.agenda import add_pending_items
+from saanphaen.workflows.plans.process.cancellation import cancel_plan
+from saanphaen.workflows.processes.tasks.drafts import find_draft, save_draft
+from saanphaen.workflows.simulation.replay.participation.committees import plan_today
 from tests.support.budget.action_plans import add_project
 from tests.support.plans.reviewing_bodies import fields_of
 from tests.support.web import PLANNERS, Office
-from workflows.budget.action_plans.process.opening import open_action_plans
-from workflows.install import units_for_cycle
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.models import Notification
-from workflows.organization.positions.appointments import appoint
-from workflows.organization.roles import CYCLE_MANAGER
-from workflows.participation.committees.agenda import add_pending_items
-from workflows.plans.process.cancellation import cancel_plan
-from workflows.processes.tasks.drafts import find_draft, save_draft
-from workflows.simulation.replay.participation.committees import plan_today
 
 PLANNER, SECRETARY = "province_strategy@TH-52", "province_committee@TH-52"
 

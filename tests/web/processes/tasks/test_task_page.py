@@ -8,7 +8,7 @@ from decimal import Decimal
 
 import pytest
 
-from engine import SYSTEM
+from saanphaen.engine import SYSTEM
 from tests.support.engine.bpmn import process
 from tests.support.plans.reviewing_bodies import fields_of
 from tests.support.web import DECIDE_FILE, GOVERNOR, LAMPHUN, PLANNERS, TITLES, Office

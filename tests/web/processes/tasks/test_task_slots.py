@@ -3,8 +3,8 @@
 from jinja2 import ChoiceLoader, DictLoader
 from lxml import html
 
-from web.core.composition import EXTENSION
-from web.core.task_panels.slots import Contribution
+from saanphaen.web.core.composition import EXTENSION
+from saanphaen.web.core.task_panels.slots import Contribution
 
 
 def with_templates(office, **templates):

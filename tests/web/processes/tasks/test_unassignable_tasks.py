@@ -9,19 +9,19 @@ import pytest
 from lxml import html
 from sqlalchemy import select, update
 
-from engine import SYSTEM, Task
+from saanphaen.engine import SYSTEM, Task
+from saanphaen.web.organization.accounts.models import Account
+from saanphaen.web.organization.accounts.owner_notifications import set_closed
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import list_notifications
+from saanphaen.workflows.organization.custom_cases import NewCase, start_case
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.organization.positions.appointments import appoint, end_appointment
 from tests.support.engine.bpmn import Builder, process
 from tests.support.processes.statutory_step import FIRST, SECOND, files_of, statutory_process_files
 from tests.support.processes.unassigned import as_earlier_releases
 from tests.support.product import Product
 from tests.support.web import GOVERNOR, Browser
-from web.organization.accounts.models import Account
-from web.organization.accounts.owner_notifications import set_closed
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import list_notifications
-from workflows.organization.custom_cases import NewCase, start_case
-from workflows.organization.models import PositionAppointment
-from workflows.organization.positions.appointments import appoint, end_appointment
 
 ADMIN, DESK, WHY = "system_admin@TH", "province_strategy@TH-52", "ผู้รับผิดชอบย้ายไปแล้ว"
 

@@ -7,6 +7,16 @@ import pytest
 from lxml import html
 from sqlalchemy import event, update
 
+from saanphaen.web.organization.accounts.models import Account
+from saanphaen.workflows.budget.project_changes.models import ProjectChange
+from saanphaen.workflows.participation.committees import agenda, meetings
+from saanphaen.workflows.participation.committees.quorum_and_votes import Rules
+from saanphaen.workflows.participation.committees.seats import save_committee
+from saanphaen.workflows.participation.partnerships.commands import resubmit
+from saanphaen.workflows.participation.partnerships.models import Offer
+from saanphaen.workflows.participation.partnerships.offers import OFFER
+from saanphaen.workflows.processes.bindings.missing_steps import STEP_MISSING, missing_step_message
+from saanphaen.workflows.processes.bindings.waiting import load_waiting_states
 from tests.acceptance.story import A_PDF
 from tests.support.budget.ledger import funded_year
 from tests.support.budget.progress import ReportOffice
@@ -14,16 +24,6 @@ from tests.support.budget.project_changes import ChangeOffice, change_at_committ
 from tests.support.participation.committees import SIX_SEATS, TODAY, MeetingInSession
 from tests.support.participation.partnerships import dated, fields, offered, proposed, terms
 from tests.support.processes.diagram_edits import APPROVAL, DiagramEdit, propose
-from web.organization.accounts.models import Account
-from workflows.budget.project_changes.models import ProjectChange
-from workflows.participation.committees import agenda, meetings
-from workflows.participation.committees.quorum_and_votes import Rules
-from workflows.participation.committees.seats import save_committee
-from workflows.participation.partnerships.commands import resubmit
-from workflows.participation.partnerships.models import Offer
-from workflows.participation.partnerships.offers import OFFER
-from workflows.processes.bindings.missing_steps import STEP_MISSING, missing_step_message
-from workflows.processes.bindings.waiting import load_waiting_states
 
 GOVERNOR = "ผู้ว่าราชการจังหวัดน่าน"
 

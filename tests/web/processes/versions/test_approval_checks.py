@@ -8,16 +8,16 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
-from engine import SYSTEM, Actor, DeploymentRejected, DraftState, NotAuthorized, Severity
+from saanphaen.engine import SYSTEM, Actor, DeploymentRejected, DraftState, NotAuthorized, Severity
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import list_notifications
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.organization.positions.appointments import end_appointment
 from tests.support.engine.bpmn import process
 from tests.support.processes.drafts import revision
 from tests.support.processes.statutory_step import FIRST, SECOND, files_of, statutory_process_files
 from tests.support.product import Product
 from tests.support.web import DECIDE_FILE, GOVERNOR
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import list_notifications
-from workflows.organization.models import PositionAppointment
-from workflows.organization.positions.appointments import end_appointment
 
 ADMIN, OTHER = Actor(FIRST), Actor(SECOND)
 CHANGE = "พ.ร.ฎ. (ฉบับที่ 2) พ.ศ. 2570"

@@ -7,14 +7,14 @@ import re
 import pytest
 from lxml import html
 
-from engine import ObstacleCode, TimeChoice
+from saanphaen.engine import ObstacleCode, TimeChoice
+from saanphaen.web.core.display.instance_labels import element_names
+from saanphaen.web.processes.migrations import views
+from saanphaen.web.processes.migrations.labels import DEADLINE_CHOICE_LABELS, OBSTACLES
+from saanphaen.web.processes.text import repairs
 from tests.support.engine.bpmn import process
 from tests.support.processes.migration_pages import confirmation
 from tests.support.web import GOVERNOR, Browser, Office
-from web.core.display.instance_labels import element_names
-from web.processes.migrations import views
-from web.processes.migrations.labels import DEADLINE_CHOICE_LABELS, OBSTACLES
-from web.processes.text import repairs
 
 DUE = "2026-12-01"  # to the end of the day in UTC, when it is the next one in Thailand
 

@@ -12,11 +12,11 @@ import pytest
 from flask_babel import force_locale
 from flask_babel import gettext as _
 
-from engine import InstanceState
+from saanphaen.engine import InstanceState
+from saanphaen.web.processes.text.findings import rules
 from tests.support.engine.bpmn import process
 from tests.support.processes.drafts import RISKS
 from tests.support.web import DECIDE_FILE, DECIDE_FORM, GOVERNOR, Browser, Office, plan_diagram
-from web.processes.text.findings import rules
 
 ADMIN = "system_admin@TH"
 NOTHING_NEW = "จึงไม่เกิดรุ่นใหม่"

@@ -7,14 +7,14 @@ from functools import partial
 import lxml.html
 import pytest
 
-from engine import NotAuthorized
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.processes.step_edits import remove_step
 from tests.acceptance.story import MEETING
 from tests.support.command import Command
 from tests.support.pages.page_text import element_texts, fetch_page
 from tests.support.plans.signing_files import LAMPANG
 from tests.support.processes.drafts import ADMIN, FILE, approved_by_committee
 from tests.support.processes.statutory_step import FIRST
-from workflows.processes.step_edits import remove_step
 
 
 def test_a_signed_plan_is_submitted_when_the_review_after_the_signature_is_removed(product, tmp_path):

@@ -7,17 +7,17 @@ from pathlib import Path
 
 from lxml import html
 
-from engine import Deployment
+from saanphaen.engine import Deployment
+from saanphaen.web.processes.text.choices import load_picker_choices
+from saanphaen.web.processes.versions import views
+from saanphaen.workflows import install
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES, PROCESSES_BY_AREA, SHIPPED
+from saanphaen.workflows.processes import definitions
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.shipped.commands import upgrade_all
 from tests.support.administration.installation import Machine
 from tests.support.engine.bpmn import process
 from tests.support.processes.customising import drafts_of, in_force, with_renamed_task, without_contracts
-from web.processes.text.choices import load_picker_choices
-from web.processes.versions import views
-from workflows import install
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES, PROCESSES_BY_AREA, SHIPPED
-from workflows.processes import definitions
-from workflows.processes.definitions import bundle
-from workflows.processes.shipped.commands import upgrade_all
 
 ADMIN = "system_admin@TH"
 
@@ -62,7 +62,7 @@ def test_an_upgrade_adds_the_missing_processes_and_keeps_those_of_the_office(sql
     with closing(install.open_engine(sqlite_url)) as engine:
         with monkeypatch.context() as earlier_release:
             earlier_release.setattr(
-                "workflows.processes.shipped.commands.SHIPPED", (*PLANNING_CYCLE_PROCESSES, "plan-part")
+                "saanphaen.workflows.processes.shipped.commands.SHIPPED", (*PLANNING_CYCLE_PROCESSES, "plan-part")
             )
             without_contracts(earlier_release)
             upgrade_all(engine)

@@ -8,7 +8,7 @@ from html import unescape
 
 import pytest
 
-from engine import ProcessDefinition
+from saanphaen.engine import ProcessDefinition
 from tests.support.engine.bpmn import process
 from tests.support.processes.drafts import revision
 from tests.support.web import DECIDE_FORM, GOVERNOR, Browser, Office

@@ -5,16 +5,16 @@ from __future__ import annotations
 from contextlib import closing
 from unittest.mock import Mock
 
-from engine import validate
-from engine.validation.stuck import findings as stuck_findings
+from saanphaen.engine import validate
+from saanphaen.engine.validation.stuck import findings as stuck_findings
+from saanphaen.web.processes.text import findings
+from saanphaen.workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from saanphaen.workflows.deadlines.impact import impact
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.deploy_rules import required_steps, validation
+from saanphaen.workflows.processes.deploy_rules.exemptions import shipped_graph
+from saanphaen.workflows.processes.deploy_rules.recent_findings import with_cached_findings
 from tests.support.product import Product
-from web.processes.text import findings
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.deadlines.impact import impact
-from workflows.processes.definitions import bundle
-from workflows.processes.deploy_rules import required_steps, validation
-from workflows.processes.deploy_rules.exemptions import shipped_graph
-from workflows.processes.deploy_rules.recent_findings import with_cached_findings
 
 CYCLE = "planning-cycle"
 

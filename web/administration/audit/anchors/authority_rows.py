@@ -13,18 +13,23 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM
-from web.administration.audit.position_terms import causing_appointments, operators_of_records, term_capacity
-from workflows.organization.approvals.authors import (
+from saanphaen.engine import SYSTEM
+from saanphaen.web.administration.audit.position_terms import causing_appointments, operators_of_records, term_capacity
+from saanphaen.workflows.organization.approvals.authors import (
     authors_of_changes,
     authors_of_endings,
     authors_of_terms,
     capacities_of_changers,
 )
-from workflows.organization.models import Absence, ActingOrder, PositionAppointment, RegisterCorrection
-from workflows.organization.positions.acting_orders import displayed_acting_kind
-from workflows.organization.positions.term_history import TermDates, TermHistory, dates_of_term, is_term_change
-from workflows.plans.signing.authority_evidence import classify_grant, distinct_approver
+from saanphaen.workflows.organization.models import Absence, ActingOrder, PositionAppointment, RegisterCorrection
+from saanphaen.workflows.organization.positions.acting_orders import displayed_acting_kind
+from saanphaen.workflows.organization.positions.term_history import (
+    TermDates,
+    TermHistory,
+    dates_of_term,
+    is_term_change,
+)
+from saanphaen.workflows.plans.signing.authority_evidence import classify_grant, distinct_approver
 
 PERSON_COLUMNS: Final = ("person", "asked_by", "approved_by", "ended_by", "end_approved_by")
 COLUMNS: Final = (

@@ -21,15 +21,15 @@ from sqlalchemy import or_, select, update
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import ProcessEngine, SignedAnchor, file_name
-from web.administration.audit.anchors.export_folder import FOLDER_CHANNEL, lacks_last_exported_anchor
-from web.administration.audit.anchors.latest import latest_anchor_number
-from web.administration.audit.anchors.models import AnchorDelivery
-from web.core.config.settings import Settings
-from web.core.outbound.smtp import Attachment, MailRefused, MailUnavailable, compose_email, connected
-from workflows.core.jobs.runner import Runner
+from saanphaen.engine import ProcessEngine, SignedAnchor, file_name
+from saanphaen.web.administration.audit.anchors.export_folder import FOLDER_CHANNEL, lacks_last_exported_anchor
+from saanphaen.web.administration.audit.anchors.latest import latest_anchor_number
+from saanphaen.web.administration.audit.anchors.models import AnchorDelivery
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.outbound.smtp import Attachment, MailRefused, MailUnavailable, compose_email, connected
+from saanphaen.workflows.core.jobs.runner import Runner
 
-log = logging.getLogger("web.audit.anchors.delivery")
+log = logging.getLogger(__name__)
 
 _CLAIM_DURATION: Final = dt.timedelta(hours=1)  # for each anchor, because a mail server can be slow
 RETRY_DELAY: Final = dt.timedelta(minutes=5)  # after a failure

@@ -7,9 +7,9 @@ import re
 from pathlib import Path
 from typing import Final
 
-from engine import ProcessEngine, file_name
-from web.administration.audit.anchors.latest import latest_anchor_number
-from web.administration.audit.anchors.models import AnchorDelivery
+from saanphaen.engine import ProcessEngine, file_name
+from saanphaen.web.administration.audit.anchors.latest import latest_anchor_number
+from saanphaen.web.administration.audit.anchors.models import AnchorDelivery
 
 FOLDER_CHANNEL: Final = "folder"
 _ANCHOR_FILE: Final = re.compile(r"anchor-([0-9]{10})-[0-9a-f]{8}\.txt")

@@ -10,11 +10,11 @@ from typing import Final
 from sqlalchemy import select
 from typing_extensions import Buffer, override
 
-from engine import ProcessEngine, PublicKey
-from web.administration.audit.anchors.authority_rows import COLUMNS, PERSON_COLUMNS, authority_rows
-from workflows.core.spreadsheets import csv_lines
-from workflows.organization.models import Person
-from workflows.organization.positions.corrections import name_histories
+from saanphaen.engine import ProcessEngine, PublicKey
+from saanphaen.web.administration.audit.anchors.authority_rows import COLUMNS, PERSON_COLUMNS, authority_rows
+from saanphaen.workflows.core.spreadsheets import csv_lines
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.organization.positions.corrections import name_histories
 
 PEOPLE: Final = "people.csv"
 AUTHORITY: Final = "authority.csv"

@@ -11,8 +11,8 @@ from collections.abc import Collection
 from sqlalchemy import func, select, text
 from sqlalchemy.orm import Session
 
-from engine import EngineTables
-from web.administration.audit.anchors.models import AnchorDelivery
+from saanphaen.engine import EngineTables
+from saanphaen.web.administration.audit.anchors.models import AnchorDelivery
 
 _ANCHOR = EngineTables.anchors.c
 _INSTANCE = EngineTables.instances.c

@@ -16,10 +16,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from engine import InvalidArgument, PublicKey, SignedAnchor
-from web.administration.backups.file_ownership import copy_ownership
+from saanphaen.engine import InvalidArgument, PublicKey, SignedAnchor
+from saanphaen.web.administration.backups.file_ownership import copy_ownership
 
-log = logging.getLogger("web.audit.anchors.worker")
+log = logging.getLogger(__name__)
 
 FILE_NAME: Final = "signed-anchors.txt"
 _ADOPTED: Final = "adopted"

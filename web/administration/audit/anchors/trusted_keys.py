@@ -13,15 +13,15 @@ from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 
-from engine import AnchorFinding, AnchorSeries, EngineError, PublicKey, SignedAnchor, SigningKey
-from web.administration.audit.anchors.signing_record import (
+from saanphaen.engine import AnchorFinding, AnchorSeries, EngineError, PublicKey, SignedAnchor, SigningKey
+from saanphaen.web.administration.audit.anchors.signing_record import (
     AnchorSummary,
     SigningRecord,
     continued_by,
     in_succession,
     summaries,
 )
-from web.core.config.settings import Settings
+from saanphaen.web.core.config.settings import Settings
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,11 +10,11 @@ import logging
 
 from sqlalchemy.orm import Session
 
-from engine import SigningKey, UnitOfWork
-from web.administration.audit.anchors.latest import has_unanchored_entries, latest_anchor_at
-from web.administration.audit.anchors.signing_record import SigningRecord
+from saanphaen.engine import SigningKey, UnitOfWork
+from saanphaen.web.administration.audit.anchors.latest import has_unanchored_entries, latest_anchor_at
+from saanphaen.web.administration.audit.anchors.signing_record import SigningRecord
 
-log = logging.getLogger("web.audit.anchors.worker")
+log = logging.getLogger(__name__)
 
 
 class Anchoring:

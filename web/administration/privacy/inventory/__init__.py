@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.administration.privacy.inventory import (
+from saanphaen.web.administration.privacy.inventory import (
     catalogue,
     changes,
     committees,
@@ -29,7 +29,7 @@ from web.administration.privacy.inventory import (
     surveys,
     web,
 )
-from web.administration.privacy.table_descriptions import Treatment
+from saanphaen.web.administration.privacy.table_descriptions import Treatment
 
 INVENTORY: Final = tuple(
     description

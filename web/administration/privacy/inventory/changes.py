@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.administration.privacy.inventory.terms import (
+from saanphaen.web.administration.privacy.inventory.terms import (
     ADMINISTRATORS,
     ARCHIVED,
     LEGAL_DUTY,
@@ -17,7 +17,7 @@ from web.administration.privacy.inventory.terms import (
     PUBLIC_TASK,
     table,
 )
-from web.administration.privacy.table_descriptions import Treatment
+from saanphaen.web.administration.privacy.table_descriptions import Treatment
 
 _PAPER_RECORD_TERMS: Final = (
     "evidence of work done on paper",

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.administration.privacy.inventory.terms import (
+from saanphaen.web.administration.privacy.inventory.terms import (
     ADMINISTRATORS,
     ARCHIVED,
     LEGAL_DUTY,
@@ -18,8 +18,8 @@ from web.administration.privacy.inventory.terms import (
     PUBLIC_TASK,
     table,
 )
-from web.administration.privacy.table_descriptions import Treatment
-from workflows.deadlines.conversation.form_files import submitted_file_ids
+from saanphaen.web.administration.privacy.table_descriptions import Treatment
+from saanphaen.workflows.deadlines.conversation.form_files import submitted_file_ids
 
 _CONVERSATION: Final = ("the conversation on a task", PUBLIC_TASK, "the readers of each note", "as long as the case")
 _FILES: Final = (

@@ -8,12 +8,12 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.administration.privacy.inventory.terms import (
+from saanphaen.web.administration.privacy.inventory.terms import (
     ADMINISTRATORS,
     PUBLIC_TASK,
     table,
 )
-from web.administration.privacy.table_descriptions import Treatment
+from saanphaen.web.administration.privacy.table_descriptions import Treatment
 
 TABLES: Final = (
     table(

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.administration.privacy.inventory.terms import (
+from saanphaen.web.administration.privacy.inventory.terms import (
     ARCHIVED,
     NO_PERSONAL_DATA,
     NOBODY,
@@ -17,7 +17,7 @@ from web.administration.privacy.inventory.terms import (
     SAFETY,
     table,
 )
-from web.administration.privacy.table_descriptions import Treatment
+from saanphaen.web.administration.privacy.table_descriptions import Treatment
 
 _READERS: Final = "who sees the plan (personal numbers: its planners); everybody what was released or published"
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.administration.privacy.inventory.terms import (
+from saanphaen.web.administration.privacy.inventory.terms import (
     ARCHIVED,
     LEGAL_DUTY,
     NO_PERSONAL_DATA,
@@ -18,7 +18,7 @@ from web.administration.privacy.inventory.terms import (
     SAFETY,
     table,
 )
-from web.administration.privacy.table_descriptions import Treatment
+from saanphaen.web.administration.privacy.table_descriptions import Treatment
 
 TABLES: Final = (
     table(

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.administration.privacy.inventory.terms import LEGAL_DUTY, NO_PERSONAL_DATA, table
-from web.administration.privacy.table_descriptions import Treatment
+from saanphaen.web.administration.privacy.inventory.terms import LEGAL_DUTY, NO_PERSONAL_DATA, table
+from saanphaen.web.administration.privacy.table_descriptions import Treatment
 
 TABLES: Final = (
     table("stakeholder_quota", Treatment.NONE, "plain:unit,key", NO_PERSONAL_DATA),

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.administration.privacy.inventory.terms import NO_PERSONAL_DATA, PUBLIC_TASK, table
-from web.administration.privacy.table_descriptions import Treatment
+from saanphaen.web.administration.privacy.inventory.terms import NO_PERSONAL_DATA, PUBLIC_TASK, table
+from saanphaen.web.administration.privacy.table_descriptions import Treatment
 
 TABLES: Final = (
     table("survey", Treatment.NONE, "plain:unit,title,introduction,questionnaire", NO_PERSONAL_DATA),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.administration.privacy.table_descriptions import ColumnKind, KeptRowIds, TableDescription, Treatment
+from saanphaen.web.administration.privacy.table_descriptions import ColumnKind, KeptRowIds, TableDescription, Treatment
 
 # The section numbers refer to Thailand's Personal Data Protection Act (PDPA).
 PUBLIC_TASK: Final = "public task, s. 24 (4)"

@@ -1,5 +1,5 @@
 """The pages for answers of ministries, and for objections to the annual plans of agencies."""
 
-from web.budget.action_plans.ministries.objections import blueprint, install_panels
+from saanphaen.web.budget.action_plans.ministries.objections import blueprint, install_panels
 
 __all__ = ["blueprint", "install_panels"]

@@ -7,38 +7,38 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from web.budget.action_plans.ministries.forms import (
+from saanphaen.web.budget.action_plans.ministries.forms import (
     ANSWERS,
     AnswerForm,
     FormResponse,
     require_position,
     submit_or_render,
 )
-from web.budget.action_plans.overview.page import visible_action_plan
-from web.core.composition import Reading, current_or_new_reading, reading
-from web.core.http.request_limits import takes_files
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.text.formatting import long_date
-from web.organization.approvals.descriptions import CommandDescription, describes
-from workflows.budget.action_plans.ministries.answers import (
+from saanphaen.web.budget.action_plans.overview.page import visible_action_plan
+from saanphaen.web.core.composition import Reading, current_or_new_reading, reading
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.organization.approvals.descriptions import CommandDescription, describes
+from saanphaen.workflows.budget.action_plans.ministries.answers import (
     ACCEPTED,
     RecordAnswer,
     answers_for_project,
     latest_answers,
     submitted_request,
 )
-from workflows.budget.action_plans.ministries.models import MinistryAnswer
-from workflows.budget.action_plans.screening.submission import find_submission
-from workflows.core.charts import Bar, BarChart
-from workflows.core.money import format_baht, to_baht
-from workflows.organization.approvals.queries import may_read
-from workflows.plans.access.edition_access import Reader, classify_reader
-from workflows.plans.content.annual.ranked_list import ranked_list
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.editions.lifecycle import includes_planner_group, planner_group_of
+from saanphaen.workflows.budget.action_plans.ministries.models import MinistryAnswer
+from saanphaen.workflows.budget.action_plans.screening.submission import find_submission
+from saanphaen.workflows.core.charts import Bar, BarChart
+from saanphaen.workflows.core.money import format_baht, to_baht
+from saanphaen.workflows.organization.approvals.queries import may_read
+from saanphaen.workflows.plans.access.edition_access import Reader, classify_reader
+from saanphaen.workflows.plans.content.annual.ranked_list import ranked_list
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.editions.lifecycle import includes_planner_group, planner_group_of
 
 blueprint = Blueprint("ministry_answers", __name__, url_prefix="/action-plans/<int:document_id>/answers")
 set_access_heading(blueprint, "plans")

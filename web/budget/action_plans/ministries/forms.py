@@ -16,25 +16,25 @@ from flask_login import current_user
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.budget.action_plans.overview.page import visible_action_plan
-from web.core.composition import Reading, reading
-from web.core.forms.date_ranges import UNTIL_TODAY
-from web.core.record_forms import Choice, Day, EditForm, Form, LongText, Money, Text, Upload
-from web.core.text.translated_names import translated
-from web.core.text.value_messages import INVALID_YEAR
-from web.organization.approvals.forms import earlier_command, send_for_confirmation
-from workflows.budget.action_plans.ministries.answers import RecordAnswer, answer_history
-from workflows.budget.action_plans.ministries.models import MinistryAnswer
-from workflows.budget.action_plans.ministries.objections import RecordObjection, RecordObjectionWithdrawal
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.core.typed_values.years import parse_year
-from workflows.organization.approvals.commands import Command
-from workflows.organization.models import Unit
-from workflows.organization.structure.calendar_areas import proposed_due_day
-from workflows.plans.content.annual.ranked_list import RankedProject
-from workflows.plans.models import Document
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.budget.action_plans.overview.page import visible_action_plan
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.forms.date_ranges import UNTIL_TODAY
+from saanphaen.web.core.record_forms import Choice, Day, EditForm, Form, LongText, Money, Text, Upload
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.text.value_messages import INVALID_YEAR
+from saanphaen.web.organization.approvals.forms import earlier_command, send_for_confirmation
+from saanphaen.workflows.budget.action_plans.ministries.answers import RecordAnswer, answer_history
+from saanphaen.workflows.budget.action_plans.ministries.models import MinistryAnswer
+from saanphaen.workflows.budget.action_plans.ministries.objections import RecordObjection, RecordObjectionWithdrawal
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.core.typed_values.years import parse_year
+from saanphaen.workflows.organization.approvals.commands import Command
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.structure.calendar_areas import proposed_due_day
+from saanphaen.workflows.plans.content.annual.ranked_list import RankedProject
+from saanphaen.workflows.plans.models import Document
 
 ANSWERS: Final = {
     "accepted": _l("Accepted by the ministry"),

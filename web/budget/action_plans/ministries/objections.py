@@ -12,8 +12,8 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from sqlalchemy import func, select
 
-from engine import Task
-from web.budget.action_plans.ministries.forms import (
+from saanphaen.engine import Task
+from saanphaen.web.budget.action_plans.ministries.forms import (
     REPLIES,
     AgencyPlanForm,
     FormResponse,
@@ -22,22 +22,22 @@ from web.budget.action_plans.ministries.forms import (
     require_position,
     submit_or_render,
 )
-from web.budget.action_plans.overview.page import visible_action_plan
-from web.core.composition import Reading, reading
-from web.core.http.request_limits import takes_files
-from web.core.pagination import PAGE_SIZE, offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import is_waiting_agency
-from web.core.task_panels.registry import Panels
-from web.core.task_panels.slots import Contribution
-from web.core.text.formatting import long_date
-from web.core.text.translated_names import translated
-from web.organization.approvals.descriptions import CommandDescription, describes
-from web.organization.approvals.forms import redirect_to_waiting_request
-from workflows.budget.action_plans.ministries.models import AgencyPlan, Objection
-from workflows.budget.action_plans.ministries.objections import (
+from saanphaen.web.budget.action_plans.overview.page import visible_action_plan
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.pagination import PAGE_SIZE, offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.permissions.visibility import is_waiting_agency
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.organization.approvals.descriptions import CommandDescription, describes
+from saanphaen.web.organization.approvals.forms import redirect_to_waiting_request
+from saanphaen.workflows.budget.action_plans.ministries.models import AgencyPlan, Objection
+from saanphaen.workflows.budget.action_plans.ministries.objections import (
     OBJECTION,
     REPLY,
     WITHDRAWN,
@@ -53,12 +53,12 @@ from workflows.budget.action_plans.ministries.objections import (
     selectable_agencies,
     waiting_letters,
 )
-from workflows.organization.approvals.models import ApprovalFile
-from workflows.organization.approvals.queries import may_read
-from workflows.organization.models import Unit
-from workflows.organization.units import get_unit
-from workflows.plans.editions.lifecycle import includes_planner_group, planner_group_of
-from workflows.plans.models import Document
+from saanphaen.workflows.organization.approvals.models import ApprovalFile
+from saanphaen.workflows.organization.approvals.queries import may_read
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.units import get_unit
+from saanphaen.workflows.plans.editions.lifecycle import includes_planner_group, planner_group_of
+from saanphaen.workflows.plans.models import Document
 
 blueprint = Blueprint("objections", __name__, url_prefix="/action-plans/<int:document_id>/agency-plans")
 set_access_heading(blueprint, "plans")

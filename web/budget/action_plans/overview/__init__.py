@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from web.budget.action_plans.overview.task_page import install_panels
-from web.budget.action_plans.overview.views import blueprint
+from saanphaen.web.budget.action_plans.overview.task_page import install_panels
+from saanphaen.web.budget.action_plans.overview.views import blueprint
 
 __all__ = ["blueprint", "install_panels"]

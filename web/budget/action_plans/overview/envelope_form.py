@@ -10,17 +10,17 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import object_session
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.record_forms import Checkbox, EditForm, Money
-from web.core.task_forms import Field
-from web.core.task_forms.values import Wrong
-from web.core.text.value_messages import INVALID_AMOUNT
-from workflows.core.money import format_baht, is_implausible
-from workflows.core.typed_values.numbers import parse_baht
-from workflows.plans.content.annual.requests import basis_of
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.working_copy import get_writable_plan
-from workflows.plans.models import Document
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.record_forms import Checkbox, EditForm, Money
+from saanphaen.web.core.task_forms import Field
+from saanphaen.web.core.task_forms.values import Wrong
+from saanphaen.web.core.text.value_messages import INVALID_AMOUNT
+from saanphaen.workflows.core.money import format_baht, is_implausible
+from saanphaen.workflows.core.typed_values.numbers import parse_baht
+from saanphaen.workflows.plans.content.annual.requests import basis_of
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan
+from saanphaen.workflows.plans.models import Document
 
 
 def read_envelope(text: str) -> int:

@@ -9,28 +9,28 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.budget.action_plans.overview.envelope_form import Envelope
-from web.core.composition import Reading
-from web.core.forms.confirm_questions import amount_question
-from web.core.forms.date_ranges import DUE_DATE_LIMITS, ISSUED_DATE_LIMITS
-from web.core.permissions.installation_scope import own_unit
-from web.core.record_forms import Day, Group, Text, WholeNumber
-from web.core.task_forms import FieldType, FormError
-from web.core.task_forms.schema import FormSchema
-from web.core.task_forms.translation import translated_form
-from web.core.text.areas import area_name
-from web.plans.cycles.forms import MAX_FISCAL_YEAR, MIN_FISCAL_YEAR, CalendarDates, UnitsForm
-from web.plans.cycles.unit_picker import no_units_error, read_country
-from workflows.budget.action_plans.process.opening import action_cycle, open_action_plans
-from workflows.core.calendar import day_of, read_calendar
-from workflows.core.money import is_implausible
-from workflows.install import units_for_cycle
-from workflows.organization.geography import NATION
-from workflows.organization.structure.calendar_areas import areas_of
-from workflows.plans.schedule.cycles import why_not_open
-from workflows.plans.schedule.local_calendar import proposed_calendar
-from workflows.plans.states import CycleKind
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.budget.action_plans.overview.envelope_form import Envelope
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.confirm_questions import amount_question
+from saanphaen.web.core.forms.date_ranges import DUE_DATE_LIMITS, ISSUED_DATE_LIMITS
+from saanphaen.web.core.permissions.installation_scope import own_unit
+from saanphaen.web.core.record_forms import Day, Group, Text, WholeNumber
+from saanphaen.web.core.task_forms import FieldType, FormError
+from saanphaen.web.core.task_forms.schema import FormSchema
+from saanphaen.web.core.task_forms.translation import translated_form
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.plans.cycles.forms import MAX_FISCAL_YEAR, MIN_FISCAL_YEAR, CalendarDates, UnitsForm
+from saanphaen.web.plans.cycles.unit_picker import no_units_error, read_country
+from saanphaen.workflows.budget.action_plans.process.opening import action_cycle, open_action_plans
+from saanphaen.workflows.core.calendar import day_of, read_calendar
+from saanphaen.workflows.core.money import is_implausible
+from saanphaen.workflows.install import units_for_cycle
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
+from saanphaen.workflows.plans.schedule.cycles import why_not_open
+from saanphaen.workflows.plans.schedule.local_calendar import proposed_calendar
+from saanphaen.workflows.plans.states import CycleKind
 
 
 class ActionPlanOpeningForm(UnitsForm):

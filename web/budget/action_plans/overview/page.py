@@ -11,19 +11,19 @@ from flask_login import current_user
 from sqlalchemy import select
 from sqlalchemy.orm import object_session
 
-from web.core.composition import Reading, current_or_new_reading
-from web.core.navigation import Link
-from web.plans.plan_page.page import require_visible_plan
-from web.plans.plan_page.tabs import select_tab
-from web.plans.working_copy import plan_url_arguments
-from workflows.budget.action_plans.replies import recorded_replies
-from workflows.budget.ledger.models import BudgetYear
-from workflows.core.money import format_baht
-from workflows.plans.content.annual.ranked_list import ranked_list
-from workflows.plans.content.annual.requests import basis_of
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Document
+from saanphaen.web.core.composition import Reading, current_or_new_reading
+from saanphaen.web.core.navigation import Link
+from saanphaen.web.plans.plan_page.page import require_visible_plan
+from saanphaen.web.plans.plan_page.tabs import select_tab
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.workflows.budget.action_plans.replies import recorded_replies
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.plans.content.annual.ranked_list import ranked_list
+from saanphaen.workflows.plans.content.annual.requests import basis_of
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import Document
 
 
 def visible_action_plan(read: Reading, document_id: int) -> Document:

@@ -5,18 +5,18 @@ from __future__ import annotations
 from flask_login import current_user
 from sqlalchemy import select
 
-from engine import Task
-from web.budget.action_plans.funding_conflicts import funding_conflicts
-from web.core.composition import Reading, directory
-from web.core.task_panels.registry import Panels
-from web.core.task_panels.slots import Contribution
-from web.plans.plan_page.page import may_draft
-from workflows.organization.assignees import ACTION_PLAN
-from workflows.plans.content.ownership.assigned_parts import PROPOSE
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.models import PlanStep
-from workflows.plans.states import StepState
+from saanphaen.engine import Task
+from saanphaen.web.budget.action_plans.funding_conflicts import funding_conflicts
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.plans.plan_page.page import may_draft
+from saanphaen.workflows.organization.assignees import ACTION_PLAN
+from saanphaen.workflows.plans.content.ownership.assigned_parts import PROPOSE
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.models import PlanStep
+from saanphaen.workflows.plans.states import StepState
 
 
 def install_panels(panels: Panels) -> None:

@@ -12,25 +12,25 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from web.budget.action_plans.overview.envelope_form import EnvelopeForm
-from web.budget.action_plans.overview.opening_form import ActionPlanOpeningForm
-from web.budget.action_plans.overview.page import action_plan_request, action_plan_tabs, visible_action_plan
-from web.core.composition import Reading, reading
-from web.core.inputs import Query, RecordId
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.text.formatting import fiscal_year
-from web.core.text.years import format_year
-from web.plans.cycles.unit_picker import UNITS_ID
-from web.plans.working_copy import plan_url_arguments
-from workflows.budget.action_plans.process.opening import action_cycle, set_envelope
-from workflows.plans.content.storage.working_copy import get_writable_plan
-from workflows.plans.errors import CycleExists
-from workflows.plans.models import Document
-from workflows.plans.schedule.cycle_permissions import may_open_cycle
-from workflows.plans.schedule.cycles import why_not_open
-from workflows.plans.states import is_action_key
+from saanphaen.web.budget.action_plans.overview.envelope_form import EnvelopeForm
+from saanphaen.web.budget.action_plans.overview.opening_form import ActionPlanOpeningForm
+from saanphaen.web.budget.action_plans.overview.page import action_plan_request, action_plan_tabs, visible_action_plan
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.inputs import Query, RecordId
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.formatting import fiscal_year
+from saanphaen.web.core.text.years import format_year
+from saanphaen.web.plans.cycles.unit_picker import UNITS_ID
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.workflows.budget.action_plans.process.opening import action_cycle, set_envelope
+from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan
+from saanphaen.workflows.plans.errors import CycleExists
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.schedule.cycle_permissions import may_open_cycle
+from saanphaen.workflows.plans.schedule.cycles import why_not_open
+from saanphaen.workflows.plans.states import is_action_key
 
 blueprint = Blueprint("action_plans", __name__, url_prefix="/action-plans")
 set_access_heading(blueprint, "plans")

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 # importing them adds their routes
-from web.budget.action_plans.proposals import (  # noqa: F401
+from saanphaen.web.budget.action_plans.proposals import (  # noqa: F401
     evidence,
     project_picker,
     proposal,
     views,
 )
-from web.budget.action_plans.proposals.loading import blueprint
-from web.budget.action_plans.proposals.task_page import install_panels
+from saanphaen.web.budget.action_plans.proposals.loading import blueprint
+from saanphaen.web.budget.action_plans.proposals.task_page import install_panels
 
 __all__ = ["blueprint", "install_panels"]

@@ -10,25 +10,25 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import NotAuthorized
-from web.budget.action_plans.proposals.loading import accessible_plan, blueprint, load_proposal_workspace
-from web.core.composition import Reading, composition, current_or_new_reading, reading
-from web.core.http.downloads import download
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.stored_files import SAVED_POLICY, damaged_file_response
-from web.plans.attachments.files import log_file_access
-from web.plans.attachments.read_permissions import readable_contents
-from web.plans.plan_page.page import require_visible_plan
-from workflows.core.files.integrity import is_intact
-from workflows.plans.access.read_log import FileAccessMethod, UnattachedFile
-from workflows.plans.content.annual.requests import evidence_files
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.storage.sealing import sealed_bytes
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.states import EditionState
+from saanphaen.engine import NotAuthorized
+from saanphaen.web.budget.action_plans.proposals.loading import accessible_plan, blueprint, load_proposal_workspace
+from saanphaen.web.core.composition import Reading, composition, current_or_new_reading, reading
+from saanphaen.web.core.http.downloads import download
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.stored_files import SAVED_POLICY, damaged_file_response
+from saanphaen.web.plans.attachments.files import log_file_access
+from saanphaen.web.plans.attachments.read_permissions import readable_contents
+from saanphaen.web.plans.plan_page.page import require_visible_plan
+from saanphaen.workflows.core.files.integrity import is_intact
+from saanphaen.workflows.plans.access.read_log import FileAccessMethod, UnattachedFile
+from saanphaen.workflows.plans.content.annual.requests import evidence_files
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.states import EditionState
 
 
 @blueprint.get("/evidence/<sha256>")

@@ -11,26 +11,26 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.budget.action_plans.rules.forms import SentFacts
-from web.core.composition import composition
-from web.core.http.uploads import describe_file_refusal
-from web.core.inputs import ByKey, Code, Many
-from web.core.record_forms import Checkbox, Choice, FileField, Form, Text, Upload, conflict_message
-from web.core.record_forms.field_set import Submission
-from web.core.task_forms import FormError
-from web.core.text.translated_names import translated
-from workflows.budget.action_plans.proposals import editing
-from workflows.core.errors import DomainError
-from workflows.core.files.errors import FileRefused
-from workflows.plans.content.annual.requests import request_of
-from workflows.plans.content.errors import ContentRefused
-from workflows.plans.content.objects.annual_values import Evidence, Request
-from workflows.plans.content.objects.codec import from_plain, to_json
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.rule_facts import Facts, Works
-from workflows.plans.content.objects.tree import Content
-from workflows.processes.decision_tables.contracts import PROJECT_INPUTS
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.budget.action_plans.rules.forms import SentFacts
+from saanphaen.web.core.composition import composition
+from saanphaen.web.core.http.uploads import describe_file_refusal
+from saanphaen.web.core.inputs import ByKey, Code, Many
+from saanphaen.web.core.record_forms import Checkbox, Choice, FileField, Form, Text, Upload, conflict_message
+from saanphaen.web.core.record_forms.field_set import Submission
+from saanphaen.web.core.task_forms import FormError
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.budget.action_plans.proposals import editing
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.files.errors import FileRefused
+from saanphaen.workflows.plans.content.annual.requests import request_of
+from saanphaen.workflows.plans.content.errors import ContentRefused
+from saanphaen.workflows.plans.content.objects.annual_values import Evidence, Request
+from saanphaen.workflows.plans.content.objects.codec import from_plain, to_json
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.rule_facts import Facts, Works
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.processes.decision_tables.contracts import PROJECT_INPUTS
 
 _PARTS = {1: _l("Part 1: key projects"), 2: _l("Part 2: other necessary projects")}
 

@@ -10,21 +10,21 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading
-from web.core.forms.date_ranges import limit_years_from_today
-from web.core.inputs import ByKey, Code, Many, Parameter, Query, SearchText
-from web.core.record_forms import Day, Form, Text
-from web.core.task_forms.date_limits import TODAY
-from workflows.budget.action_plans.proposals.answers import decline_proposals, return_proposals
-from workflows.budget.action_plans.proposals.editing import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.date_ranges import limit_years_from_today
+from saanphaen.web.core.inputs import ByKey, Code, Many, Parameter, Query, SearchText
+from saanphaen.web.core.record_forms import Day, Form, Text
+from saanphaen.web.core.task_forms.date_limits import TODAY
+from saanphaen.workflows.budget.action_plans.proposals.answers import decline_proposals, return_proposals
+from saanphaen.workflows.budget.action_plans.proposals.editing import (
     MAX_MINISTRY_LENGTH,
     MAX_NOTE_LENGTH,
     RequestEdit,
     edit_requests,
     withdraw_proposals,
 )
-from workflows.plans.content.objects.annual_values import Evidence, Request
+from saanphaen.workflows.plans.content.objects.annual_values import Evidence, Request
 
 _BULK_CHANGES: Final[Mapping[str, Mapping[str, object]]] = {
     "part_1": {"part": 1},

@@ -8,15 +8,15 @@ from __future__ import annotations
 from flask import Blueprint, abort
 from flask_login import current_user
 
-from web.core.composition import Reading
-from web.core.permissions.access_expectations import set_access_heading
-from web.core.text.annual_requests import request_type
-from web.plans.projects.working_copy import AssignedOffice, load_project_workspace
-from web.plans.working_copy import Workspace, plan_url_arguments, resolve_plan_access
-from workflows.budget.action_plans.proposals.copy_projects import CandidateProject, find_candidates
-from workflows.plans.content.objects.project_names import administration_name
-from workflows.plans.content.storage.working_copy import get_writable_plan_and_share
-from workflows.plans.models import Document
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.permissions.access_expectations import set_access_heading
+from saanphaen.web.core.text.annual_requests import request_type
+from saanphaen.web.plans.projects.working_copy import AssignedOffice, load_project_workspace
+from saanphaen.web.plans.working_copy import Workspace, plan_url_arguments, resolve_plan_access
+from saanphaen.workflows.budget.action_plans.proposals.copy_projects import CandidateProject, find_candidates
+from saanphaen.workflows.plans.content.objects.project_names import administration_name
+from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan_and_share
+from saanphaen.workflows.plans.models import Document
 
 blueprint = Blueprint("proposals", __name__, url_prefix="/action-plans/<int:document_id>")
 set_access_heading(blueprint, "plans")

@@ -7,20 +7,20 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import fold
-from web.budget.action_plans.proposals.list_forms import ProposalsQuery, TickedProjectsForm
-from web.budget.action_plans.proposals.loading import (
+from saanphaen.engine import fold
+from saanphaen.web.budget.action_plans.proposals.list_forms import ProposalsQuery, TickedProjectsForm
+from saanphaen.web.budget.action_plans.proposals.loading import (
     blueprint,
     load_proposal_workspace,
     pickable_projects,
     writable_plan_key,
 )
-from web.core.composition import reading
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from workflows.budget.action_plans.proposals.copy_projects import CandidateProject, propose_from_plan
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.workflows.budget.action_plans.proposals.copy_projects import CandidateProject, propose_from_plan
 
 _PAGE_SIZE = 200
 

@@ -13,25 +13,25 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.budget.action_plans.funding_conflicts import funding_conflicts
-from web.budget.action_plans.proposals.forms import ProposalForm, ministries_in
-from web.budget.action_plans.proposals.loading import blueprint, load_proposal_workspace, writable_plan_key
-from web.core.composition import reading
-from web.core.forms.confirm_questions import amount_question
-from web.core.http.request_limits import takes_files
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.plans.checks.display import unresolved_findings
-from web.plans.projects.project_views import project_of, render_project_page
-from workflows.budget.action_plans.proposals import editing
-from workflows.budget.action_plans.rules.checks import edition_checks
-from workflows.budget.action_plans.rules.results import ProjectCheck
-from workflows.core.money import is_implausible
-from workflows.plans.content.annual.requests import basis_of, request_of, requested_amount
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.project_names import infer_kind_of_work
-from workflows.plans.content.objects.tree import Content, Item
+from saanphaen.web.budget.action_plans.funding_conflicts import funding_conflicts
+from saanphaen.web.budget.action_plans.proposals.forms import ProposalForm, ministries_in
+from saanphaen.web.budget.action_plans.proposals.loading import blueprint, load_proposal_workspace, writable_plan_key
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.forms.confirm_questions import amount_question
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.plans.checks.display import unresolved_findings
+from saanphaen.web.plans.projects.project_views import project_of, render_project_page
+from saanphaen.workflows.budget.action_plans.proposals import editing
+from saanphaen.workflows.budget.action_plans.rules.checks import edition_checks
+from saanphaen.workflows.budget.action_plans.rules.results import ProjectCheck
+from saanphaen.workflows.core.money import is_implausible
+from saanphaen.workflows.plans.content.annual.requests import basis_of, request_of, requested_amount
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.project_names import infer_kind_of_work
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
 
 
 @blueprint.get("/proposals/<uid>")

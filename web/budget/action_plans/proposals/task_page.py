@@ -4,20 +4,20 @@ from __future__ import annotations
 
 from flask_login import current_user
 
-from engine import Task
-from web.budget.action_plans.funding_conflicts import funding_conflicts
-from web.budget.action_plans.proposals.loading import pickable_projects
-from web.core.composition import Reading
-from web.core.inputs import Flag, Query
-from web.core.task_panels.registry import Panels
-from web.core.task_panels.slots import Contribution
-from web.plans.projects.working_copy import load_project_workspace
-from web.plans.working_copy import plan_url_arguments
-from workflows.budget.action_plans.rules.checks import edition_checks
-from workflows.plans.content.annual.requests import requested_amount
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.ownership.assigned_parts import PROPOSE
-from workflows.plans.states import is_action_key
+from saanphaen.engine import Task
+from saanphaen.web.budget.action_plans.funding_conflicts import funding_conflicts
+from saanphaen.web.budget.action_plans.proposals.loading import pickable_projects
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.inputs import Flag, Query
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.plans.projects.working_copy import load_project_workspace
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.workflows.budget.action_plans.rules.checks import edition_checks
+from saanphaen.workflows.plans.content.annual.requests import requested_amount
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.ownership.assigned_parts import PROPOSE
+from saanphaen.workflows.plans.states import is_action_key
 
 
 class ProposingQuery(Query):

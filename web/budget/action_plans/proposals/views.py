@@ -14,45 +14,45 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import NotAuthorized, fold
-from web.budget.action_plans.funding_conflicts import funding_conflicts
-from web.budget.action_plans.proposals.forms import ministries_in
-from web.budget.action_plans.proposals.list_forms import BulkChangeForm, ProposalsQuery
-from web.budget.action_plans.proposals.loading import (
+from saanphaen.engine import NotAuthorized, fold
+from saanphaen.web.budget.action_plans.funding_conflicts import funding_conflicts
+from saanphaen.web.budget.action_plans.proposals.forms import ministries_in
+from saanphaen.web.budget.action_plans.proposals.list_forms import BulkChangeForm, ProposalsQuery
+from saanphaen.web.budget.action_plans.proposals.loading import (
     accessible_plan,
     blueprint,
     load_proposal_workspace,
     pickable_projects,
     writable_plan_key,
 )
-from web.core.composition import present_user, reading, transact
-from web.core.http.post_redirect_get import keep_page
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.withdrawals.notes import shown_notes
-from web.core.withdrawals.views import take_back_page
-from web.plans.checks.display import unresolved_findings
-from web.plans.projects.office_notices import describe_change_by_others
-from workflows.budget.action_plans.proposals.initial_content import (
+from saanphaen.web.core.composition import present_user, reading, transact
+from saanphaen.web.core.http.post_redirect_get import keep_page
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.withdrawals.notes import shown_notes
+from saanphaen.web.core.withdrawals.views import take_back_page
+from saanphaen.web.plans.checks.display import unresolved_findings
+from saanphaen.web.plans.projects.office_notices import describe_change_by_others
+from saanphaen.workflows.budget.action_plans.proposals.initial_content import (
     adopt_newest_source,
     find_source_edition,
     newest_source_edition,
 )
-from workflows.budget.action_plans.proposals.submissions import may_withdraw_submission
-from workflows.budget.action_plans.proposals.withdrawal_notes import NOTE_KIND, withdrawal_keys
-from workflows.budget.action_plans.rules.checks import edition_checks
-from workflows.core.database.entry_notes.models import NoteAction
-from workflows.plans.content.annual.requests import request_of, requested_amount
-from workflows.plans.content.history.changes_by_others import find_changes_by_others
-from workflows.plans.content.linking.planned_projects import find_drafted_plan
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.offers.permissions import office_among
-from workflows.plans.content.ownership.assigned_parts import assigned_parts
-from workflows.plans.content.projects.summaries import summary_of
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.states import FINAL_STATES
+from saanphaen.workflows.budget.action_plans.proposals.submissions import may_withdraw_submission
+from saanphaen.workflows.budget.action_plans.proposals.withdrawal_notes import NOTE_KIND, withdrawal_keys
+from saanphaen.workflows.budget.action_plans.rules.checks import edition_checks
+from saanphaen.workflows.core.database.entry_notes.models import NoteAction
+from saanphaen.workflows.plans.content.annual.requests import request_of, requested_amount
+from saanphaen.workflows.plans.content.history.changes_by_others import find_changes_by_others
+from saanphaen.workflows.plans.content.linking.planned_projects import find_drafted_plan
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.offers.permissions import office_among
+from saanphaen.workflows.plans.content.ownership.assigned_parts import assigned_parts
+from saanphaen.workflows.plans.content.projects.summaries import summary_of
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.states import FINAL_STATES
 
 PROPOSALS_PER_PAGE: Final = 100
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from web.budget.action_plans.ranking import cycle_projects  # noqa: F401 - importing it adds its route
-from web.budget.action_plans.ranking.task_page import install_panels
-from web.budget.action_plans.ranking.views import blueprint
+from saanphaen.web.budget.action_plans.ranking import cycle_projects  # noqa: F401 - importing it adds its route
+from saanphaen.web.budget.action_plans.ranking.task_page import install_panels
+from saanphaen.web.budget.action_plans.ranking.views import blueprint
 
 __all__ = ["blueprint", "install_panels"]

@@ -16,30 +16,35 @@ from flask_login import current_user
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from web.budget.action_plans.ranking.views import blueprint
-from web.core.composition import reading
-from web.core.http.downloads import download_sheet
-from web.core.inputs import Code, OneOf, Query, SearchText
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import sight
-from web.core.text.areas import area_choices, area_name
-from web.plans.cycles.views import cycle_header_context
-from web.plans.projects.search_export import AmountColumns, cluster_name
-from workflows.budget.ledger.permissions import budget_access_of
-from workflows.budget.ledger.states import ScreeningOutcome
-from workflows.core.money import to_fixed_baht
-from workflows.core.spreadsheets import ExportSheet
-from workflows.core.thai import tidy
-from workflows.plans.content.projects.project_goals import GoalNames
-from workflows.plans.content.projects.project_search import AmountLine, ProjectFilter, ProjectSearch, get_search_scope
-from workflows.plans.models import Cycle, CycleUnit
-from workflows.plans.states import CycleKind
+from saanphaen.web.budget.action_plans.ranking.views import blueprint
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.http.downloads import download_sheet
+from saanphaen.web.core.inputs import Code, OneOf, Query, SearchText
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.text.areas import area_choices, area_name
+from saanphaen.web.plans.cycles.views import cycle_header_context
+from saanphaen.web.plans.projects.search_export import AmountColumns, cluster_name
+from saanphaen.workflows.budget.ledger.permissions import budget_access_of
+from saanphaen.workflows.budget.ledger.states import ScreeningOutcome
+from saanphaen.workflows.core.money import to_fixed_baht
+from saanphaen.workflows.core.spreadsheets import ExportSheet
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.plans.content.projects.project_goals import GoalNames
+from saanphaen.workflows.plans.content.projects.project_search import (
+    AmountLine,
+    ProjectFilter,
+    ProjectSearch,
+    get_search_scope,
+)
+from saanphaen.workflows.plans.models import Cycle, CycleUnit
+from saanphaen.workflows.plans.states import CycleKind
 
 if TYPE_CHECKING:
-    from workflows.budget.action_plans.ranking.cycle_projects import CycleProjects
+    from saanphaen.workflows.budget.action_plans.ranking.cycle_projects import CycleProjects
 
 
 class CycleProjectsQuery(Query):
@@ -57,7 +62,11 @@ class CycleProjectsQuery(Query):
 @describe_route(_l("Submitted projects"), expect.OPEN_CYCLE_VIEWERS)
 def cycle_projects(cycle_id: int) -> str | Response:
     """Show one page of the matching projects with the totals of all, or export all of them."""
-    from workflows.budget.action_plans.ranking.cycle_projects import UNSCREENED, CycleProjectFilter, CycleProjects
+    from saanphaen.workflows.budget.action_plans.ranking.cycle_projects import (
+        UNSCREENED,
+        CycleProjectFilter,
+        CycleProjects,
+    )
 
     outcomes = {
         ScreeningOutcome.Y1: "Y1",

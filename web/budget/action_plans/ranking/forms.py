@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from web.core.forms.confirm_questions import GO_BACK
-from web.core.inputs import Action, Button, ByKey, Code, Flag, OneOf, Parameter, Query, RecordId
-from web.core.record_forms import Form, Money
-from workflows.plans.content.annual.requests import requested_by_activity
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.tree import Content, Item
+from saanphaen.web.core.forms.confirm_questions import GO_BACK
+from saanphaen.web.core.inputs import Action, Button, ByKey, Code, Flag, OneOf, Parameter, Query, RecordId
+from saanphaen.web.core.record_forms import Form, Money
+from saanphaen.workflows.plans.content.annual.requests import requested_by_activity
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
 
 
 class RankingQuery(Query):

@@ -12,19 +12,19 @@ from typing import NamedTuple
 
 from flask_babel import gettext as _
 
-from web.core.composition import Reading, current_access
-from web.core.permissions.partner_masking import mask_for_partner
-from workflows.budget.action_plans.rules.checks import edition_checks
-from workflows.budget.action_plans.rules.envelope import envelope_range
-from workflows.budget.action_plans.rules.results import ProjectCheck
-from workflows.budget.ledger.origins import LedgerEntry, ledger_entries
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.plans.content.annual.ranked_list import RankedList, RankedProject, ranked_list
-from workflows.plans.content.annual.requests import basis_of, request_of, requested_by_activity
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.projects.lead_offices import office_name, project_lead_offices
-from workflows.plans.models import Document
+from saanphaen.web.core.composition import Reading, current_access
+from saanphaen.web.core.permissions.partner_masking import mask_for_partner
+from saanphaen.workflows.budget.action_plans.rules.checks import edition_checks
+from saanphaen.workflows.budget.action_plans.rules.envelope import envelope_range
+from saanphaen.workflows.budget.action_plans.rules.results import ProjectCheck
+from saanphaen.workflows.budget.ledger.origins import LedgerEntry, ledger_entries
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.plans.content.annual.ranked_list import RankedList, RankedProject, ranked_list
+from saanphaen.workflows.plans.content.annual.requests import basis_of, request_of, requested_by_activity
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.projects.lead_offices import office_name, project_lead_offices
+from saanphaen.workflows.plans.models import Document
 
 
 class ThresholdLine(NamedTuple):

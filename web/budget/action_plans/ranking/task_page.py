@@ -2,24 +2,24 @@
 
 from __future__ import annotations
 
-from engine import Task
-from web.budget.action_plans.funding_conflicts import funding_conflicts
-from web.budget.action_plans.ranking.page import RankedListView
-from web.core.composition import Reading
-from web.core.task_panels.registry import Panels
-from web.core.task_panels.slots import Contribution
-from web.plans.attachments.read_permissions import readable_contents
-from web.plans.working_copy import reads_working_copy
-from web.processes.instances.earlier_answers import added_steps
-from workflows.budget.action_plans.ranking.commands import RANKING_STEPS
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.sealing import sealed_bytes
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.editions.task_edition import editions_for_task
-from workflows.plans.schedule.cycles import find_cycle
-from workflows.plans.states import EditionState, is_action_key
+from saanphaen.engine import Task
+from saanphaen.web.budget.action_plans.funding_conflicts import funding_conflicts
+from saanphaen.web.budget.action_plans.ranking.page import RankedListView
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.plans.attachments.read_permissions import readable_contents
+from saanphaen.web.plans.working_copy import reads_working_copy
+from saanphaen.web.processes.instances.earlier_answers import added_steps
+from saanphaen.workflows.budget.action_plans.ranking.commands import RANKING_STEPS
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.editions.task_edition import editions_for_task
+from saanphaen.workflows.plans.schedule.cycles import find_cycle
+from saanphaen.workflows.plans.states import EditionState, is_action_key
 
 _TEMPLATE = "action_plans/ranking/slots/list.html"
 

@@ -16,39 +16,39 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import NotAuthorized
-from web.budget.action_plans.funding_conflicts import funding_conflicts
-from web.budget.action_plans.overview.page import visible_action_plan
-from web.budget.action_plans.ranking.forms import AmountsForm, RankingAction, RankingQuery
-from web.budget.action_plans.ranking.page import RankedListView, threshold_lines
-from web.core.composition import Reading, reading, transact
-from web.core.error_pages.error_handlers import http_status_for_error
-from web.core.error_pages.field_errors import describe_form_refusal
-from web.core.pagination import int_cursor
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import background, signed_in
-from web.core.task_forms import FormError
-from web.plans.attachments.files import log_file_access
-from web.plans.attachments.read_permissions import readable_contents
-from web.plans.working_copy import reads_working_copy
-from workflows.budget.action_plans.ranking import commands
-from workflows.core.errors import DomainError
-from workflows.core.money import format_baht
-from workflows.core.thai import shortened
-from workflows.core.typed_values.numbers import parse_baht, parse_number
-from workflows.plans.access.read_log import FileAccessMethod
-from workflows.plans.content.annual.ranked_list import ranked_list
-from workflows.plans.content.annual.requests import request_of
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.projects.batches import SavedStep
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.sealing import sealed_bytes
-from workflows.plans.editions.lifecycle import latest_edition_status
-from workflows.plans.models import Document, PlanFile
-from workflows.plans.states import EditionState
+from saanphaen.engine import NotAuthorized
+from saanphaen.web.budget.action_plans.funding_conflicts import funding_conflicts
+from saanphaen.web.budget.action_plans.overview.page import visible_action_plan
+from saanphaen.web.budget.action_plans.ranking.forms import AmountsForm, RankingAction, RankingQuery
+from saanphaen.web.budget.action_plans.ranking.page import RankedListView, threshold_lines
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.error_pages.error_handlers import http_status_for_error
+from saanphaen.web.core.error_pages.field_errors import describe_form_refusal
+from saanphaen.web.core.pagination import int_cursor
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import background, signed_in
+from saanphaen.web.core.task_forms import FormError
+from saanphaen.web.plans.attachments.files import log_file_access
+from saanphaen.web.plans.attachments.read_permissions import readable_contents
+from saanphaen.web.plans.working_copy import reads_working_copy
+from saanphaen.workflows.budget.action_plans.ranking import commands
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.core.thai import shortened
+from saanphaen.workflows.core.typed_values.numbers import parse_baht, parse_number
+from saanphaen.workflows.plans.access.read_log import FileAccessMethod
+from saanphaen.workflows.plans.content.annual.ranked_list import ranked_list
+from saanphaen.workflows.plans.content.annual.requests import request_of
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.projects.batches import SavedStep
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
+from saanphaen.workflows.plans.editions.lifecycle import latest_edition_status
+from saanphaen.workflows.plans.models import Document, PlanFile
+from saanphaen.workflows.plans.states import EditionState
 
 blueprint = Blueprint("ranking", __name__, url_prefix="/action-plans")
 set_access_heading(blueprint, "plans")

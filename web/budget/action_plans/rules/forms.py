@@ -6,10 +6,10 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 from werkzeug.datastructures import MultiDict
 
-from web.core.inputs import Button, Input, Many
-from web.core.record_forms import Form, Hidden, LongText
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.plans.content.objects.rule_facts import FLAGS, Facts, Works
+from saanphaen.web.core.inputs import Button, Input, Many
+from saanphaen.web.core.record_forms import Form, Hidden, LongText
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.plans.content.objects.rule_facts import FLAGS, Facts, Works
 
 
 class SentFacts(Input[Facts]):

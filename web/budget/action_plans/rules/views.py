@@ -17,36 +17,41 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import GridColumn, Task
-from web.budget.action_plans.overview.page import visible_action_plan
-from web.budget.action_plans.rules.forms import AnswersForm, OverrideForm
-from web.core.composition import Reading, current_or_new_reading, directory, reading, transact
-from web.core.http.submitted_forms import form_source_url
-from web.core.inputs import Action, Code, Parameter, Query
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.task_panels.registry import Panels
-from web.core.task_panels.slots import Contribution
-from web.core.text.translated_names import translated
-from web.plans.working_copy import load_workspace, plan_url_arguments, reads_working_copy
-from web.processes.text.expressions.known_values import contract_values
-from web.processes.text.tables.cells import describe_cells
-from workflows.budget.action_plans.rules import overrides, table_upgrade
-from workflows.budget.action_plans.rules.checks import edition_checks
-from workflows.budget.action_plans.rules.envelope import range_from_table
-from workflows.budget.action_plans.rules.versions import current_pin, load_rule_tables, pinned_version, tables_version
-from workflows.plans.content.annual.requests import basis_of
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.rule_facts import FLAGS
-from workflows.plans.content.objects.values import Answer
-from workflows.plans.content.queries import load_working_copy
-from workflows.plans.content.storage.working_copy import get_writable_plan
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.handover.ranked_list_sealing import why_not_send_list
-from workflows.processes.decision_tables.contracts import ACTION_PLAN, PROJECT_INPUTS
-from workflows.processes.decision_tables.evaluation import CompiledDecisionTable
+from saanphaen.engine import GridColumn, Task
+from saanphaen.web.budget.action_plans.overview.page import visible_action_plan
+from saanphaen.web.budget.action_plans.rules.forms import AnswersForm, OverrideForm
+from saanphaen.web.core.composition import Reading, current_or_new_reading, directory, reading, transact
+from saanphaen.web.core.http.submitted_forms import form_source_url
+from saanphaen.web.core.inputs import Action, Code, Parameter, Query
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.plans.working_copy import load_workspace, plan_url_arguments, reads_working_copy
+from saanphaen.web.processes.text.expressions.known_values import contract_values
+from saanphaen.web.processes.text.tables.cells import describe_cells
+from saanphaen.workflows.budget.action_plans.rules import overrides, table_upgrade
+from saanphaen.workflows.budget.action_plans.rules.checks import edition_checks
+from saanphaen.workflows.budget.action_plans.rules.envelope import range_from_table
+from saanphaen.workflows.budget.action_plans.rules.versions import (
+    current_pin,
+    load_rule_tables,
+    pinned_version,
+    tables_version,
+)
+from saanphaen.workflows.plans.content.annual.requests import basis_of
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.rule_facts import FLAGS
+from saanphaen.workflows.plans.content.objects.values import Answer
+from saanphaen.workflows.plans.content.queries import load_working_copy
+from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.handover.ranked_list_sealing import why_not_send_list
+from saanphaen.workflows.processes.decision_tables.contracts import ACTION_PLAN, PROJECT_INPUTS
+from saanphaen.workflows.processes.decision_tables.evaluation import CompiledDecisionTable
 
 STATUSES: Final = ("blocked", "unanswered", "overridden", "warning", "passed")
 _PROVISIONAL: Final = ("ชั่วคราว", "provisional")

@@ -1,5 +1,5 @@
 """The grid and the import of screening results."""
 
-from web.budget.action_plans.screening.views import blueprint, install_panels
+from saanphaen.web.budget.action_plans.screening.views import blueprint, install_panels
 
 __all__ = ["blueprint", "install_panels"]

@@ -10,24 +10,24 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.budget.action_plans.overview.page import visible_action_plan
-from web.budget.action_plans.screening import labels
-from web.core.composition import Reading
-from web.core.inputs import Action, Parameter
-from web.core.pagination import offset_page
-from web.core.text.imports.causes import file_notices, visible_warnings
-from web.core.text.imports.spreadsheets import describe_row_location
-from web.imports import pages
-from web.imports.importer import ImportPage, TableImporter
-from workflows.budget.action_plans.screening.commands import lock_for_screening, recording_position
-from workflows.budget.action_plans.screening.imports import ScreeningReader, apply_results, load_results
-from workflows.budget.action_plans.screening.reader import results_by_activity
-from workflows.budget.action_plans.screening.results import edition_results, screening_revision
-from workflows.budget.action_plans.screening.submission import get_submission
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.store import outcome_of
-from workflows.plans.models import Document
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.budget.action_plans.overview.page import visible_action_plan
+from saanphaen.web.budget.action_plans.screening import labels
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.inputs import Action, Parameter
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.text.imports.causes import file_notices, visible_warnings
+from saanphaen.web.core.text.imports.spreadsheets import describe_row_location
+from saanphaen.web.imports import pages
+from saanphaen.web.imports.importer import ImportPage, TableImporter
+from saanphaen.workflows.budget.action_plans.screening.commands import lock_for_screening, recording_position
+from saanphaen.workflows.budget.action_plans.screening.imports import ScreeningReader, apply_results, load_results
+from saanphaen.workflows.budget.action_plans.screening.reader import results_by_activity
+from saanphaen.workflows.budget.action_plans.screening.results import edition_results, screening_revision
+from saanphaen.workflows.budget.action_plans.screening.submission import get_submission
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.store import outcome_of
+from saanphaen.workflows.plans.models import Document
 
 
 class ApplyAction(Action):

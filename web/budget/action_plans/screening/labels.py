@@ -6,8 +6,8 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from workflows.budget.action_plans.screening.errors import ScreeningProblem
-from workflows.budget.action_plans.screening.results import UNSUPPORTED, Y1, Y2
+from saanphaen.workflows.budget.action_plans.screening.errors import ScreeningProblem
+from saanphaen.workflows.budget.action_plans.screening.results import UNSUPPORTED, Y1, Y2
 
 OUTCOMES: Final = {Y1: "Y1", Y2: "Y2", UNSUPPORTED: _l("Unsupported")}
 TOTALS: Final = {

@@ -16,30 +16,30 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import Task
-from web.budget.action_plans.overview.page import visible_action_plan
-from web.budget.action_plans.screening import labels
-from web.budget.action_plans.screening.imports import ScreeningImporter, may_record, plan_to_screen
-from web.budget.action_plans.screening.labels import PROBLEMS
-from web.core.composition import Reading, directory, reading, transact
-from web.core.error_pages.user_messages import user_message
-from web.core.http.downloads import download
-from web.core.http.request_limits import takes_files, takes_long_form
-from web.core.inputs import Action, Button, Parameter
-from web.core.pagination import PAGE_SIZE, int_cursor, offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.task_panels.registry import Panels
-from web.core.task_panels.slots import Contribution
-from web.core.text.typed_text import clean_text
-from web.core.text.value_messages import INVALID_AMOUNT
-from web.imports import flow, pages
-from workflows.budget.action_plans.screening.commands import SCREENERS, record_results, recording_position
-from workflows.budget.action_plans.screening.errors import InvalidResults, ScreeningProblem, SourceMissing
-from workflows.budget.action_plans.screening.imports import results_sheet
-from workflows.budget.action_plans.screening.letters import recorded_letter
-from workflows.budget.action_plans.screening.results import (
+from saanphaen.engine import Task
+from saanphaen.web.budget.action_plans.overview.page import visible_action_plan
+from saanphaen.web.budget.action_plans.screening import labels
+from saanphaen.web.budget.action_plans.screening.imports import ScreeningImporter, may_record, plan_to_screen
+from saanphaen.web.budget.action_plans.screening.labels import PROBLEMS
+from saanphaen.web.core.composition import Reading, directory, reading, transact
+from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.http.downloads import download
+from saanphaen.web.core.http.request_limits import takes_files, takes_long_form
+from saanphaen.web.core.inputs import Action, Button, Parameter
+from saanphaen.web.core.pagination import PAGE_SIZE, int_cursor, offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.core.text.typed_text import clean_text
+from saanphaen.web.core.text.value_messages import INVALID_AMOUNT
+from saanphaen.web.imports import flow, pages
+from saanphaen.workflows.budget.action_plans.screening.commands import SCREENERS, record_results, recording_position
+from saanphaen.workflows.budget.action_plans.screening.errors import InvalidResults, ScreeningProblem, SourceMissing
+from saanphaen.workflows.budget.action_plans.screening.imports import results_sheet
+from saanphaen.workflows.budget.action_plans.screening.letters import recorded_letter
+from saanphaen.workflows.budget.action_plans.screening.results import (
     NO_RESULT,
     OUTCOMES,
     UNSUPPORTED,
@@ -53,24 +53,24 @@ from workflows.budget.action_plans.screening.results import (
     screening_revision,
     totals_by_outcome,
 )
-from workflows.budget.action_plans.screening.submission import (
+from saanphaen.workflows.budget.action_plans.screening.submission import (
     RequestedActivity,
     SubmittedActionPlan,
     find_submission,
     get_submission,
 )
-from workflows.core.charts import Bar, BarChart
-from workflows.core.files.kinds import XLSX
-from workflows.core.form_values import mapping, text
-from workflows.core.money import format_baht, to_baht
-from workflows.core.personal_data.masking import PLAN_TEXT
-from workflows.core.spreadsheets import as_workbook
-from workflows.core.typed_values.numbers import parse_baht, parse_number
-from workflows.imports.undo import UNDO_REASON
-from workflows.plans.access.edition_access import Reader, classify_reader
-from workflows.plans.content.annual.requests import basis_of
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.models import Document
+from saanphaen.workflows.core.charts import Bar, BarChart
+from saanphaen.workflows.core.files.kinds import XLSX
+from saanphaen.workflows.core.form_values import mapping, text
+from saanphaen.workflows.core.money import format_baht, to_baht
+from saanphaen.workflows.core.personal_data.masking import PLAN_TEXT
+from saanphaen.workflows.core.spreadsheets import as_workbook
+from saanphaen.workflows.core.typed_values.numbers import parse_baht, parse_number
+from saanphaen.workflows.imports.undo import UNDO_REASON
+from saanphaen.workflows.plans.access.edition_access import Reader, classify_reader
+from saanphaen.workflows.plans.content.annual.requests import basis_of
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.models import Document
 
 _CELL_BY_PROBLEM: Final = {
     ScreeningProblem.AMOUNT: "amount",

@@ -10,22 +10,22 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading
-from web.core.inputs import Parameter
-from web.core.record_forms import Checkbox, Choice, EditForm, FormField, Text
-from web.core.task_forms import Field
-from web.core.task_forms.values import Wrong
-from web.core.text.value_messages import invalid_number_message
-from web.core.text.years import year_label
-from workflows.budget.ledger.errors import BudgetChanged
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.monitoring.actuals import find_indicator, recordable_years
-from workflows.budget.monitoring.indicators import IndicatorPoint, IndicatorStatus
-from workflows.core.errors import DomainError
-from workflows.core.typed_values.numbers import parse_indicator_value
-from workflows.data.errors import UnconfirmedJump
-from workflows.data.versions import lock_catalogue
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.inputs import Parameter
+from saanphaen.web.core.record_forms import Checkbox, Choice, EditForm, FormField, Text
+from saanphaen.web.core.task_forms import Field
+from saanphaen.web.core.task_forms.values import Wrong
+from saanphaen.web.core.text.value_messages import invalid_number_message
+from saanphaen.web.core.text.years import year_label
+from saanphaen.workflows.budget.ledger.errors import BudgetChanged
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.monitoring.actuals import find_indicator, recordable_years
+from saanphaen.workflows.budget.monitoring.indicators import IndicatorPoint, IndicatorStatus
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.typed_values.numbers import parse_indicator_value
+from saanphaen.workflows.data.errors import UnconfirmedJump
+from saanphaen.workflows.data.versions import lock_catalogue
 
 _MAX_SOURCE_LENGTH = 300
 

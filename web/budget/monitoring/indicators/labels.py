@@ -11,10 +11,10 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.years import year_label
-from workflows.budget.monitoring.indicators import IndicatorState, IndicatorStatus
-from workflows.core.charts.specs import Line, LineChart, Point
-from workflows.core.numbers import format_trimmed
+from saanphaen.web.core.text.years import year_label
+from saanphaen.workflows.budget.monitoring.indicators import IndicatorState, IndicatorStatus
+from saanphaen.workflows.core.charts.specs import Line, LineChart, Point
+from saanphaen.workflows.core.numbers import format_trimmed
 
 STATES: Final[Mapping[str, LazyString]] = {
     IndicatorState.BEHIND: _l("Behind target"),

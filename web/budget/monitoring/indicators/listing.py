@@ -6,12 +6,12 @@ from typing import NamedTuple
 
 from flask import url_for
 
-from web.budget.monitoring.indicators import labels
-from web.core.composition import Reading
-from web.core.inputs import Code, Query
-from web.core.pagination import Page, offset_page
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.monitoring.indicators import IndicatorStatus, PlanIndicators, indicators_for
+from saanphaen.web.budget.monitoring.indicators import labels
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.pagination import Page, offset_page
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.monitoring.indicators import IndicatorStatus, PlanIndicators, indicators_for
 
 
 class IndicatorQuery(Query):

@@ -9,18 +9,23 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.budget.layout import YearFrame, load_readable_year, load_writable_year
-from web.budget.monitoring.indicators import labels
-from web.budget.monitoring.indicators.forms import ActualForm
-from web.budget.monitoring.indicators.listing import IndicatorQuery, indicators_url
-from web.core.composition import Reading, current_access, reading
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from workflows.budget.ledger.errors import BudgetChanged
-from workflows.budget.monitoring.actuals import find_indicator, record_actual, recordable_years, year_summaries
-from workflows.budget.monitoring.indicators import IndicatorStatus
-from workflows.data.permissions import DataAccess
+from saanphaen.web.budget.layout import YearFrame, load_readable_year, load_writable_year
+from saanphaen.web.budget.monitoring.indicators import labels
+from saanphaen.web.budget.monitoring.indicators.forms import ActualForm
+from saanphaen.web.budget.monitoring.indicators.listing import IndicatorQuery, indicators_url
+from saanphaen.web.core.composition import Reading, current_access, reading
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.workflows.budget.ledger.errors import BudgetChanged
+from saanphaen.workflows.budget.monitoring.actuals import (
+    find_indicator,
+    record_actual,
+    recordable_years,
+    year_summaries,
+)
+from saanphaen.workflows.budget.monitoring.indicators import IndicatorStatus
+from saanphaen.workflows.data.permissions import DataAccess
 
 blueprint: Final = Blueprint("plan_indicators", __name__, url_prefix="/budget/<int:year_id>/indicators")
 set_access_heading(blueprint, "budget")

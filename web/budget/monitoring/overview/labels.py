@@ -8,10 +8,10 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.budget.labels import EXCESSES, PARTS
-from web.core.text.formatting import number, short_date
-from workflows.budget.monitoring.overview import UnitMoney
-from workflows.core.money import to_million_baht
+from saanphaen.web.budget.labels import EXCESSES, PARTS
+from saanphaen.web.core.text.formatting import number, short_date
+from saanphaen.workflows.budget.monitoring.overview import UnitMoney
+from saanphaen.workflows.core.money import to_million_baht
 
 AMOUNTS: Final = {"budget": _l("Budget"), **PARTS, **EXCESSES}
 

@@ -14,15 +14,15 @@ from flask import url_for
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from web.budget.monitoring.overview.labels import AMOUNTS, dated_source, millions, percent
-from web.budget.monitoring.overview.sections import SummaryLine, next_steps, register_steps
-from web.core.composition import Reading
-from web.core.text.formatting import short_date
-from workflows.budget.monitoring.national.targets import SpendingTarget, load_spending_targets
-from workflows.budget.monitoring.overview import MonitoringOverview, UnitMoney
-from workflows.core.calendar import day_of
-from workflows.core.money import format_baht
-from workflows.organization.geography import clusters
+from saanphaen.web.budget.monitoring.overview.labels import AMOUNTS, dated_source, millions, percent
+from saanphaen.web.budget.monitoring.overview.sections import SummaryLine, next_steps, register_steps
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.text.formatting import short_date
+from saanphaen.workflows.budget.monitoring.national.targets import SpendingTarget, load_spending_targets
+from saanphaen.workflows.budget.monitoring.overview import MonitoringOverview, UnitMoney
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.organization.geography import clusters
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,24 +14,30 @@ from typing import Final
 from flask import Response
 from flask_babel import gettext as _
 
-from web.budget.labels import PARTS, STATUS_TONES, STATUSES
-from web.budget.monitoring.overview.labels import millions, percent
-from web.budget.monitoring.overview.money import MoneySection
-from web.budget.monitoring.overview.sections import MonitoringSection, SummaryLine, delay, report_date
-from web.core.http.downloads import download
-from web.core.inputs import Code, Query
-from web.core.text.formatting import long_date, short_date
-from web.data.labels import area_label
-from web.plans.documents.reports import download_report
-from workflows.budget.ledger.breakdown import BudgetBreakdown
-from workflows.budget.monitoring.briefing import Briefing, BriefingEntry, EntryList, ProjectLine, print_briefing
-from workflows.budget.monitoring.overview import MonitoringOverview
-from workflows.budget.monitoring.project_rows import ProjectSummary
-from workflows.core.fiscal_years import fiscal_year
-from workflows.core.personal_data.masking import PUBLIC_ANSWER
-from workflows.core.short_names import short_names
-from workflows.plans.documents.rendering.turns import printing_turn
-from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable
+from saanphaen.web.budget.labels import PARTS, STATUS_TONES, STATUSES
+from saanphaen.web.budget.monitoring.overview.labels import millions, percent
+from saanphaen.web.budget.monitoring.overview.money import MoneySection
+from saanphaen.web.budget.monitoring.overview.sections import MonitoringSection, SummaryLine, delay, report_date
+from saanphaen.web.core.http.downloads import download
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.text.formatting import long_date, short_date
+from saanphaen.web.data.labels import area_label
+from saanphaen.web.plans.documents.reports import download_report
+from saanphaen.workflows.budget.ledger.breakdown import BudgetBreakdown
+from saanphaen.workflows.budget.monitoring.briefing import (
+    Briefing,
+    BriefingEntry,
+    EntryList,
+    ProjectLine,
+    print_briefing,
+)
+from saanphaen.workflows.budget.monitoring.overview import MonitoringOverview
+from saanphaen.workflows.budget.monitoring.project_rows import ProjectSummary
+from saanphaen.workflows.core.fiscal_years import fiscal_year
+from saanphaen.workflows.core.personal_data.masking import PUBLIC_ANSWER
+from saanphaen.workflows.core.short_names import short_names
+from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
+from saanphaen.workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable
 
 _MAX_PROJECTS: Final = 20
 _LINE_LENGTH: Final = 78  # characters

@@ -15,28 +15,28 @@ from flask import url_for
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from engine import COUNT_LIMIT, TaskList
-from web.budget.labels import STATUSES
-from web.budget.monitoring.indicators.labels import STATES
-from web.budget.monitoring.signals.labels import describe_follow_up, headline
-from web.core.composition import Reading, composition, current_access, present_user
-from web.core.permissions.visibility import task_filter
-from web.core.text.formatting import number, short_date
-from web.core.text.translated_names import translated
-from web.core.text.years import reader_year
-from web.processes.tasks.inbox_page.lists import format_capped_count
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.monitoring.indicators import IndicatorState, IndicatorStatus
-from workflows.budget.monitoring.overview import MonitoringOverview
-from workflows.budget.monitoring.project_rows import ProjectSummary
-from workflows.budget.monitoring.project_status import ProjectStatus
-from workflows.budget.monitoring.public_commitments import Promise, promises_of_year
-from workflows.budget.monitoring.signals.models import Signal
-from workflows.budget.monitoring.signals.queries import last_signal_checks, open_signals
-from workflows.budget.project_changes.queries import readable_changes
-from workflows.budget.project_changes.values import ChangeState
-from workflows.core.short_names import short_names
+from saanphaen.engine import COUNT_LIMIT, TaskList
+from saanphaen.web.budget.labels import STATUSES
+from saanphaen.web.budget.monitoring.indicators.labels import STATES
+from saanphaen.web.budget.monitoring.signals.labels import describe_follow_up, headline
+from saanphaen.web.core.composition import Reading, composition, current_access, present_user
+from saanphaen.web.core.permissions.visibility import task_filter
+from saanphaen.web.core.text.formatting import number, short_date
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.text.years import reader_year
+from saanphaen.web.processes.tasks.inbox_page.lists import format_capped_count
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.budget.monitoring.indicators import IndicatorState, IndicatorStatus
+from saanphaen.workflows.budget.monitoring.overview import MonitoringOverview
+from saanphaen.workflows.budget.monitoring.project_rows import ProjectSummary
+from saanphaen.workflows.budget.monitoring.project_status import ProjectStatus
+from saanphaen.workflows.budget.monitoring.public_commitments import Promise, promises_of_year
+from saanphaen.workflows.budget.monitoring.signals.models import Signal
+from saanphaen.workflows.budget.monitoring.signals.queries import last_signal_checks, open_signals
+from saanphaen.workflows.budget.project_changes.queries import readable_changes
+from saanphaen.workflows.budget.project_changes.values import ChangeState
+from saanphaen.workflows.core.short_names import short_names
 
 MAX_SECTION_ROWS: Final = 3
 MAX_DECISIONS: Final = 4

@@ -16,33 +16,33 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import func, select
 from werkzeug.wrappers import Response
 
-from web.budget.layout import YearFrame, load_readable_year
-from web.budget.ledger.reader_roles import READER_ROLES, READERS
-from web.budget.monitoring.overview import comparison, labels, sections
-from web.budget.monitoring.overview.money import money_section, rows_url
-from web.budget.monitoring.overview.sections import SummaryLine
-from web.core.composition import Reading, current_access, reading
-from web.core.http.downloads import download_sheet
-from web.core.inputs import OneOf, Query
-from web.core.pagination import int_cursor, offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import requires_role, signed_in
-from workflows.budget.ledger.breakdown import MAIN_PARTS
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.monitoring.national.targets import load_spending_targets
-from workflows.budget.monitoring.overview import (
+from saanphaen.web.budget.layout import YearFrame, load_readable_year
+from saanphaen.web.budget.ledger.reader_roles import READER_ROLES, READERS
+from saanphaen.web.budget.monitoring.overview import comparison, labels, sections
+from saanphaen.web.budget.monitoring.overview.money import money_section, rows_url
+from saanphaen.web.budget.monitoring.overview.sections import SummaryLine
+from saanphaen.web.core.composition import Reading, current_access, reading
+from saanphaen.web.core.http.downloads import download_sheet
+from saanphaen.web.core.inputs import OneOf, Query
+from saanphaen.web.core.pagination import int_cursor, offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import requires_role, signed_in
+from saanphaen.workflows.budget.ledger.breakdown import MAIN_PARTS
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.budget.monitoring.national.targets import load_spending_targets
+from saanphaen.workflows.budget.monitoring.overview import (
     MonitoringOverview,
     load_monitoring_overviews,
     readable_units,
     years_with_data,
 )
-from workflows.core import calendar, fiscal_years
-from workflows.core.calendar import day_of
-from workflows.core.money import format_baht
-from workflows.organization.geography import NATION, clusters
-from workflows.participation.partnerships import queries
+from saanphaen.workflows.core import calendar, fiscal_years
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.organization.geography import NATION, clusters
+from saanphaen.workflows.participation.partnerships import queries
 
 blueprint = Blueprint("monitoring", __name__)
 set_access_heading(blueprint, "monitoring")
@@ -128,7 +128,7 @@ def unit(scope: str, fiscal_year: int) -> str:
 @describe_route(_l("Print one sheet"), expect.UNIT_READERS)
 def sheet(scope: str, fiscal_year: int) -> Response:
     """Print the summary in Thai, as one page or as an image."""
-    from web.budget.monitoring.overview.printed_sheet import build_briefing, download_briefing
+    from saanphaen.web.budget.monitoring.overview.printed_sheet import build_briefing, download_briefing
 
     with reading() as read, force_locale("th"):
         overview = _load_overview(read, scope, fiscal_year)

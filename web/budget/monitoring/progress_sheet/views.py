@@ -20,46 +20,46 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.budget.layout import load_readable_year, load_writable_year
-from web.budget.monitoring.withdrawal_figures import year_figures, year_undo_warnings
-from web.core.composition import Reading, current_access, reading, trying
-from web.core.forms.date_ranges import UNTIL_TODAY
-from web.core.http.downloads import download_sheet
-from web.core.http.request_limits import takes_files
-from web.core.inputs import Action, ByKey, Parameter, Query
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import requires_role, signed_in
-from web.core.record_forms import Day, Form
-from web.core.text.imports.causes import notices, visible_warnings
-from web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
-from web.imports import flow, pages
-from web.imports.importer import ImportPage, TableImporter
-from web.imports.pages import reasons_workbook
-from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.models import YearEnd
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.ledger.years import FISCAL_YEARS, find_year
-from workflows.budget.monitoring.progress_sheet import imports
-from workflows.budget.monitoring.progress_sheet.prefilled import prefilled_sheet
-from workflows.budget.monitoring.progress_sheet.preview import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.budget.layout import load_readable_year, load_writable_year
+from saanphaen.web.budget.monitoring.withdrawal_figures import year_figures, year_undo_warnings
+from saanphaen.web.core.composition import Reading, current_access, reading, trying
+from saanphaen.web.core.forms.date_ranges import UNTIL_TODAY
+from saanphaen.web.core.http.downloads import download_sheet
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.inputs import Action, ByKey, Parameter, Query
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import requires_role, signed_in
+from saanphaen.web.core.record_forms import Day, Form
+from saanphaen.web.core.text.imports.causes import notices, visible_warnings
+from saanphaen.web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
+from saanphaen.web.imports import flow, pages
+from saanphaen.web.imports.importer import ImportPage, TableImporter
+from saanphaen.web.imports.pages import reasons_workbook
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.models import YearEnd
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.budget.ledger.years import FISCAL_YEARS, find_year
+from saanphaen.workflows.budget.monitoring.progress_sheet import imports
+from saanphaen.workflows.budget.monitoring.progress_sheet.prefilled import prefilled_sheet
+from saanphaen.workflows.budget.monitoring.progress_sheet.preview import (
     PreviewAnswers,
     SheetPreview,
     received_budget,
     stated_date,
 )
-from workflows.budget.monitoring.progress_sheet.projects import SHEET_UID_PREFIX
-from workflows.budget.readers.progress.records import sum_known_amounts
-from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
-from workflows.core.fiscal_years import fiscal_year
-from workflows.imports.drafts import draft_of, update_draft
-from workflows.imports.errors import PreviewOutdated
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.readers.findings import Code
-from workflows.imports.store import identical_import, outcome_of
+from saanphaen.workflows.budget.monitoring.progress_sheet.projects import SHEET_UID_PREFIX
+from saanphaen.workflows.budget.readers.progress.records import sum_known_amounts
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.fiscal_years import fiscal_year
+from saanphaen.workflows.imports.drafts import draft_of, update_draft
+from saanphaen.workflows.imports.errors import PreviewOutdated
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.readers.findings import Code
+from saanphaen.workflows.imports.store import identical_import, outcome_of
 
 _REJECTED_CODES: Final = (Code.UNREADABLE, Code.ROW_UNUSED)
 # Begins the name of the input that holds the planner's choice for an unmatched row.

@@ -12,21 +12,21 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.budget.layout import load_readable_year, load_writable_year
-from web.budget.monitoring.releases import labels
-from web.core.composition import reading, transact
-from web.core.inputs import Action, Code, Flag, Query
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.withdrawals.views import take_back
-from workflows.budget.ledger.errors import BudgetChanged, ImpossibleFigures
-from workflows.budget.monitoring.releases.commands import publish_year_progress, why_not_publish
-from workflows.budget.monitoring.releases.preview import build_snapshot
-from workflows.budget.monitoring.releases.queries import current_release, load_release_snapshot
-from workflows.budget.monitoring.visits.queries import approved_photos
-from workflows.core.calendar import day_of
+from saanphaen.web.budget.layout import load_readable_year, load_writable_year
+from saanphaen.web.budget.monitoring.releases import labels
+from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.inputs import Action, Code, Flag, Query
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.withdrawals.views import take_back
+from saanphaen.workflows.budget.ledger.errors import BudgetChanged, ImpossibleFigures
+from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress, why_not_publish
+from saanphaen.workflows.budget.monitoring.releases.preview import build_snapshot
+from saanphaen.workflows.budget.monitoring.releases.queries import current_release, load_release_snapshot
+from saanphaen.workflows.budget.monitoring.visits.queries import approved_photos
+from saanphaen.workflows.core.calendar import day_of
 
 blueprint: Final = Blueprint("delivery_releases", __name__, url_prefix="/budget/<int:year_id>/public")
 set_access_heading(blueprint, "monitoring")

@@ -7,14 +7,14 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.budget.labels import MILESTONES as MILESTONES  # noqa: PLC0414
-from web.budget.labels import continuation_question
-from web.core.text.value_messages import INVALID_AMOUNT
-from workflows.budget.ledger.contracts.committed import Cause, Disagreement, Source
-from workflows.budget.monitoring.project_status import ProjectStatus, determine_project_status
-from workflows.budget.monitoring.reports.money_input import known_amount, spending_limit
-from workflows.budget.monitoring.reports.queries import FundedActivity, ProjectProgress
-from workflows.core.money import format_baht
+from saanphaen.web.budget.labels import MILESTONES as MILESTONES  # noqa: PLC0414
+from saanphaen.web.budget.labels import continuation_question
+from saanphaen.web.core.text.value_messages import INVALID_AMOUNT
+from saanphaen.workflows.budget.ledger.contracts.committed import Cause, Disagreement, Source
+from saanphaen.workflows.budget.monitoring.project_status import ProjectStatus, determine_project_status
+from saanphaen.workflows.budget.monitoring.reports.money_input import known_amount, spending_limit
+from saanphaen.workflows.budget.monitoring.reports.queries import FundedActivity, ProjectProgress
+from saanphaen.workflows.core.money import format_baht
 
 TEXTS: Final = {
     "outputs": _l("Outputs so far"),

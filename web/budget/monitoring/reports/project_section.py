@@ -10,21 +10,21 @@ from flask_babel import gettext as _
 from sqlalchemy import select
 from sqlalchemy.orm import joinedload
 
-from web.budget.labels import MILESTONES, amount
-from web.budget.layout import YearFrame
-from web.budget.monitoring.reports.labels import AMOUNTS, TEXTS
-from web.budget.project_sections import HistoryEntry, ProjectLink, ProjectSection
-from web.core.composition import Reading, directory
-from web.core.text.formatting import short_date
-from web.core.text.years import format_fiscal_year
-from web.core.withdrawals.kinds import take_back_url
-from web.core.withdrawals.notes import shown_notes
-from workflows.budget.ledger.models import YearProject
-from workflows.budget.monitoring.reports.models import ProgressReport
-from workflows.budget.monitoring.reports.states import Milestone, ReportSource
-from workflows.budget.monitoring.reports.status import REPORT_ORDER, reports_in_force
-from workflows.budget.monitoring.spending_history import SpendingEvent, spending_history
-from workflows.budget.report_withdrawal import ReportWithdrawals
+from saanphaen.web.budget.labels import MILESTONES, amount
+from saanphaen.web.budget.layout import YearFrame
+from saanphaen.web.budget.monitoring.reports.labels import AMOUNTS, TEXTS
+from saanphaen.web.budget.project_sections import HistoryEntry, ProjectLink, ProjectSection
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.text.formatting import short_date
+from saanphaen.web.core.text.years import format_fiscal_year
+from saanphaen.web.core.withdrawals.kinds import take_back_url
+from saanphaen.web.core.withdrawals.notes import shown_notes
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
+from saanphaen.workflows.budget.monitoring.reports.states import Milestone, ReportSource
+from saanphaen.workflows.budget.monitoring.reports.status import REPORT_ORDER, reports_in_force
+from saanphaen.workflows.budget.monitoring.spending_history import SpendingEvent, spending_history
+from saanphaen.workflows.budget.report_withdrawal import ReportWithdrawals
 
 
 def load_project_section(read: Reading, frame: YearFrame, project: YearProject) -> ProjectSection:

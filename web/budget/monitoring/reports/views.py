@@ -16,58 +16,58 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from werkzeug.wrappers import Response
 
-from engine import Task
-from web.budget.labels import STATUSES
-from web.budget.layout import YearFrame, load_readable_year, load_writable_year
-from web.budget.ledger.labels import AMOUNTS
-from web.budget.monitoring.reports import labels
-from web.budget.monitoring.reports.project_section import load_project_section
-from web.budget.monitoring.reports.widget import ReportWidget, build_report_widget, report_widget_for_task
-from web.budget.project_sections import add_project_section
-from web.core.composition import Reading, composition, current_access, reading, unit_of_work
-from web.core.error_pages.error_handlers import http_status_for_error
-from web.core.error_pages.field_errors import describe_form_refusal
-from web.core.http.downloads import download_sheet
-from web.core.http.request_limits import takes_long_form
-from web.core.inputs import Action, Code, Query
-from web.core.pagination import int_cursor, offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.task_forms import FormError
-from web.core.task_forms.checks import marks_to_confirm, read_confirmed_marks
-from web.core.task_forms.widgets import WidgetState
-from web.core.task_panels.registry import Panels
-from web.core.task_panels.slots import Contribution
-from web.core.withdrawals.views import take_back
-from web.organization.accounts.unattended_tasks import unattended_among
-from web.processes.tasks.waiting_block import WaitingBlock, waiting_blocks
-from workflows.budget.ledger.errors import BudgetNotFound
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.monitoring.reports.form_input import CHANGED
-from workflows.budget.monitoring.reports.models import ProgressReport, ReportRequest
-from workflows.budget.monitoring.reports.periods import is_monthly, set_monthly
-from workflows.budget.monitoring.reports.queries import (
+from saanphaen.engine import Task
+from saanphaen.web.budget.labels import STATUSES
+from saanphaen.web.budget.layout import YearFrame, load_readable_year, load_writable_year
+from saanphaen.web.budget.ledger.labels import AMOUNTS
+from saanphaen.web.budget.monitoring.reports import labels
+from saanphaen.web.budget.monitoring.reports.project_section import load_project_section
+from saanphaen.web.budget.monitoring.reports.widget import ReportWidget, build_report_widget, report_widget_for_task
+from saanphaen.web.budget.project_sections import add_project_section
+from saanphaen.web.core.composition import Reading, composition, current_access, reading, unit_of_work
+from saanphaen.web.core.error_pages.error_handlers import http_status_for_error
+from saanphaen.web.core.error_pages.field_errors import describe_form_refusal
+from saanphaen.web.core.http.downloads import download_sheet
+from saanphaen.web.core.http.request_limits import takes_long_form
+from saanphaen.web.core.inputs import Action, Code, Query
+from saanphaen.web.core.pagination import int_cursor, offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.task_forms import FormError
+from saanphaen.web.core.task_forms.checks import marks_to_confirm, read_confirmed_marks
+from saanphaen.web.core.task_forms.widgets import WidgetState
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.core.withdrawals.views import take_back
+from saanphaen.web.organization.accounts.unattended_tasks import unattended_among
+from saanphaen.web.processes.tasks.waiting_block import WaitingBlock, waiting_blocks
+from saanphaen.workflows.budget.ledger.errors import BudgetNotFound
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.budget.monitoring.reports.form_input import CHANGED
+from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport, ReportRequest
+from saanphaen.workflows.budget.monitoring.reports.periods import is_monthly, set_monthly
+from saanphaen.workflows.budget.monitoring.reports.queries import (
     ProjectProgress,
     ReportScope,
     all_progress,
     current_report_period_end,
     projects_for_request,
 )
-from workflows.budget.monitoring.reports.recording import (
+from saanphaen.workflows.budget.monitoring.reports.recording import (
     may_report,
     record_reports,
     require_same_money,
 )
-from workflows.budget.monitoring.reports.status import accepts_reports, is_progress_monitored
-from workflows.budget.monitoring.reports.tasks import RECORD, REPORT
-from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
-from workflows.core.money import to_baht
-from workflows.core.short_names import short_names
-from workflows.core.spreadsheets import ExportSheet, Value
-from workflows.organization.assignees import PROGRESS_REPORT
+from saanphaen.workflows.budget.monitoring.reports.status import accepts_reports, is_progress_monitored
+from saanphaen.workflows.budget.monitoring.reports.tasks import RECORD, REPORT
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.money import to_baht
+from saanphaen.workflows.core.short_names import short_names
+from saanphaen.workflows.core.spreadsheets import ExportSheet, Value
+from saanphaen.workflows.organization.assignees import PROGRESS_REPORT
 
 blueprint = Blueprint("progress", __name__, url_prefix="/budget/<int:year_id>")
 set_access_heading(blueprint, "budget")

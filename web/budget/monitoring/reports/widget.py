@@ -14,39 +14,39 @@ from dataclasses import dataclass, field, replace
 
 from flask_babel import gettext as _
 
-from engine import Task
-from web.budget.monitoring.reports import labels
-from web.core.composition import Reading
-from web.core.record_forms.versions import digest
-from web.core.task_forms.numbers import with_commas
-from web.core.task_forms.values import MAX_TEXTFIELD, RawInputs
-from web.core.task_forms.widgets import WidgetState
-from web.core.text.value_messages import INVALID_NUMBER
-from web.core.text.years import format_years_in, reader_year, uses_common_era
-from workflows.budget.monitoring.reports import form_input
-from workflows.budget.monitoring.reports.money_input import (
+from saanphaen.engine import Task
+from saanphaen.web.budget.monitoring.reports import labels
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.record_forms.versions import digest
+from saanphaen.web.core.task_forms.numbers import with_commas
+from saanphaen.web.core.task_forms.values import MAX_TEXTFIELD, RawInputs
+from saanphaen.web.core.task_forms.widgets import WidgetState
+from saanphaen.web.core.text.value_messages import INVALID_NUMBER
+from saanphaen.web.core.text.years import format_years_in, reader_year, uses_common_era
+from saanphaen.workflows.budget.monitoring.reports import form_input
+from saanphaen.workflows.budget.monitoring.reports.money_input import (
     input_name,
     money_inputs,
     prefilled_payments,
     total_with_contracts,
 )
-from workflows.budget.monitoring.reports.queries import (
+from saanphaen.workflows.budget.monitoring.reports.queries import (
     ProjectProgress,
     ReportScope,
     all_progress,
     request_scope,
 )
-from workflows.budget.monitoring.reports.tasks import RECORD, REPORT, VARIABLE
-from workflows.budget.monitoring.signals.commands import ACT_ON_WARNING, WARNING, projects_to_report
-from workflows.budget.monitoring.visits.models import Photo
-from workflows.budget.monitoring.visits.queries import report_photos
-from workflows.core.calendar.local_time import day_of
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.form_values import mapping, text
-from workflows.core.money import format_baht
-from workflows.core.numbers import format_plain
-from workflows.core.short_names import short_names
-from workflows.core.typed_values.numbers import BAHT, parse_baht, parse_number, parse_percent
+from saanphaen.workflows.budget.monitoring.reports.tasks import RECORD, REPORT, VARIABLE
+from saanphaen.workflows.budget.monitoring.signals.commands import ACT_ON_WARNING, WARNING, projects_to_report
+from saanphaen.workflows.budget.monitoring.visits.models import Photo
+from saanphaen.workflows.budget.monitoring.visits.queries import report_photos
+from saanphaen.workflows.core.calendar.local_time import day_of
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.form_values import mapping, text
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.core.numbers import format_plain
+from saanphaen.workflows.core.short_names import short_names
+from saanphaen.workflows.core.typed_values.numbers import BAHT, parse_baht, parse_number, parse_percent
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,18 +9,18 @@ from flask import request
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import UnitOfWork
-from web.core.composition import Reading
-from web.core.forms.date_ranges import limit_years_from_today
-from web.core.inputs import Code, OneOf, Parameter, Query
-from web.core.record_forms import Choice, Day, Form, LongText, Text
-from web.core.task_forms.date_limits import TODAY
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.monitoring.signals import commands
-from workflows.budget.monitoring.signals.models import Signal
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.organization.structure.calendar_areas import proposed_due_day
-from workflows.organization.structure.installation_scope import planner_of
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.date_ranges import limit_years_from_today
+from saanphaen.web.core.inputs import Code, OneOf, Parameter, Query
+from saanphaen.web.core.record_forms import Choice, Day, Form, LongText, Text
+from saanphaen.web.core.task_forms.date_limits import TODAY
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.monitoring.signals import commands
+from saanphaen.workflows.budget.monitoring.signals.models import Signal
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.organization.structure.calendar_areas import proposed_due_day
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
 
 _WITHIN_A_YEAR: Final = {"earliest": {"day": TODAY, "days": 1}, "latest": limit_years_from_today(1)}
 # "meet" records the project that meets a need which citizens have raised.

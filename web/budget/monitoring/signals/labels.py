@@ -12,12 +12,12 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.budget.ledger.labels import amount
-from web.core.text.formatting import number, short_date
-from web.core.text.years import reader_year
-from workflows.budget.monitoring.signals.models import Signal, SignalItem
-from workflows.budget.monitoring.signals.states import ACTIVE, UNIT, SignalState, WarningRule
-from workflows.budget.monitoring.signals.summary import signal_item_totals
+from saanphaen.web.budget.ledger.labels import amount
+from saanphaen.web.core.text.formatting import number, short_date
+from saanphaen.web.core.text.years import reader_year
+from saanphaen.workflows.budget.monitoring.signals.models import Signal, SignalItem
+from saanphaen.workflows.budget.monitoring.signals.states import ACTIVE, UNIT, SignalState, WarningRule
+from saanphaen.workflows.budget.monitoring.signals.summary import signal_item_totals
 
 
 class RuleLabels(NamedTuple):

@@ -14,31 +14,37 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from werkzeug.wrappers import Response
 
-from engine import Task, TaskFilter
-from web.budget.layout import load_readable_year
-from web.budget.monitoring.signals import labels
-from web.budget.monitoring.signals.forms import DecisionForm, SignalQuery
-from web.core.composition import Reading, current_access, directory, present_user, reading, trying
-from web.core.http.preferences import select_locale
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import is_waiting_agency
-from web.core.task_forms import FormSchemaError
-from web.core.task_panels.registry import Panels
-from web.core.task_panels.slots import Contribution
-from web.processes.tasks.page_sections.older_forms import upgraded_form_schema
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.monitoring.signals import commands, queries
-from workflows.budget.monitoring.signals.commands import WARNING
-from workflows.budget.monitoring.signals.models import Signal, SignalItem
-from workflows.budget.monitoring.signals.states import ACTIVE, ANSWERED_BY_REPORT, UNIT, SignalState, WarningRule
-from workflows.budget.monitoring.signals.summary import item_states
-from workflows.budget.monitoring.signals.withdrawal import why_not_withdraw_decision
-from workflows.core.calendar import day_of
-from workflows.organization.positions.titles import position_titles
+from saanphaen.engine import Task, TaskFilter
+from saanphaen.web.budget.layout import load_readable_year
+from saanphaen.web.budget.monitoring.signals import labels
+from saanphaen.web.budget.monitoring.signals.forms import DecisionForm, SignalQuery
+from saanphaen.web.core.composition import Reading, current_access, directory, present_user, reading, trying
+from saanphaen.web.core.http.preferences import select_locale
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.permissions.visibility import is_waiting_agency
+from saanphaen.web.core.task_forms import FormSchemaError
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.processes.tasks.page_sections.older_forms import upgraded_form_schema
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.budget.monitoring.signals import commands, queries
+from saanphaen.workflows.budget.monitoring.signals.commands import WARNING
+from saanphaen.workflows.budget.monitoring.signals.models import Signal, SignalItem
+from saanphaen.workflows.budget.monitoring.signals.states import (
+    ACTIVE,
+    ANSWERED_BY_REPORT,
+    UNIT,
+    SignalState,
+    WarningRule,
+)
+from saanphaen.workflows.budget.monitoring.signals.summary import item_states
+from saanphaen.workflows.budget.monitoring.signals.withdrawal import why_not_withdraw_decision
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.organization.positions.titles import position_titles
 
 blueprint = Blueprint("signals", __name__, url_prefix="/budget/<int:year_id>/warnings")
 set_access_heading(blueprint, "monitoring")

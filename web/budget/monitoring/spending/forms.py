@@ -15,18 +15,23 @@ from typing import Final
 from flask_babel import gettext as _
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.budget.monitoring.spending import page
-from web.core.record_forms import EditForm, FormField, Text
-from web.core.task_forms import Field
-from web.core.task_forms.values import Wrong
-from web.core.text.formatting import long_date
-from web.core.text.value_messages import invalid_number_message
-from workflows.budget.ledger.command_support import MAX_TEXT
-from workflows.budget.monitoring.national.commands import lock_scope
-from workflows.budget.monitoring.national.targets import MONTHS, SpendingTargets, TargetSlot, load_spending_targets
-from workflows.core.fiscal_years import fiscal_month_end
-from workflows.core.typed_values.numbers import parse_percent
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.budget.monitoring.spending import page
+from saanphaen.web.core.record_forms import EditForm, FormField, Text
+from saanphaen.web.core.task_forms import Field
+from saanphaen.web.core.task_forms.values import Wrong
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.text.value_messages import invalid_number_message
+from saanphaen.workflows.budget.ledger.command_support import MAX_TEXT
+from saanphaen.workflows.budget.monitoring.national.commands import lock_scope
+from saanphaen.workflows.budget.monitoring.national.targets import (
+    MONTHS,
+    SpendingTargets,
+    TargetSlot,
+    load_spending_targets,
+)
+from saanphaen.workflows.core.fiscal_years import fiscal_month_end
+from saanphaen.workflows.core.typed_values.numbers import parse_percent
 
 SLOTS: Final = [
     TargetSlot(month, expense, measure) for month, measure, expense in product(MONTHS, page.MEASURES, page.EXPENSES)

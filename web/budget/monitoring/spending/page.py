@@ -10,16 +10,16 @@ from typing import Final, NamedTuple
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.budget.labels import PARTS
-from web.core.text.formatting import number, short_date
-from web.data.labels import area_label
-from workflows.budget.ledger.breakdown import MAIN_PARTS
-from workflows.budget.monitoring.national.figures import NationalReport, SpendingFigures
-from workflows.budget.monitoring.national.targets import SpendingTargets
-from workflows.core.charts.specs import Line, LineChart, Point
-from workflows.core.money import to_baht
-from workflows.core.spreadsheets import ExportSheet, Value
-from workflows.organization.geography import clusters
+from saanphaen.web.budget.labels import PARTS
+from saanphaen.web.core.text.formatting import number, short_date
+from saanphaen.web.data.labels import area_label
+from saanphaen.workflows.budget.ledger.breakdown import MAIN_PARTS
+from saanphaen.workflows.budget.monitoring.national.figures import NationalReport, SpendingFigures
+from saanphaen.workflows.budget.monitoring.national.targets import SpendingTargets
+from saanphaen.workflows.core.charts.specs import Line, LineChart, Point
+from saanphaen.workflows.core.money import to_baht
+from saanphaen.workflows.core.spreadsheets import ExportSheet, Value
+from saanphaen.workflows.organization.geography import clusters
 
 EXPENSES: Final = {
     "all": _l("All expenditure"),

@@ -15,43 +15,43 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.budget.layout import load_readable_year
-from web.budget.ledger.reader_roles import READERS
-from web.budget.monitoring.spending import page
-from web.budget.monitoring.spending.forms import SLOTS, TargetsForm
-from web.budget.monitoring.withdrawal_figures import report_figures
-from web.core.composition import Reading, current_access, reading
-from web.core.http.downloads import download_sheet
-from web.core.http.request_limits import takes_files
-from web.core.inputs import Code, OneOf, Query, SearchText
-from web.core.pagination import int_cursor
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import requires_role, signed_in
-from web.core.text.imports.interpretation import value_label
-from web.core.text.imports.spending import spending_message
-from web.imports import flow, pages
-from web.imports.importer import SHEET_ENDINGS, Importer, ImportPage, UploadOptions
-from workflows.budget.ledger.breakdown import budget_breakdown
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.ledger.years import find_year
-from workflows.budget.monitoring.national import imports
-from workflows.budget.monitoring.national.commands import NATIONAL_ROLES, lock_scope, may_record, set_targets
-from workflows.budget.monitoring.national.figures import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.budget.layout import load_readable_year
+from saanphaen.web.budget.ledger.reader_roles import READERS
+from saanphaen.web.budget.monitoring.spending import page
+from saanphaen.web.budget.monitoring.spending.forms import SLOTS, TargetsForm
+from saanphaen.web.budget.monitoring.withdrawal_figures import report_figures
+from saanphaen.web.core.composition import Reading, current_access, reading
+from saanphaen.web.core.http.downloads import download_sheet
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.inputs import Code, OneOf, Query, SearchText
+from saanphaen.web.core.pagination import int_cursor
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import requires_role, signed_in
+from saanphaen.web.core.text.imports.interpretation import value_label
+from saanphaen.web.core.text.imports.spending import spending_message
+from saanphaen.web.imports import flow, pages
+from saanphaen.web.imports.importer import SHEET_ENDINGS, Importer, ImportPage, UploadOptions
+from saanphaen.workflows.budget.ledger.breakdown import budget_breakdown
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.budget.ledger.years import find_year
+from saanphaen.workflows.budget.monitoring.national import imports
+from saanphaen.workflows.budget.monitoring.national.commands import NATIONAL_ROLES, lock_scope, may_record, set_targets
+from saanphaen.workflows.budget.monitoring.national.figures import (
     NationalReport,
     compare_with_control,
     latest_report,
     national_spending_history,
 )
-from workflows.budget.monitoring.national.targets import MONTHS, load_spending_targets
-from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import fiscal_month_end, fiscal_year
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.readers.interpretation.choices import Aspect
-from workflows.imports.readers.values.scales import MONEY_UNITS
-from workflows.imports.store import ParsedFile, outcome_of
-from workflows.organization.geography import NATION, clusters, provinces
+from saanphaen.workflows.budget.monitoring.national.targets import MONTHS, load_spending_targets
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.fiscal_years import fiscal_month_end, fiscal_year
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
+from saanphaen.workflows.imports.readers.values.scales import MONEY_UNITS
+from saanphaen.workflows.imports.store import ParsedFile, outcome_of
+from saanphaen.workflows.organization.geography import NATION, clusters, provinces
 
 blueprint: Final = Blueprint("spending", __name__)
 set_access_heading(blueprint, "budget")
@@ -123,7 +123,7 @@ class SpendingImporter(Importer):
 
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
-        from web.core.text.imports.spending_sources import describe_sources
+        from saanphaen.web.core.text.imports.spending_sources import describe_sources
 
         file, fiscal_year, report = imports.load_report_preview(stored)
         context = {

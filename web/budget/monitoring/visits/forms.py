@@ -13,25 +13,25 @@ from flask import request
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.budget.monitoring.visits.labels import VERDICTS
-from web.core.composition import Reading, directory, present_user
-from web.core.error_pages.user_messages import user_message
-from web.core.forms.date_ranges import ISSUED_DATE_LIMITS, limit_years_from_today
-from web.core.inputs import Button, Code, Parameter
-from web.core.record_forms import Choice, Day, EditForm, Form, LongText, Text
-from web.core.task_forms.date_limits import TODAY
-from workflows.budget.ledger.command_support import MAX_TEXT
-from workflows.budget.ledger.models import YearProject
-from workflows.budget.monitoring.visits.checks import project_checks
-from workflows.budget.monitoring.visits.commands import NewVisit, editable_visit
-from workflows.budget.monitoring.visits.errors import CheckNotOpen
-from workflows.budget.monitoring.visits.models import Visit
-from workflows.budget.monitoring.visits.photos import MAX_CAPTION
-from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.organization.structure.calendar_areas import proposed_due_day
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.budget.monitoring.visits.labels import VERDICTS
+from saanphaen.web.core.composition import Reading, directory, present_user
+from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.forms.date_ranges import ISSUED_DATE_LIMITS, limit_years_from_today
+from saanphaen.web.core.inputs import Button, Code, Parameter
+from saanphaen.web.core.record_forms import Choice, Day, EditForm, Form, LongText, Text
+from saanphaen.web.core.task_forms.date_limits import TODAY
+from saanphaen.workflows.budget.ledger.command_support import MAX_TEXT
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.monitoring.visits.checks import project_checks
+from saanphaen.workflows.budget.monitoring.visits.commands import NewVisit, editable_visit
+from saanphaen.workflows.budget.monitoring.visits.errors import CheckNotOpen
+from saanphaen.workflows.budget.monitoring.visits.models import Visit
+from saanphaen.workflows.budget.monitoring.visits.photos import MAX_CAPTION
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.organization.structure.calendar_areas import proposed_due_day
 
 
 class VisitFields(Form):

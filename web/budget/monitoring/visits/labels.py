@@ -8,7 +8,7 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from workflows.budget.monitoring.visits.states import Location, UsageVerdict
+from saanphaen.workflows.budget.monitoring.visits.states import Location, UsageVerdict
 
 VERDICTS: Final[Mapping[str, LazyString]] = {
     UsageVerdict.IN_USE: _l("Used as intended"),

@@ -9,16 +9,16 @@ from flask_babel import gettext as _
 from sqlalchemy import select
 from sqlalchemy.orm import joinedload
 
-from web.budget.layout import YearFrame
-from web.budget.monitoring.visits.labels import VERDICTS
-from web.budget.project_sections import HistoryEntry, ProjectLink, ProjectSection, Thumbnail
-from web.core.composition import Reading
-from web.core.withdrawals.notes import ShownNote, shown_notes
-from workflows.budget.ledger.models import YearProject
-from workflows.budget.monitoring.visits.checks import checks_from_visits
-from workflows.budget.monitoring.visits.commands import Site
-from workflows.budget.monitoring.visits.models import Visit
-from workflows.core.calendar import day_of
+from saanphaen.web.budget.layout import YearFrame
+from saanphaen.web.budget.monitoring.visits.labels import VERDICTS
+from saanphaen.web.budget.project_sections import HistoryEntry, ProjectLink, ProjectSection, Thumbnail
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.withdrawals.notes import ShownNote, shown_notes
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.monitoring.visits.checks import checks_from_visits
+from saanphaen.workflows.budget.monitoring.visits.commands import Site
+from saanphaen.workflows.budget.monitoring.visits.models import Visit
+from saanphaen.workflows.core.calendar import day_of
 
 
 def load_project_section(read: Reading, frame: YearFrame, project: YearProject) -> ProjectSection:

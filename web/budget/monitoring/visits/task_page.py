@@ -13,19 +13,19 @@ from flask_babel import gettext as _
 from flask_login import current_user
 from sqlalchemy import select
 
-from engine import Task
-from web.budget.monitoring.visits.labels import VERDICTS
-from web.core.composition import Reading, current_access
-from web.core.permissions.visibility import is_own_task
-from web.core.task_forms.values import RawInputs
-from web.core.task_forms.widgets import WidgetState
-from web.core.task_panels.slots import Contribution
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.monitoring.visits import tasks
-from workflows.budget.monitoring.visits.checks import CompletionCheck
-from workflows.core.calendar import day_of
-from workflows.core.form_values import mapping, text
+from saanphaen.engine import Task
+from saanphaen.web.budget.monitoring.visits.labels import VERDICTS
+from saanphaen.web.core.composition import Reading, current_access
+from saanphaen.web.core.permissions.visibility import is_own_task
+from saanphaen.web.core.task_forms.values import RawInputs
+from saanphaen.web.core.task_forms.widgets import WidgetState
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.budget.monitoring.visits import tasks
+from saanphaen.workflows.budget.monitoring.visits.checks import CompletionCheck
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.form_values import mapping, text
 
 _INPUTS: Final = ("verdict", "finding")
 

@@ -14,29 +14,37 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import TaskFilter, UnitOfWork
-from web.budget.layout import YearFrame
-from web.budget.monitoring.visits import labels, task_page
-from web.budget.monitoring.visits.forms import CorrectVisitForm, FollowUpForm, NewVisitForm, PhotoForm
-from web.budget.monitoring.visits.project_section import load_project_section
-from web.budget.project_sections import add_project_section
-from web.core.composition import Reading, composition, current_access, directory, reading, transact, unit_of_work
-from web.core.http.request_limits import takes_files
-from web.core.http.uploads import describe_file_refusal
-from web.core.inputs import Button, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.runtime.cpu_slots import heavy_computation
-from web.core.task_panels.registry import Panels
-from web.core.withdrawals.views import take_back
-from web.plans.attachments.images import send_image
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.monitoring.visits import commands, photos
-from workflows.budget.monitoring.visits.models import Visit
-from workflows.core.files.errors import FileRefused, ImageRefused
-from workflows.core.files.photographs import Photograph, read_photograph
-from workflows.core.files.reencoding import MAX_BYTES
+from saanphaen.engine import TaskFilter, UnitOfWork
+from saanphaen.web.budget.layout import YearFrame
+from saanphaen.web.budget.monitoring.visits import labels, task_page
+from saanphaen.web.budget.monitoring.visits.forms import CorrectVisitForm, FollowUpForm, NewVisitForm, PhotoForm
+from saanphaen.web.budget.monitoring.visits.project_section import load_project_section
+from saanphaen.web.budget.project_sections import add_project_section
+from saanphaen.web.core.composition import (
+    Reading,
+    composition,
+    current_access,
+    directory,
+    reading,
+    transact,
+    unit_of_work,
+)
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.http.uploads import describe_file_refusal
+from saanphaen.web.core.inputs import Button, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.runtime.cpu_slots import heavy_computation
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.withdrawals.views import take_back
+from saanphaen.web.plans.attachments.images import send_image
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.budget.monitoring.visits import commands, photos
+from saanphaen.workflows.budget.monitoring.visits.models import Visit
+from saanphaen.workflows.core.files.errors import FileRefused, ImageRefused
+from saanphaen.workflows.core.files.photographs import Photograph, read_photograph
+from saanphaen.workflows.core.files.reencoding import MAX_BYTES
 
 blueprint = Blueprint("visits", __name__, url_prefix="/budget/<int:year_id>")
 set_access_heading(blueprint, "monitoring")

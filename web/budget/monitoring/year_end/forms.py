@@ -13,17 +13,17 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading
-from web.core.record_forms import Day, EditForm, LongText, Money
-from workflows.budget.ledger.balances import YearPosition, load_year_position
-from workflows.budget.ledger.command_support import lock_year
-from workflows.budget.ledger.follow_up import carry_over_limits
-from workflows.budget.ledger.models import BudgetYear, YearActivity
-from workflows.budget.monitoring.year_end.settlement import Settlement
-from workflows.core.calendar import day_of
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.core.money import format_baht
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.record_forms import Day, EditForm, LongText, Money
+from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position
+from saanphaen.workflows.budget.ledger.command_support import lock_year
+from saanphaen.workflows.budget.ledger.follow_up import carry_over_limits
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearActivity
+from saanphaen.workflows.budget.monitoring.year_end.settlement import Settlement
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.core.money import format_baht
 
 
 class ExtensionForm(EditForm[Settlement]):

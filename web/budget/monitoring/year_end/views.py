@@ -15,42 +15,42 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
-from engine import Task, UnitOfWork
-from web.budget.layout import YearFrame, load_readable_year, load_writable_year
-from web.budget.monitoring.year_end.forms import ExtensionForm, LeftoverForm
-from web.budget.project_sections import ProjectLink, ProjectSection, add_project_section
-from web.core.composition import Reading, current_access, reading, transact
-from web.core.error_pages.refusals import redirect_if_refused
-from web.core.error_pages.user_messages import user_message
-from web.core.http.request_limits import takes_long_form
-from web.core.inputs import Action, Button, Code
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Form
-from web.core.task_forms import FormError
-from web.core.task_panels.registry import Panels
-from web.core.task_panels.slots import Contribution
-from web.core.text.value_messages import INVALID_AMOUNT
-from workflows.budget.ledger.balances import YearPosition
-from workflows.budget.ledger.breakdown import budget_breakdown
-from workflows.budget.ledger.command_support import checked_text
-from workflows.budget.ledger.follow_up import RECORD_YEAR_END, REVIEW_AMOUNTS, REVIEW_YEAR_END, requested_step
-from workflows.budget.ledger.models import YearActivity, YearProject
-from workflows.budget.ledger.permissions import BudgetAccess, readable_project
-from workflows.budget.monitoring.project_rows import project_rows
-from workflows.budget.monitoring.reports.queries import count_offices_owing_figures
-from workflows.budget.monitoring.year_end import commands
-from workflows.budget.monitoring.year_end.errors import ProjectHasNoLeftover
-from workflows.budget.monitoring.year_end.leftover import is_releasable, recoverable_leftover
-from workflows.budget.monitoring.year_end.review import excess_compensations
-from workflows.budget.monitoring.year_end.settlement import Settlement, SettlementDecision, SettlementRow
-from workflows.budget.project_changes.compensation import compensation_options
-from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
-from workflows.core.money import format_baht
-from workflows.core.typed_values.numbers import parse_baht
-from workflows.imports.readers.values.amounts import is_blank_cell
+from saanphaen.engine import Task, UnitOfWork
+from saanphaen.web.budget.layout import YearFrame, load_readable_year, load_writable_year
+from saanphaen.web.budget.monitoring.year_end.forms import ExtensionForm, LeftoverForm
+from saanphaen.web.budget.project_sections import ProjectLink, ProjectSection, add_project_section
+from saanphaen.web.core.composition import Reading, current_access, reading, transact
+from saanphaen.web.core.error_pages.refusals import redirect_if_refused
+from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.http.request_limits import takes_long_form
+from saanphaen.web.core.inputs import Action, Button, Code
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import Form
+from saanphaen.web.core.task_forms import FormError
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.core.text.value_messages import INVALID_AMOUNT
+from saanphaen.workflows.budget.ledger.balances import YearPosition
+from saanphaen.workflows.budget.ledger.breakdown import budget_breakdown
+from saanphaen.workflows.budget.ledger.command_support import checked_text
+from saanphaen.workflows.budget.ledger.follow_up import RECORD_YEAR_END, REVIEW_AMOUNTS, REVIEW_YEAR_END, requested_step
+from saanphaen.workflows.budget.ledger.models import YearActivity, YearProject
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, readable_project
+from saanphaen.workflows.budget.monitoring.project_rows import project_rows
+from saanphaen.workflows.budget.monitoring.reports.queries import count_offices_owing_figures
+from saanphaen.workflows.budget.monitoring.year_end import commands
+from saanphaen.workflows.budget.monitoring.year_end.errors import ProjectHasNoLeftover
+from saanphaen.workflows.budget.monitoring.year_end.leftover import is_releasable, recoverable_leftover
+from saanphaen.workflows.budget.monitoring.year_end.review import excess_compensations
+from saanphaen.workflows.budget.monitoring.year_end.settlement import Settlement, SettlementDecision, SettlementRow
+from saanphaen.workflows.budget.project_changes.compensation import compensation_options
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.core.typed_values.numbers import parse_baht
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 
 blueprint = Blueprint("year_end", __name__, url_prefix="/budget/<int:year_id>")
 set_access_heading(blueprint, "budget")

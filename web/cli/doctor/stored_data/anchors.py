@@ -9,18 +9,18 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select, tuple_
 from sqlalchemy.orm import Session
 
-from engine import EngineTables, ProcessEngine, SignedAnchor
-from web.administration.audit.anchors.delivery import RETRY_DELAY, anchor_delivery_channels
-from web.administration.audit.anchors.export_folder import is_export_folder_unavailable
-from web.administration.audit.anchors.latest import (
+from saanphaen.engine import EngineTables, ProcessEngine, SignedAnchor
+from saanphaen.web.administration.audit.anchors.delivery import RETRY_DELAY, anchor_delivery_channels
+from saanphaen.web.administration.audit.anchors.export_folder import is_export_folder_unavailable
+from saanphaen.web.administration.audit.anchors.latest import (
     count_undelivered_anchors,
     has_unanchored_entries,
     latest_anchor_at,
     latest_anchor_number,
 )
-from web.administration.audit.anchors.trusted_keys import trusted_keys
-from web.cli.doctor.findings import DoctorFinding, failing, good, warning
-from web.core.config.settings import Settings
+from saanphaen.web.administration.audit.anchors.trusted_keys import trusted_keys
+from saanphaen.web.cli.doctor.findings import DoctorFinding, failing, good, warning
+from saanphaen.web.core.config.settings import Settings
 
 _LONG_DELAY: Final = dt.timedelta(minutes=15)
 _RECENT_ANCHORS: Final = 20

@@ -10,14 +10,14 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from web.cli.doctor.findings import DoctorFinding, failing, good, warning
-from web.core.config.settings import Settings
-from web.core.encryption import SealBroken, SecretCipher, cipher_for_settings
-from web.notifications.delivery.transports import ENCRYPTION_PURPOSES
-from web.organization.accounts.credentials.two_factor import secret_encryption_purpose
-from web.organization.accounts.models import Account, SecondFactor, are_open
-from workflows.notifications.channels import Channel
-from workflows.notifications.models import Address
+from saanphaen.web.cli.doctor.findings import DoctorFinding, failing, good, warning
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.encryption import SealBroken, SecretCipher, cipher_for_settings
+from saanphaen.web.notifications.delivery.transports import ENCRYPTION_PURPOSES
+from saanphaen.web.organization.accounts.credentials.two_factor import secret_encryption_purpose
+from saanphaen.web.organization.accounts.models import Account, SecondFactor, are_open
+from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.models import Address
 
 _CHECK: Final = "stored_secrets"
 _MAX_NAMED: Final = 10

@@ -9,13 +9,13 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import Connection
 
-from web.administration.backups.lost_uploads import accepted_losses
-from web.administration.backups.nightly_folder import list_backups
-from web.administration.backups.stores import referenced_upload_hashes
-from web.administration.backups.upload_folder import UploadFolder
-from web.administration.backups.upload_names import describe_uploads
-from web.cli.doctor.findings import DoctorFinding, failing, good
-from web.core.config.settings import Settings
+from saanphaen.web.administration.backups.lost_uploads import accepted_losses
+from saanphaen.web.administration.backups.nightly_folder import list_backups
+from saanphaen.web.administration.backups.stores import referenced_upload_hashes
+from saanphaen.web.administration.backups.upload_folder import UploadFolder
+from saanphaen.web.administration.backups.upload_names import describe_uploads
+from saanphaen.web.cli.doctor.findings import DoctorFinding, failing, good
+from saanphaen.web.core.config.settings import Settings
 
 _MAX_NAMED: Final = 20
 

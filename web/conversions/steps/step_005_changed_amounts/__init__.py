@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.conversions.conversion import Conversion
-from web.conversions.steps.step_005_changed_amounts.changed_amounts import compare_year, years_to_compare
+from saanphaen.web.conversions.conversion import Conversion
+from saanphaen.web.conversions.steps.step_005_changed_amounts.changed_amounts import compare_year, years_to_compare
 
 CONVERSION: Final = Conversion("Comparing the amounts of fiscal years", years_to_compare, compare_year, batch_size=1)

@@ -7,18 +7,18 @@ from typing import Final
 
 from sqlalchemy import select
 
-from engine import UnitOfWork
-from web.conversions.conversion import Installation
-from web.conversions.steps.step_005_changed_amounts.former_rule import former_position
-from workflows.budget.ledger.balances import BudgetPosition, load_year_position
-from workflows.budget.ledger.command_support import lock_year
-from workflows.budget.ledger.follow_up import ask_to_review_amounts, lock_year_process
-from workflows.budget.ledger.models import BudgetYear, CheckSchedule, YearProject
-from workflows.budget.ledger.notifications import announce_correction
-from workflows.organization.assignees import BUDGET_REENTRY
-from workflows.processes.definitions import bundle
-from workflows.processes.shipped.commands import upgrade
-from workflows.processes.shipped.history import find_update_drafts, version_in_force
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.conversions.conversion import Installation
+from saanphaen.web.conversions.steps.step_005_changed_amounts.former_rule import former_position
+from saanphaen.workflows.budget.ledger.balances import BudgetPosition, load_year_position
+from saanphaen.workflows.budget.ledger.command_support import lock_year
+from saanphaen.workflows.budget.ledger.follow_up import ask_to_review_amounts, lock_year_process
+from saanphaen.workflows.budget.ledger.models import BudgetYear, CheckSchedule, YearProject
+from saanphaen.workflows.budget.ledger.notifications import announce_correction
+from saanphaen.workflows.organization.assignees import BUDGET_REENTRY
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.shipped.commands import upgrade
+from saanphaen.workflows.processes.shipped.history import find_update_drafts, version_in_force
 
 COMPARED_AMOUNTS: Final = ("committed", "carried", "returned", "lapsed", "lapsed_contract")
 

@@ -15,14 +15,14 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from workflows.budget.ledger.balances import YearPosition
-from workflows.budget.ledger.balances.loading import load_budgets
-from workflows.budget.ledger.balances.spending import derive_spending
-from workflows.budget.ledger.contracts.committed import ActivitySpending, Spent
-from workflows.budget.ledger.contracts.values import PlacedShare
-from workflows.budget.ledger.models import ContractVersion, ReportedSpending
-from workflows.budget.ledger.reconciliation import SpendingFigure
-from workflows.core.fiscal_years import fiscal_year_end, fiscal_year_start
+from saanphaen.workflows.budget.ledger.balances import YearPosition
+from saanphaen.workflows.budget.ledger.balances.loading import load_budgets
+from saanphaen.workflows.budget.ledger.balances.spending import derive_spending
+from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending, Spent
+from saanphaen.workflows.budget.ledger.contracts.values import PlacedShare
+from saanphaen.workflows.budget.ledger.models import ContractVersion, ReportedSpending
+from saanphaen.workflows.budget.ledger.reconciliation import SpendingFigure
+from saanphaen.workflows.core.fiscal_years import fiscal_year_end, fiscal_year_start
 
 _DAY: Final = dt.timedelta(days=1)
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.conversions.conversion import Conversion
-from web.conversions.steps.step_007_stored_forms.waiting_requests import convert_request, waiting_forms
+from saanphaen.web.conversions.conversion import Conversion
+from saanphaen.web.conversions.steps.step_007_stored_forms.waiting_requests import convert_request, waiting_forms
 
 CONVERSION: Final = Conversion("Converting the waiting approval requests", waiting_forms, convert_request, batch_size=1)

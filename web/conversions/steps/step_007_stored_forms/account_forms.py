@@ -5,9 +5,14 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from web.conversions.steps.step_007_stored_forms.stored_form import Converter
-from web.organization.accounts.commands import IssueSignInSlip, ResetSecondFactor, SetAccountClosed, UnlinkIdentity
-from workflows.core.database.ids import is_valid_id
+from saanphaen.web.conversions.steps.step_007_stored_forms.stored_form import Converter
+from saanphaen.web.organization.accounts.commands import (
+    IssueSignInSlip,
+    ResetSecondFactor,
+    SetAccountClosed,
+    UnlinkIdentity,
+)
+from saanphaen.workflows.core.database.ids import is_valid_id
 
 CONVERTERS: Final[Mapping[str, Converter]] = {
     "users.set_closed": lambda _uow, form: SetAccountClosed(

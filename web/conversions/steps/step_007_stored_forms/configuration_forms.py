@@ -7,21 +7,21 @@ from typing import Final
 
 from flask_babel import force_locale
 
-from web.conversions.steps.step_007_stored_forms.stored_form import Converter, StoredForm, fill_from_stored
-from web.core.composition import Reading
-from web.core.text.notifications import MESSAGE_TEXTS
-from web.notifications.template_editor import TemplateSelection, effective_template
-from web.organization.substitutes.views import RuleForm
-from web.plans.checks.blocking_rules import blocking_rules_command, step_with_code
-from web.plans.documents.form_versions import form_version_command, normalize_fields
-from web.plans.required_files.views import required_files_command
-from workflows.notifications.template_commands import ChangeMessageText
-from workflows.notifications.template_syntax import LANGUAGES
-from workflows.organization.approvals.lifecycle import RequestOutdated
-from workflows.organization.approvals.rule_command import ChangeApprovalRule
-from workflows.organization.staffing.substitutes import ChangeSubstitutes
-from workflows.plans.documents.form_commands import AddFormVersion
-from workflows.plans.process.step_rule_commands import ChangeBlockingFindings, ChangeRequiredFiles
+from saanphaen.web.conversions.steps.step_007_stored_forms.stored_form import Converter, StoredForm, fill_from_stored
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.text.notifications import MESSAGE_TEXTS
+from saanphaen.web.notifications.template_editor import TemplateSelection, effective_template
+from saanphaen.web.organization.substitutes.views import RuleForm
+from saanphaen.web.plans.checks.blocking_rules import blocking_rules_command, step_with_code
+from saanphaen.web.plans.documents.form_versions import form_version_command, normalize_fields
+from saanphaen.web.plans.required_files.views import required_files_command
+from saanphaen.workflows.notifications.template_commands import ChangeMessageText
+from saanphaen.workflows.notifications.template_syntax import LANGUAGES
+from saanphaen.workflows.organization.approvals.lifecycle import RequestOutdated
+from saanphaen.workflows.organization.approvals.rule_command import ChangeApprovalRule
+from saanphaen.workflows.organization.staffing.substitutes import ChangeSubstitutes
+from saanphaen.workflows.plans.documents.form_commands import AddFormVersion
+from saanphaen.workflows.plans.process.step_rule_commands import ChangeBlockingFindings, ChangeRequiredFiles
 
 
 def _stored_message_text(read: Reading, stored_form: StoredForm) -> ChangeMessageText:

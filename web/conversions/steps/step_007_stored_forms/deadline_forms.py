@@ -7,18 +7,18 @@ from typing import Final
 
 from werkzeug.datastructures import MultiDict
 
-from web.conversions.steps.step_007_stored_forms.stored_form import Converter, StoredForm, fill_from_stored
-from web.core.composition import Reading
-from web.core.text.areas import find_area
-from web.deadlines.escalation.forms import AssignmentForm, NewPolicyForm
-from web.deadlines.holidays.forms import AnnouncedForm, HolidayForm, HoursForm
-from web.deadlines.holidays.imports import chosen_area, compare_with_calendar, import_note, selected_holidays
-from workflows.core.calendar import CalendarChange
-from workflows.core.calendar.queries import get_holiday
-from workflows.deadlines.due_dates.escalation_commands import AssignPolicy, SavePolicy
-from workflows.deadlines.holidays.commands import ChangeCalendar
-from workflows.deadlines.holidays.imports import read_lines
-from workflows.organization.approvals.lifecycle import RequestOutdated
+from saanphaen.web.conversions.steps.step_007_stored_forms.stored_form import Converter, StoredForm, fill_from_stored
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.text.areas import find_area
+from saanphaen.web.deadlines.escalation.forms import AssignmentForm, NewPolicyForm
+from saanphaen.web.deadlines.holidays.forms import AnnouncedForm, HolidayForm, HoursForm
+from saanphaen.web.deadlines.holidays.imports import chosen_area, compare_with_calendar, import_note, selected_holidays
+from saanphaen.workflows.core.calendar import CalendarChange
+from saanphaen.workflows.core.calendar.queries import get_holiday
+from saanphaen.workflows.deadlines.due_dates.escalation_commands import AssignPolicy, SavePolicy
+from saanphaen.workflows.deadlines.holidays.commands import ChangeCalendar
+from saanphaen.workflows.deadlines.holidays.imports import read_lines
+from saanphaen.workflows.organization.approvals.lifecycle import RequestOutdated
 
 
 def _stored_policy(read: Reading, stored_form: StoredForm) -> SavePolicy:

@@ -10,40 +10,40 @@ from flask_babel import gettext as _
 from typing_extensions import override
 from werkzeug.datastructures import MultiDict
 
-from engine import UnitOfWork
-from web.conversions.steps.step_007_stored_forms.stored_form import Converter, StoredForm, fill_from_stored
-from web.core.composition import Reading
-from web.organization.staffing.edit_conflicts import RegisterEditForm
-from web.organization.staffing.inputs import StaffingAction
-from web.organization.staffing.office_forms import ClosingForm
-from web.organization.staffing.staff_import.command import ImportStaffList, Selection
-from web.organization.staffing.staff_import.preview import choice_in_form
-from web.organization.staffing.staff_import.store import choice_of
-from web.organization.staffing.staff_import.views import typed_reason
-from web.organization.staffing.staff_members.corrections import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.conversions.steps.step_007_stored_forms.stored_form import Converter, StoredForm, fill_from_stored
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.organization.staffing.edit_conflicts import RegisterEditForm
+from saanphaen.web.organization.staffing.inputs import StaffingAction
+from saanphaen.web.organization.staffing.office_forms import ClosingForm
+from saanphaen.web.organization.staffing.staff_import.command import ImportStaffList, Selection
+from saanphaen.web.organization.staffing.staff_import.preview import choice_in_form
+from saanphaen.web.organization.staffing.staff_import.store import choice_of
+from saanphaen.web.organization.staffing.staff_import.views import typed_reason
+from saanphaen.web.organization.staffing.staff_members.corrections import (
     CORRECT,
     UNDO_DEPARTURE,
     UNDO_END,
 )
-from web.organization.staffing.staff_members.forms import TermForm
-from web.organization.staffing.staff_members.new_member import MemberForm, fillable_positions
-from web.organization.staffing.staff_members.person_field import CandidateForm
-from web.organization.staffing.staff_members.successor import (
+from saanphaen.web.organization.staffing.staff_members.forms import TermForm
+from saanphaen.web.organization.staffing.staff_members.new_member import MemberForm, fillable_positions
+from saanphaen.web.organization.staffing.staff_members.person_field import CandidateForm
+from saanphaen.web.organization.staffing.staff_members.successor import (
     SuccessorForm,
     find_current_appointment,
     parse_appointment_id,
 )
-from web.organization.staffing.staff_members.views import sent_person_form
-from web.organization.staffing.views import sent_position_form
-from workflows.imports.models import ImportKind
-from workflows.imports.store import find_import
-from workflows.organization.approvals.lifecycle import RequestOutdated
-from workflows.organization.models import PositionAppointment, Unit
-from workflows.organization.positions.appointments import get_person
-from workflows.organization.staffing.people import UndoDeparture
-from workflows.organization.staffing.preview import StaffingCommand
-from workflows.organization.staffing.rules import StaffingRules
-from workflows.organization.staffing.term_commands import CloseOffice, UndoAppointment, UndoEnd
+from saanphaen.web.organization.staffing.staff_members.views import sent_person_form
+from saanphaen.web.organization.staffing.views import sent_position_form
+from saanphaen.workflows.imports.models import ImportKind
+from saanphaen.workflows.imports.store import find_import
+from saanphaen.workflows.organization.approvals.lifecycle import RequestOutdated
+from saanphaen.workflows.organization.models import PositionAppointment, Unit
+from saanphaen.workflows.organization.positions.appointments import get_person
+from saanphaen.workflows.organization.staffing.people import UndoDeparture
+from saanphaen.workflows.organization.staffing.preview import StaffingCommand
+from saanphaen.workflows.organization.staffing.rules import StaffingRules
+from saanphaen.workflows.organization.staffing.term_commands import CloseOffice, UndoAppointment, UndoEnd
 
 _UNDO_APPOINTMENT: Final = "call_off"
 _CORRECTION_ACTIONS: Final = frozenset({CORRECT, UNDO_END, _UNDO_APPOINTMENT, UNDO_DEPARTURE})

@@ -6,16 +6,16 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, TypeAlias, TypeVar
 
-from web.core.composition import Reading
-from web.core.forms.confirm_questions import read_answers
-from web.core.forms.page_forms import page_form
-from web.core.record_forms import Form
-from web.core.task_forms.values import RawInputs
-from workflows.organization.approvals.commands import ChangeCommand
-from workflows.organization.approvals.lifecycle import RequestOutdated
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.confirm_questions import read_answers
+from saanphaen.web.core.forms.page_forms import page_form
+from saanphaen.web.core.record_forms import Form
+from saanphaen.web.core.task_forms.values import RawInputs
+from saanphaen.workflows.organization.approvals.commands import ChangeCommand
+from saanphaen.workflows.organization.approvals.lifecycle import RequestOutdated
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,30 +15,30 @@ from sqlalchemy import select
 from sqlalchemy.exc import NoResultFound
 from werkzeug.exceptions import HTTPException
 
-from engine import Actor, EngineError
-from web import create_app
-from web.administration.operations.approvals import why_outdated
-from web.conversions.conversion import Installation
-from web.conversions.steps.step_007_stored_forms import (
+from saanphaen.engine import Actor, EngineError
+from saanphaen.web import create_app
+from saanphaen.web.administration.operations.approvals import why_outdated
+from saanphaen.web.conversions.conversion import Installation
+from saanphaen.web.conversions.steps.step_007_stored_forms import (
     account_forms,
     configuration_forms,
     deadline_forms,
     staffing_forms,
 )
-from web.conversions.steps.step_007_stored_forms.stored_form import StoredForm
-from web.core.config.settings import Settings
-from web.core.display.people_directory import OrganizationDirectory
-from web.core.users.current_user import Capacity, SignedIn
-from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
-from workflows.organization.approvals.changes import expire_with_notice
-from workflows.organization.approvals.commands import ChangeCommand, payload_of
-from workflows.organization.approvals.differences import ApprovalDifference, write_differences
-from workflows.organization.approvals.lifecycle import RequestOutdated, as_requester
-from workflows.organization.approvals.models import ChangeRequest, RequestState
+from saanphaen.web.conversions.steps.step_007_stored_forms.stored_form import StoredForm
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.display.people_directory import OrganizationDirectory
+from saanphaen.web.core.users.current_user import Capacity, SignedIn
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.approvals.changes import expire_with_notice
+from saanphaen.workflows.organization.approvals.commands import ChangeCommand, payload_of
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, write_differences
+from saanphaen.workflows.organization.approvals.lifecycle import RequestOutdated, as_requester
+from saanphaen.workflows.organization.approvals.models import ChangeRequest, RequestState
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _CONVERTERS: Final = {
     **account_forms.CONVERTERS,

@@ -17,12 +17,12 @@ from typing import TYPE_CHECKING, Final
 
 from typing_extensions import override
 
-from web.core.outbound.certificates import CERTIFICATE_REJECTED, certificate_problem
-from web.core.outbound.host_resolution import resolve_host
-from web.core.outbound.smtp.demo_mailbox import DemoMailbox
-from web.core.outbound.smtp.mime_messages import Attachment, compose_email, envelope_address
-from web.core.outbound.smtp.oauth import cached_token, new_token
-from web.core.outbound.smtp.reply_codes import (
+from saanphaen.web.core.outbound.certificates import CERTIFICATE_REJECTED, certificate_problem
+from saanphaen.web.core.outbound.host_resolution import resolve_host
+from saanphaen.web.core.outbound.smtp.demo_mailbox import DemoMailbox
+from saanphaen.web.core.outbound.smtp.mime_messages import Attachment, compose_email, envelope_address
+from saanphaen.web.core.outbound.smtp.oauth import cached_token, new_token
+from saanphaen.web.core.outbound.smtp.reply_codes import (
     MailRefused,
     MailUnavailable,
     message_error,
@@ -30,8 +30,8 @@ from web.core.outbound.smtp.reply_codes import (
     sender_error,
     token_error,
 )
-from web.core.outbound.smtp.servers import SmtpServer
-from web.core.outbound.smtp.starttls import require_starttls, try_starttls
+from saanphaen.web.core.outbound.smtp.servers import SmtpServer
+from saanphaen.web.core.outbound.smtp.starttls import require_starttls, try_starttls
 
 if TYPE_CHECKING:
     from _typeshed import ReadableBuffer

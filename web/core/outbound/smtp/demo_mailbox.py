@@ -8,8 +8,8 @@ from collections.abc import Mapping, Sequence
 from email.message import EmailMessage
 from pathlib import Path
 
-from web.core.demo_clock import DemoClock
-from web.core.outbound.smtp.reply_codes import MailRefused
+from saanphaen.web.core.demo_clock import DemoClock
+from saanphaen.web.core.outbound.smtp.reply_codes import MailRefused
 
 
 class DemoMailbox:

@@ -15,9 +15,9 @@ from typing import Final
 
 from typing_extensions import override
 
-from engine import SystemClock
-from web.core.outbound.smtp.reply_codes import MailRefused
-from workflows.core.typed_values.email_addresses import with_ascii_domain
+from saanphaen.engine import SystemClock
+from saanphaen.web.core.outbound.smtp.reply_codes import MailRefused
+from saanphaen.workflows.core.typed_values.email_addresses import with_ascii_domain
 
 _BRACKETED: Final = re.compile(r"<[!-~]{1,900}>")
 

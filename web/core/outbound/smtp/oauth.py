@@ -9,8 +9,8 @@ from time import monotonic
 from typing import Final
 from urllib.parse import urlencode, urlsplit
 
-from engine import Cache
-from web.core.outbound.http_client import (
+from saanphaen.engine import Cache
+from saanphaen.web.core.outbound.http_client import (
     AddressForbidden,
     CertificateRejected,
     HttpResponse,
@@ -18,7 +18,7 @@ from web.core.outbound.http_client import (
     ProxyFailed,
     post,
 )
-from web.core.outbound.smtp.reply_codes import MailUnavailable
+from saanphaen.web.core.outbound.smtp.reply_codes import MailUnavailable
 
 _MICROSOFT_SCOPE: Final = "https://outlook.office365.com/.default"
 _RENEW_EARLY: Final = 300  # seconds, so that a token does not expire during a batch of emails

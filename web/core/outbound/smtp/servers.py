@@ -7,8 +7,8 @@ from pathlib import Path
 from typing import Final
 from urllib.parse import unquote, urlsplit
 
-from web.core.outbound.host_resolution import is_this_machine
-from web.core.outbound.smtp.oauth import OAuthClient
+from saanphaen.web.core.outbound.host_resolution import is_this_machine
+from saanphaen.web.core.outbound.smtp.oauth import OAuthClient
 
 _PORTS: Final = {"smtp": 25, "smtps": 465, "smtp+starttls": 587}
 

@@ -6,7 +6,7 @@ import smtplib
 import ssl
 from typing import Final
 
-from web.core.outbound.smtp.reply_codes import MailUnavailable
+from saanphaen.web.core.outbound.smtp.reply_codes import MailUnavailable
 
 TLS_NOT_OFFERED: Final = "tls_not_offered"
 

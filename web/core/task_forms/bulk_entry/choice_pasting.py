@@ -13,7 +13,7 @@ from functools import cache
 
 from flask_babel import gettext as _
 
-from web.core.task_forms.bulk_entry.choice_sheets import (
+from saanphaen.web.core.task_forms.bulk_entry.choice_sheets import (
     LEADING_NUMBER,
     ColumnRole,
     PastedSheet,
@@ -21,17 +21,17 @@ from web.core.task_forms.bulk_entry.choice_sheets import (
     SheetEntry,
     read_sheet,
 )
-from web.core.task_forms.bulk_entry.line_answers import AnswerReader, LineAnswer, describe_conflicting_answers
-from web.core.task_forms.bulk_entry.paste_report import (
+from saanphaen.web.core.task_forms.bulk_entry.line_answers import AnswerReader, LineAnswer, describe_conflicting_answers
+from saanphaen.web.core.task_forms.bulk_entry.paste_report import (
     CellConverter,
     FormInputs,
     PasteReport,
     describe_accepted_values,
     shorten_quote,
 )
-from web.core.task_forms.bulk_entry.row_matching import RowMatcher
-from web.core.task_forms.field_tree import FieldNode
-from workflows.imports.readers.pasted import PastedLine, is_running_number
+from saanphaen.web.core.task_forms.bulk_entry.row_matching import RowMatcher
+from saanphaen.web.core.task_forms.field_tree import FieldNode
+from saanphaen.workflows.imports.readers.pasted import PastedLine, is_running_number
 
 
 def paste_choices(

@@ -9,10 +9,10 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from web.core.task_forms.bulk_entry.pasting import Filled
-from web.core.task_forms.field_tree import FieldNode, Tree
-from web.core.task_forms.schema import Field, FieldType
-from web.core.task_forms.values import RawInputs
+from saanphaen.web.core.task_forms.bulk_entry.pasting import Filled
+from saanphaen.web.core.task_forms.field_tree import FieldNode, Tree
+from saanphaen.web.core.task_forms.schema import Field, FieldType
+from saanphaen.web.core.task_forms.values import RawInputs
 
 COMMON_ROW_ID: Final = "together"
 """The row ID used in the names of the inputs that hold the common answer."""

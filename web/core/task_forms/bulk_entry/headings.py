@@ -6,8 +6,8 @@ import re
 from collections.abc import Sequence
 from typing import Final
 
-from web.core.task_forms.schema import Field
-from workflows.core.thai import canonical, comparison_key
+from saanphaen.web.core.task_forms.schema import Field
+from saanphaen.workflows.core.thai import canonical, comparison_key
 
 _NUMBERING_HEADINGS: Final = frozenset({"ที่", "ลำดับ", "ลำดับที่", "เลขที่", "ข้อ", "ข้อที่", "#", "no"})
 _NAME_HEADINGS: Final = (

@@ -15,7 +15,7 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.task_forms.bulk_entry.choice_sheets import (
+from saanphaen.web.core.task_forms.bulk_entry.choice_sheets import (
     ANSWER_WITH_REASON,
     PERSON_NAME,
     POSSIBLE_ABSENCE,
@@ -25,8 +25,8 @@ from web.core.task_forms.bulk_entry.choice_sheets import (
     RowQuestion,
     SheetEntry,
 )
-from web.core.task_forms.bulk_entry.paste_report import describe_accepted_values, shorten_quote
-from workflows.core.thai import canonical
+from saanphaen.web.core.task_forms.bulk_entry.paste_report import describe_accepted_values, shorten_quote
+from saanphaen.workflows.core.thai import canonical
 
 _TICKS: Final = frozenset({*"✓✔☑✅√/üP1\uf0fc", "✔️", "TRUE", "ใช่"})  # ü and P are ticks in Wingdings
 _CROSSES: Final = frozenset("xX×✗✘☒❌")

@@ -7,9 +7,9 @@ from collections.abc import Sequence
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from web.core.task_forms.bulk_entry.pasting import Filled
-from web.core.task_forms.field_tree import Tree
-from web.core.task_forms.values import RawInputs
+from saanphaen.web.core.task_forms.bulk_entry.pasting import Filled
+from saanphaen.web.core.task_forms.field_tree import Tree
+from saanphaen.web.core.task_forms.values import RawInputs
 
 
 def mark_all(tree: Tree, typed: RawInputs) -> tuple[RawInputs, dict[str, Filled]]:

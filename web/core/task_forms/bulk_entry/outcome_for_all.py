@@ -10,11 +10,11 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.task_forms.bulk_entry.pasting import Filled, OptionsOf
-from web.core.task_forms.decisions import DECISION, OBSERVATIONS, is_outcomes_list
-from web.core.task_forms.field_tree import FieldNode, Tree
-from web.core.task_forms.values import RawInputs
-from workflows.plans.states import REQUIRED_FIELD_BY_OUTCOME
+from saanphaen.web.core.task_forms.bulk_entry.pasting import Filled, OptionsOf
+from saanphaen.web.core.task_forms.decisions import DECISION, OBSERVATIONS, is_outcomes_list
+from saanphaen.web.core.task_forms.field_tree import FieldNode, Tree
+from saanphaen.web.core.task_forms.values import RawInputs
+from saanphaen.workflows.plans.states import REQUIRED_FIELD_BY_OUTCOME
 
 OUTCOME: Final = "all"
 """The input name suffix for the outcome that applies to all rows."""

@@ -8,9 +8,9 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.task_forms.schema import Field
-from workflows.core.thai import tidy
-from workflows.imports.readers.pasted import PastedLine
+from saanphaen.web.core.task_forms.schema import Field
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.imports.readers.pasted import PastedLine
 
 FormInputs = dict[str, Sequence[str]]
 CellConverter = Callable[[Field, str], Mapping[str, Sequence[str]]]

@@ -19,18 +19,18 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from web.core.task_forms.bulk_entry.known_rows import CHOICES, NAME_SEPARATOR
-from web.core.task_forms.bulk_entry.paste_report import CellConverter, FormInputs, PasteReport, Remark
-from web.core.task_forms.bulk_entry.repeated_lines import describe_repeated_lines, find_repeated_lines
-from web.core.task_forms.bulk_entry.table_pasting import add_rows, paste_cells, supports_cell_paste
-from web.core.task_forms.field_tree import MAX_ROWS, FieldNode, Tree
-from web.core.task_forms.schema import Field, FieldType, Option
-from web.core.task_forms.values import RawInputs, plain_digits, value_to_inputs
-from workflows.core.numbers import without_exponent
-from workflows.core.thai import canonical, tidy
-from workflows.imports.readers.pasted import PastedLine, match_lines_to_rows, read_lines, without_name
-from workflows.imports.readers.values.date_order import writes_month_first
-from workflows.imports.readers.values.dates import read_date_cell
+from saanphaen.web.core.task_forms.bulk_entry.known_rows import CHOICES, NAME_SEPARATOR
+from saanphaen.web.core.task_forms.bulk_entry.paste_report import CellConverter, FormInputs, PasteReport, Remark
+from saanphaen.web.core.task_forms.bulk_entry.repeated_lines import describe_repeated_lines, find_repeated_lines
+from saanphaen.web.core.task_forms.bulk_entry.table_pasting import add_rows, paste_cells, supports_cell_paste
+from saanphaen.web.core.task_forms.field_tree import MAX_ROWS, FieldNode, Tree
+from saanphaen.web.core.task_forms.schema import Field, FieldType, Option
+from saanphaen.web.core.task_forms.values import RawInputs, plain_digits, value_to_inputs
+from saanphaen.workflows.core.numbers import without_exponent
+from saanphaen.workflows.core.thai import canonical, tidy
+from saanphaen.workflows.imports.readers.pasted import PastedLine, match_lines_to_rows, read_lines, without_name
+from saanphaen.workflows.imports.readers.values.date_order import writes_month_first
+from saanphaen.workflows.imports.readers.values.dates import read_date_cell
 
 UNPASTE: Final = "unpaste"
 """The input name suffix of the undo button, whose value records what the paste changed."""

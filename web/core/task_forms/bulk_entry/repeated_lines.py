@@ -7,9 +7,9 @@ from collections.abc import Sequence
 
 from flask_babel import ngettext
 
-from web.core.task_forms.schema import Field, FieldType
-from web.core.task_forms.values import RawInputs
-from workflows.core.thai import canonical
+from saanphaen.web.core.task_forms.schema import Field, FieldType
+from saanphaen.web.core.task_forms.values import RawInputs
+from saanphaen.workflows.core.thai import canonical
 
 TEXT_FIELD_TYPES = frozenset({FieldType.TEXTFIELD, FieldType.TEXTAREA})
 

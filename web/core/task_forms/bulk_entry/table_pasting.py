@@ -13,9 +13,14 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.task_forms.bulk_entry.choice_pasting import paste_choices
-from web.core.task_forms.bulk_entry.headings import field_for_heading, fields_for_headings, is_heading, is_recognised
-from web.core.task_forms.bulk_entry.known_rows import (
+from saanphaen.web.core.task_forms.bulk_entry.choice_pasting import paste_choices
+from saanphaen.web.core.task_forms.bulk_entry.headings import (
+    field_for_heading,
+    fields_for_headings,
+    is_heading,
+    is_recognised,
+)
+from saanphaen.web.core.task_forms.bulk_entry.known_rows import (
     CHOICES,
     NAME_SEPARATOR,
     KnownValues,
@@ -23,21 +28,21 @@ from web.core.task_forms.bulk_entry.known_rows import (
     find_known_values,
     unabbreviated_name,
 )
-from web.core.task_forms.bulk_entry.paste_report import (
+from saanphaen.web.core.task_forms.bulk_entry.paste_report import (
     CellConverter,
     FormInputs,
     PasteReport,
     describe_accepted_values,
     shorten_quote,
 )
-from web.core.task_forms.bulk_entry.repeated_lines import TEXT_FIELD_TYPES, find_repeated_lines
-from web.core.task_forms.field_tree import MAX_ROWS, FieldNode, submitted_row_ids
-from web.core.task_forms.schema import Field, FieldType
-from workflows.imports.readers.pasted import PastedLine, is_running_number
-from workflows.imports.readers.pasted_paragraphs import rejoin_paragraphs
-from workflows.organization.roles import UnitKind
-from workflows.organization.structure.office_kinds import infer_office_kind
-from workflows.organization.structure.offices import SECTORS
+from saanphaen.web.core.task_forms.bulk_entry.repeated_lines import TEXT_FIELD_TYPES, find_repeated_lines
+from saanphaen.web.core.task_forms.field_tree import MAX_ROWS, FieldNode, submitted_row_ids
+from saanphaen.web.core.task_forms.schema import Field, FieldType
+from saanphaen.workflows.imports.readers.pasted import PastedLine, is_running_number
+from saanphaen.workflows.imports.readers.pasted_paragraphs import rejoin_paragraphs
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.office_kinds import infer_office_kind
+from saanphaen.workflows.organization.structure.offices import SECTORS
 
 _KINDS_WITH_CLEAR_SECTOR: Final = frozenset({UnitKind.LOCAL, UnitKind.DISTRICT, UnitKind.BUSINESS})
 """Other kinds are ambiguous. An agency may be central, regional or an enterprise, and a club may be a trade body."""

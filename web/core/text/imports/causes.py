@@ -12,10 +12,10 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
-from workflows.core.thai import shortened
-from workflows.imports.readers.causes import group_by_cause
-from workflows.imports.readers.findings import AMOUNT_DOUBTS, Code, ReaderFinding
+from saanphaen.web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
+from saanphaen.workflows.core.thai import shortened
+from saanphaen.workflows.imports.readers.causes import group_by_cause
+from saanphaen.workflows.imports.readers.findings import AMOUNT_DOUBTS, Code, ReaderFinding
 
 _MAX_RANGES: Final = 50
 _MAX_QUOTES: Final = 10

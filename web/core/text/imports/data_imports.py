@@ -10,13 +10,13 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.formatting import month_name
-from web.core.text.imports.causes import notices
-from web.core.text.imports.spreadsheets import any_area_name, numeric_period_label
-from web.core.text.years import reader_year
-from workflows.core.numbers import format_trimmed
-from workflows.data.imports.table import DataTable, Example
-from workflows.data.observations import Changes
+from saanphaen.web.core.text.formatting import month_name
+from saanphaen.web.core.text.imports.causes import notices
+from saanphaen.web.core.text.imports.spreadsheets import any_area_name, numeric_period_label
+from saanphaen.web.core.text.years import reader_year
+from saanphaen.workflows.core.numbers import format_trimmed
+from saanphaen.workflows.data.imports.table import DataTable, Example
+from saanphaen.workflows.data.observations import Changes
 
 COUNT_LABELS: Final = {
     "jumps": _l("tenfold change"),

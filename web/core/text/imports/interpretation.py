@@ -12,7 +12,7 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.text.imports.interpretation_labels import (
+from saanphaen.web.core.text.imports.interpretation_labels import (
     ASPECTS,
     COLUMNS,
     COLUMNS_BY_KIND,
@@ -20,18 +20,18 @@ from web.core.text.imports.interpretation_labels import (
     ORIGINS,
     VALUES,
 )
-from web.core.text.imports.interpretation_questions import NUMBERING_QUESTIONS, QUESTIONS
-from web.core.text.imports.spreadsheets import any_area_name, import_field_label
-from web.core.text.years import format_years_in, reader_year, year_label
-from workflows.imports.readers.interpretation.choices import (
+from saanphaen.web.core.text.imports.interpretation_questions import NUMBERING_QUESTIONS, QUESTIONS
+from saanphaen.web.core.text.imports.spreadsheets import any_area_name, import_field_label
+from saanphaen.web.core.text.years import format_years_in, reader_year, year_label
+from saanphaen.workflows.imports.readers.interpretation.choices import (
     WHOLE_NAME_PREFIX,
     Aspect,
     ChoiceOrigin,
     InterpretationChoice,
 )
-from workflows.imports.readers.interpretation.model import CheckKind, InterpretationQuestion
-from workflows.imports.readers.pipeline.validation import NONE
-from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
+from saanphaen.workflows.imports.readers.interpretation.model import CheckKind, InterpretationQuestion
+from saanphaen.workflows.imports.readers.pipeline.validation import NONE
+from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX
 
 _STATED: Final = (
     Aspect.MONEY_UNIT,

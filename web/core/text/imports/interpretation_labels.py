@@ -11,7 +11,7 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin
 
 Labels = Mapping[str, LazyString]
 

@@ -8,7 +8,7 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from workflows.imports.readers.interpretation.model import TableGap
+from saanphaen.workflows.imports.readers.interpretation.model import TableGap
 
 TABLE_GAPS: Final[Mapping[TableGap, LazyString]] = {
     TableGap.REQUIRED_COLUMN: _l("None of its columns was recognised as “%(field)s”."),

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from flask_babel import gettext as _
 
-from web.core.text.areas import area_name
-from workflows.imports.readers.interpretation.model import RowOwner
-from workflows.imports.readers.owners.names import BELOW, EMPTY, OTHERS, UNSTATED
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.workflows.imports.readers.interpretation.model import RowOwner
+from saanphaen.workflows.imports.readers.owners.names import BELOW, EMPTY, OTHERS, UNSTATED
 
 
 def owner_label(owner: RowOwner) -> str:

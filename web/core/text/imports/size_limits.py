@@ -8,7 +8,7 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from workflows.imports.readers.errors import FileUnreadable, SizeLimit
+from saanphaen.workflows.imports.readers.errors import FileUnreadable, SizeLimit
 
 TOO_LARGE: Final = _l("“%(file)s” is too large.")
 _LIMITS: Final[Mapping[object, LazyString]] = {

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from flask_babel import gettext as _
 
-from web.core.text.formatting import short_date
-from web.core.text.imports.interpretation import value_label
-from web.core.text.imports.interpretation_labels import ORIGINS
-from workflows.budget.readers.spending.reader import SpendingFile
-from workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin
+from saanphaen.web.core.text.formatting import short_date
+from saanphaen.web.core.text.imports.interpretation import value_label
+from saanphaen.web.core.text.imports.interpretation_labels import ORIGINS
+from saanphaen.workflows.budget.readers.spending.reader import SpendingFile
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin
 
 
 def describe_sources(file: SpendingFile) -> list[tuple[str, str]]:

@@ -13,18 +13,18 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.areas import area_name
-from web.core.text.imports.interpretation_labels import COLUMNS, COLUMNS_BY_KIND
-from web.core.text.imports.missing_tables import MISSING_TABLES, TABLE_GAPS
-from web.core.text.imports.size_limits import TOO_LARGE, describe_exceeded_limit
-from web.core.text.imports.spending import spending_message
-from web.core.text.years import reader_year, with_era, year_label
-from workflows.core.money import format_baht
-from workflows.core.personal_data.numbers import PersonalNumberKind
-from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.owners.report import EMPTY_NAME
-from workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.imports.interpretation_labels import COLUMNS, COLUMNS_BY_KIND
+from saanphaen.web.core.text.imports.missing_tables import MISSING_TABLES, TABLE_GAPS
+from saanphaen.web.core.text.imports.size_limits import TOO_LARGE, describe_exceeded_limit
+from saanphaen.web.core.text.imports.spending import spending_message
+from saanphaen.web.core.text.years import reader_year, with_era, year_label
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.core.personal_data.numbers import PersonalNumberKind
+from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.owners.report import EMPTY_NAME
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 
 _SAVE_AS_XLSX: Final = _l("Open it in Excel or LibreOffice, save it as “Excel Workbook (.xlsx)”, and send that file.")
 _REASONS: Final[Mapping[UnreadableReason, tuple[LazyString, LazyString]]] = {

@@ -7,7 +7,7 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from workflows.imports.undo import ImportInUse, Use
+from saanphaen.workflows.imports.undo import ImportInUse, Use
 
 _USES: Final = {
     Use.EDITED: _l("Changed since the import: %(names)s. Undo that edit or withdraw the later import first."),

@@ -10,20 +10,20 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.imports.causes import describe_further_places
-from web.core.text.imports.size_limits import TOO_LARGE, describe_exceeded_limit
-from workflows.core.files.limits import MEGABYTE
-from workflows.core.files.reencoding import MAX_BYTES, MAX_PIXELS
-from workflows.core.thai import shortened
-from workflows.imports.readers.causes import MAX_SEPARATE_MISTAKES, group_frequent
-from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
-from workflows.imports.readers.formats.docx.passages import (
+from saanphaen.web.core.text.imports.causes import describe_further_places
+from saanphaen.web.core.text.imports.size_limits import TOO_LARGE, describe_exceeded_limit
+from saanphaen.workflows.core.files.limits import MEGABYTE
+from saanphaen.workflows.core.files.reencoding import MAX_BYTES, MAX_PIXELS
+from saanphaen.workflows.core.thai import shortened
+from saanphaen.workflows.imports.readers.causes import MAX_SEPARATE_MISTAKES, group_frequent
+from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason
+from saanphaen.workflows.imports.readers.formats.docx.passages import (
     MAX_DOCUMENT_IMAGES,
     NoteCode,
     PassageNote,
     Text,
 )
-from workflows.imports.readers.sheets import MAX_FILE_BYTES, join_truncated
+from saanphaen.workflows.imports.readers.sheets import MAX_FILE_BYTES, join_truncated
 
 _MAX_LOCATION_LENGTH: Final = 60
 _SAVE_AS_DOCX: Final = _l("Open it in Word or LibreOffice, save it as “Word Document (.docx)”, and send that file.")

@@ -9,8 +9,8 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from workflows.core.thai import shortened
-from workflows.imports.readers.formats.docx.passages import OutlineConflict, OutlineQuestion, Passage, Text
+from saanphaen.workflows.core.thai import shortened
+from saanphaen.workflows.imports.readers.formats.docx.passages import OutlineConflict, OutlineQuestion, Passage, Text
 
 _MAX_QUOTE_LENGTH: Final = 100
 OUTLINE_QUESTIONS: Final[Mapping[OutlineConflict, LazyString]] = {

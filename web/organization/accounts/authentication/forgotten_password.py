@@ -10,19 +10,19 @@ from flask import Blueprint, make_response, render_template, request
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import SYSTEM, UnitOfWork
-from web.core.composition import Reading, composition, reading, transact
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import public
-from web.organization.accounts import service
-from web.organization.accounts.credentials import lockout
-from web.organization.accounts.inputs import Credentials
-from web.organization.accounts.invites.link_emails import has_mail
-from web.organization.accounts.security_log import log_security_event, log_security_warning
-from web.organization.accounts.sign_in_names import find_accounts
-from workflows.organization.positions.capacities import holders_of
-from workflows.organization.roles import ADMIN
+from saanphaen.engine import SYSTEM, UnitOfWork
+from saanphaen.web.core.composition import Reading, composition, reading, transact
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.organization.accounts import service
+from saanphaen.web.organization.accounts.credentials import lockout
+from saanphaen.web.organization.accounts.inputs import Credentials
+from saanphaen.web.organization.accounts.invites.link_emails import has_mail
+from saanphaen.web.organization.accounts.security_log import log_security_event, log_security_warning
+from saanphaen.web.organization.accounts.sign_in_names import find_accounts
+from saanphaen.workflows.organization.positions.capacities import holders_of
+from saanphaen.workflows.organization.roles import ADMIN
 
 MAX_EMAILS: Final = 10  # to one address that several people share
 MAX_CONTACT_NAMES: Final = 3

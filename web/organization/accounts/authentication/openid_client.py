@@ -13,8 +13,8 @@ from requests import PreparedRequest, Response, Session
 from requests.utils import DEFAULT_CA_BUNDLE_PATH
 from typing_extensions import override
 
-from web.core.config.providers import Provider
-from web.core.outbound.proxies import proxy_url_for
+from saanphaen.web.core.config.providers import Provider
+from saanphaen.web.core.outbound.proxies import proxy_url_for
 
 TIMEOUT_SECONDS: Final = 5  # for each response
 REFUSAL_ERROR: Final = OAuthError

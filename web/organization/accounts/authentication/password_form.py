@@ -12,16 +12,16 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import fold
-from web.core.composition import Reading
-from web.core.inputs import Button
-from web.core.record_forms import Form, Password
-from web.core.record_forms.field_set import DisplayText
-from web.core.task_forms import FormError
-from web.organization.accounts.credentials.password_hashing import MAX_LENGTH, MIN_LENGTH
-from web.organization.accounts.models import Account
-from workflows.organization.models import Person
-from workflows.organization.staff_import.names import name_key
+from saanphaen.engine import fold
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.inputs import Button
+from saanphaen.web.core.record_forms import Form, Password
+from saanphaen.web.core.record_forms.field_set import DisplayText
+from saanphaen.web.core.task_forms import FormError
+from saanphaen.web.organization.accounts.credentials.password_hashing import MAX_LENGTH, MIN_LENGTH
+from saanphaen.web.organization.accounts.models import Account
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.organization.staff_import.names import name_key
 
 _MIN_UNPREDICTABLE_CHARACTERS: Final = 5  # distinct characters that do not follow from the previous one
 _MIN_NAME_LENGTH: Final = 4  # A shorter name occurs in many words by chance.

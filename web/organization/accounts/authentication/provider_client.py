@@ -9,17 +9,17 @@ from typing import TYPE_CHECKING, Any, Final
 
 from flask import session
 
-from web.core.composition import composition
-from web.core.config.providers import SECOND_FACTOR_BY_PROVIDER, SECOND_FACTOR_LOCAL, Provider
-from web.core.inputs import Code, Query
-from web.core.outbound.certificates import CERTIFICATE_REJECTED
-from web.organization.accounts.authentication.provider_status import failure_code, provider_failure
-from web.organization.accounts.credentials.subject_hashes import display_name
-from web.organization.accounts.identities import Visitor
-from web.organization.accounts.security_log import log_security_warning
+from saanphaen.web.core.composition import composition
+from saanphaen.web.core.config.providers import SECOND_FACTOR_BY_PROVIDER, SECOND_FACTOR_LOCAL, Provider
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.outbound.certificates import CERTIFICATE_REJECTED
+from saanphaen.web.organization.accounts.authentication.provider_status import failure_code, provider_failure
+from saanphaen.web.organization.accounts.credentials.subject_hashes import display_name
+from saanphaen.web.organization.accounts.identities import Visitor
+from saanphaen.web.organization.accounts.security_log import log_security_warning
 
 if TYPE_CHECKING:
-    from web.organization.accounts.authentication.openid_client import Client
+    from saanphaen.web.organization.accounts.authentication.openid_client import Client
 
 CALLBACK_PATH: Final = "/sign-in/back/"  # followed by the provider's key; must be registered with the provider
 _STATE: Final = "_state_"  # the prefix of Authlib's state entries in the session cookie
@@ -51,7 +51,7 @@ class VisitRefused(Exception):
 
 @cache
 def _client(provider: Provider) -> Client:
-    from web.organization.accounts.authentication.openid_client import client_of
+    from saanphaen.web.organization.accounts.authentication.openid_client import client_of
 
     return client_of(provider)
 
@@ -67,7 +67,7 @@ def discovery_document(provider: Provider) -> Mapping[str, Any]:
     Raises:
         ProviderSilent: The provider does not respond with a valid document.
     """
-    from web.organization.accounts.authentication.openid_client import CONNECTION_ERRORS
+    from saanphaen.web.organization.accounts.authentication.openid_client import CONNECTION_ERRORS
 
     try:
         metadata = _client(provider).load_server_metadata()
@@ -130,7 +130,7 @@ def read_visitor(provider: Provider) -> Visitor:
         ProviderSilent: The provider does not answer.
         VisitRefused: The provider has not authenticated the user.
     """
-    from web.organization.accounts.authentication.openid_client import (
+    from saanphaen.web.organization.accounts.authentication.openid_client import (
         CONNECTION_ERRORS,
         INVALID_RESPONSE_ERRORS,
         REFUSAL_ERROR,

@@ -18,31 +18,31 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import SYSTEM, UnitOfWork
-from web.core.composition import composition, reading, transact
-from web.core.config.providers import Provider
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import public
-from web.organization.accounts import browser_session, identities
-from web.organization.accounts.account_log import log_link_use
-from web.organization.accounts.authentication import provider_client
-from web.organization.accounts.authentication.forgotten_password import sign_in_help_contact
-from web.organization.accounts.authentication.provider_client import (
+from saanphaen.engine import SYSTEM, UnitOfWork
+from saanphaen.web.core.composition import composition, reading, transact
+from saanphaen.web.core.config.providers import Provider
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.organization.accounts import browser_session, identities
+from saanphaen.web.organization.accounts.account_log import log_link_use
+from saanphaen.web.organization.accounts.authentication import provider_client
+from saanphaen.web.organization.accounts.authentication.forgotten_password import sign_in_help_contact
+from saanphaen.web.organization.accounts.authentication.provider_client import (
     CALLBACK_PATH,
     ProviderSilent,
     VisitRefused,
     provider_named,
 )
-from web.organization.accounts.authentication.sign_in import finish_sign_in, sign_in_error_response
-from web.organization.accounts.browser_session import NewSession
-from web.organization.accounts.credentials import auth_time, one_time_links, sessions
-from web.organization.accounts.credentials.one_time_links import LinkStatus
-from web.organization.accounts.identities import Visitor
-from web.organization.accounts.inputs import Credentials, NextPage
-from web.organization.accounts.invites.link_emails import has_mail
-from web.organization.accounts.models import Account, OneTimeLink
-from web.organization.accounts.security_log import log_security_event, log_security_warning
+from saanphaen.web.organization.accounts.authentication.sign_in import finish_sign_in, sign_in_error_response
+from saanphaen.web.organization.accounts.browser_session import NewSession
+from saanphaen.web.organization.accounts.credentials import auth_time, one_time_links, sessions
+from saanphaen.web.organization.accounts.credentials.one_time_links import LinkStatus
+from saanphaen.web.organization.accounts.identities import Visitor
+from saanphaen.web.organization.accounts.inputs import Credentials, NextPage
+from saanphaen.web.organization.accounts.invites.link_emails import has_mail
+from saanphaen.web.organization.accounts.models import Account, OneTimeLink
+from saanphaen.web.organization.accounts.security_log import log_security_event, log_security_warning
 
 blueprint = Blueprint("with_provider", __name__)
 set_access_heading(blueprint, "everybody")

@@ -9,10 +9,10 @@ from urllib.parse import urlsplit
 
 from flask import current_app
 
-from web.core.composition import composition
-from web.core.config.providers import Provider
-from web.core.outbound.certificates import CERTIFICATE_REJECTED, certificate_problem
-from web.core.outbound.http_client import AddressForbidden, NoAnswer, ProxyUnsupported, request
+from saanphaen.web.core.composition import composition
+from saanphaen.web.core.config.providers import Provider
+from saanphaen.web.core.outbound.certificates import CERTIFICATE_REJECTED, certificate_problem
+from saanphaen.web.core.outbound.http_client import AddressForbidden, NoAnswer, ProxyUnsupported, request
 
 CACHE_DURATION: Final = dt.timedelta(seconds=20)
 # in seconds; short because a user is waiting
@@ -40,7 +40,7 @@ def failure_code(error: Exception) -> str:
 
 
 def _probe(provider: Provider) -> str:
-    from web.organization.accounts.authentication.openid_client import trusted_certificates
+    from saanphaen.web.organization.accounts.authentication.openid_client import trusted_certificates
 
     host = (urlsplit(provider.issuer).hostname or "").rstrip(".")
     try:

@@ -9,32 +9,32 @@ from flask_babel import lazy_gettext as _l
 from flask_wtf.csrf import CSRFError
 from werkzeug.wrappers import Response
 
-from engine import SYSTEM, UnitOfWork
-from web.core.composition import Reading, composition, directory, reading, transact
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import public
-from web.core.runtime.cpu_slots import heavy_computation
-from web.organization.accounts import browser_session, service
-from web.organization.accounts.account_log import log_link_use
-from web.organization.accounts.authentication.password_form import (
+from saanphaen.engine import SYSTEM, UnitOfWork
+from saanphaen.web.core.composition import Reading, composition, directory, reading, transact
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.core.runtime.cpu_slots import heavy_computation
+from saanphaen.web.organization.accounts import browser_session, service
+from saanphaen.web.organization.accounts.account_log import log_link_use
+from saanphaen.web.organization.accounts.authentication.password_form import (
     NewPasswordForm,
     unchanged_password_message,
 )
-from web.organization.accounts.authentication.sign_in import finish_sign_in
-from web.organization.accounts.browser_session import NewSession
-from web.organization.accounts.credentials import lockout, one_time_links
-from web.organization.accounts.credentials.one_time_links import LinkStatus
-from web.organization.accounts.credentials.password_hashing import (
+from saanphaen.web.organization.accounts.authentication.sign_in import finish_sign_in
+from saanphaen.web.organization.accounts.browser_session import NewSession
+from saanphaen.web.organization.accounts.credentials import lockout, one_time_links
+from saanphaen.web.organization.accounts.credentials.one_time_links import LinkStatus
+from saanphaen.web.organization.accounts.credentials.password_hashing import (
     hash_password,
     matches_password_hash,
 )
-from web.organization.accounts.identities import may_use_password
-from web.organization.accounts.inputs import Credentials
-from web.organization.accounts.models import Account, OneTimeLink
-from web.organization.accounts.reauthentication import lockout_message
-from web.organization.accounts.security_log import log_security_event, log_security_warning
-from web.organization.accounts.sign_in_names import format_login, sign_in_names_of
+from saanphaen.web.organization.accounts.identities import may_use_password
+from saanphaen.web.organization.accounts.inputs import Credentials
+from saanphaen.web.organization.accounts.models import Account, OneTimeLink
+from saanphaen.web.organization.accounts.reauthentication import lockout_message
+from saanphaen.web.organization.accounts.security_log import log_security_event, log_security_warning
+from saanphaen.web.organization.accounts.sign_in_names import format_login, sign_in_names_of
 
 _MAX_CODE_LENGTH: Final = 64
 blueprint = Blueprint("beginning", __name__)

@@ -30,28 +30,32 @@ from flask_login import current_user
 from sqlalchemy.exc import DBAPIError
 from werkzeug.wrappers import Response
 
-from engine import SYSTEM, DatabaseUnavailable, UnitOfWork
-from web.core.composition import Reading, composition, directory, reading, transact
-from web.core.encryption import SealBroken, current_cipher
-from web.core.error_pages.error_handlers import SIGNED_OUT_TEXT_HOOK
-from web.core.error_pages.error_texts import ErrorText
-from web.core.http.preferences import resolve_sign_in_language, safe_page_url
-from web.core.inputs import Action, Code, Parameter, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import public, signed_in
-from web.core.runtime.cpu_slots import heavy_computation
-from web.core.users.directory_port import DemoUnit
-from web.organization.accounts import browser_session, service
-from web.organization.accounts.browser_session import NewSession
-from web.organization.accounts.credentials import lockout, sessions, two_factor
-from web.organization.accounts.credentials.lockout import Bucket, wait_in_minutes
-from web.organization.accounts.credentials.password_hashing import hash_password, is_outdated, matches_password_hash
-from web.organization.accounts.credentials.sessions import EndReason, OpenSession, SignInStage
-from web.organization.accounts.identities import may_use_password
-from web.organization.accounts.inputs import Credentials, LinkedNextPage, NextPage
-from web.organization.accounts.security_log import log_security_event, log_security_warning
-from web.organization.accounts.sign_in_names import find_account
+from saanphaen.engine import SYSTEM, DatabaseUnavailable, UnitOfWork
+from saanphaen.web.core.composition import Reading, composition, directory, reading, transact
+from saanphaen.web.core.encryption import SealBroken, current_cipher
+from saanphaen.web.core.error_pages.error_handlers import SIGNED_OUT_TEXT_HOOK
+from saanphaen.web.core.error_pages.error_texts import ErrorText
+from saanphaen.web.core.http.preferences import resolve_sign_in_language, safe_page_url
+from saanphaen.web.core.inputs import Action, Code, Parameter, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import public, signed_in
+from saanphaen.web.core.runtime.cpu_slots import heavy_computation
+from saanphaen.web.core.users.directory_port import DemoUnit
+from saanphaen.web.organization.accounts import browser_session, service
+from saanphaen.web.organization.accounts.browser_session import NewSession
+from saanphaen.web.organization.accounts.credentials import lockout, sessions, two_factor
+from saanphaen.web.organization.accounts.credentials.lockout import Bucket, wait_in_minutes
+from saanphaen.web.organization.accounts.credentials.password_hashing import (
+    hash_password,
+    is_outdated,
+    matches_password_hash,
+)
+from saanphaen.web.organization.accounts.credentials.sessions import EndReason, OpenSession, SignInStage
+from saanphaen.web.organization.accounts.identities import may_use_password
+from saanphaen.web.organization.accounts.inputs import Credentials, LinkedNextPage, NextPage
+from saanphaen.web.organization.accounts.security_log import log_security_event, log_security_warning
+from saanphaen.web.organization.accounts.sign_in_names import find_account
 
 SESSION_END_MESSAGES: dict[EndReason, LazyString] = {
     EndReason.IDLE: _l("You were signed out due to inactivity. Your saved drafts are kept."),

@@ -10,16 +10,16 @@ from sqlalchemy import delete, func, select
 from sqlalchemy.exc import OperationalError
 from sqlalchemy.orm import Session
 
-from engine import DatabaseUnavailable, UnitOfWork
-from web.core.config.settings import Settings
-from web.organization.accounts.credentials.one_time_links import Purpose
-from web.organization.accounts.invites.invitations import issue_links
-from web.organization.accounts.invites.link_emails import has_mail, queue_link_emails
-from web.organization.accounts.models import Account, PasswordRequest, are_open
-from workflows.organization.models import Person
-from workflows.organization.staffing.accounts import without_terms
+from saanphaen.engine import DatabaseUnavailable, UnitOfWork
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.organization.accounts.credentials.one_time_links import Purpose
+from saanphaen.web.organization.accounts.invites.invitations import issue_links
+from saanphaen.web.organization.accounts.invites.link_emails import has_mail, queue_link_emails
+from saanphaen.web.organization.accounts.models import Account, PasswordRequest, are_open
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.organization.staffing.accounts import without_terms
 
-log = logging.getLogger("web.accounts.worker")
+log = logging.getLogger(__name__)
 
 _BATCH_SIZE: Final = 50
 _RETRY_DELAY: Final = dt.timedelta(hours=1)

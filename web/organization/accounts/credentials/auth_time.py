@@ -13,9 +13,9 @@ from typing import Final
 from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
-from web.core.config.providers import Provider
-from web.organization.accounts.credentials.sessions import CONFIRMED_FOR
-from web.organization.accounts.models import AuthTimeException
+from saanphaen.web.core.config.providers import Provider
+from saanphaen.web.organization.accounts.credentials.sessions import CONFIRMED_FOR
+from saanphaen.web.organization.accounts.models import AuthTimeException
 
 REQUIRED_SINCE: Final = "20261231_0941"  # the schema revision
 _LEEWAY: Final = dt.timedelta(minutes=1)

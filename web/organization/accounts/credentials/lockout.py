@@ -21,9 +21,9 @@ from sqlalchemy import Connection, Executable, RowMapping, bindparam, delete, se
 from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
-from engine import UtcDateTime
-from web.core.config.settings import Settings
-from web.organization.accounts.models import Account, Throttle
+from saanphaen.engine import UtcDateTime
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.organization.accounts.models import Account, Throttle
 
 BUCKET_RETENTION: Final = dt.timedelta(days=1)  # after the last wait; all attempts are forgotten by then
 MAX_SHOWN: Final = 200

@@ -15,8 +15,8 @@ from urllib.parse import urlsplit
 from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
-from web.organization.accounts.credentials.readable_codes import clean_code, grouped, new_code
-from web.organization.accounts.models import Account, OneTimeLink, are_open
+from saanphaen.web.organization.accounts.credentials.readable_codes import clean_code, grouped, new_code
+from saanphaen.web.organization.accounts.models import Account, OneTimeLink, are_open
 
 A_WEEK: Final = dt.timedelta(days=7)
 

@@ -9,9 +9,9 @@ import hashlib
 from collections.abc import Sequence
 from typing import Final
 
-from web.core.config.settings import Settings
-from web.core.users.current_user import Capacity
-from workflows.organization.authority import administers
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.users.current_user import Capacity
+from saanphaen.workflows.organization.authority import administers
 
 EVERYBODY: Final = "*"
 

@@ -17,9 +17,9 @@ from typing import Final, TypeAlias
 from sqlalchemy import BindParameter, ColumnElement, and_, bindparam, select, update
 from sqlalchemy.orm import Session
 
-from engine import Prepared, UtcDateTime
-from web.core.config.settings import Settings
-from web.organization.accounts.models import Account, WebSession, are_open
+from saanphaen.engine import Prepared, UtcDateTime
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.organization.accounts.models import Account, WebSession, are_open
 
 LAST_USE_WRITE_INTERVAL: Final = dt.timedelta(minutes=1)
 TWO_FACTOR_TIMEOUT: Final = dt.timedelta(minutes=10)

@@ -19,9 +19,9 @@ from urllib.parse import urlsplit
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from web.core.config.settings import Settings
-from web.core.encryption import SealBroken, SecretCipher, cipher_for_settings
-from web.organization.accounts.models import Identity, SubjectKey
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.encryption import SealBroken, SecretCipher, cipher_for_settings
+from saanphaen.web.organization.accounts.models import Identity, SubjectKey
 
 _PREFIX: Final = "hmac/"  # followed by the id of the key, a slash and the hash
 _IS_HASHED: Final = Identity.subject.startswith(_PREFIX)

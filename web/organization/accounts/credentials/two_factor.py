@@ -12,16 +12,16 @@ import pyotp
 from sqlalchemy import delete, func, select, update
 from sqlalchemy.orm import Session
 
-from web.core.encryption import SecretCipher
-from web.organization.accounts.credentials.password_hashing import hash_code, matches_password_hash
-from web.organization.accounts.credentials.readable_codes import (
+from saanphaen.web.core.encryption import SecretCipher
+from saanphaen.web.organization.accounts.credentials.password_hashing import hash_code, matches_password_hash
+from saanphaen.web.organization.accounts.credentials.readable_codes import (
     GROUP_COUNT,
     GROUP_LENGTH,
     clean_code,
     grouped,
     new_code,
 )
-from web.organization.accounts.models import RecoveryCode, SecondFactor
+from saanphaen.web.organization.accounts.models import RecoveryCode, SecondFactor
 
 ISSUER: Final = "Saanphaen"
 STEP_SECONDS: Final = 30

@@ -10,18 +10,18 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from web.core.config.settings import Settings
-from web.organization.accounts.credentials.one_time_links import Purpose, new_links
-from web.organization.accounts.identities import may_use_password
-from web.organization.accounts.invites.invitees import Invitee
-from web.organization.accounts.models import Account
-from web.organization.accounts.sign_in_names import format_login, new_account_numbers, sign_in_names_of
-from workflows.core.calendar import day_of, moment_of, read_calendar
-from workflows.notifications.delivery.confidential_emails import cancel_confidential_emails
-from workflows.notifications.kinds import MessageKind
-from workflows.organization.directory.staff import start_dates_of_newcomers
-from workflows.organization.geography import NATION
-from workflows.organization.models import Person
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.organization.accounts.credentials.one_time_links import Purpose, new_links
+from saanphaen.web.organization.accounts.identities import may_use_password
+from saanphaen.web.organization.accounts.invites.invitees import Invitee
+from saanphaen.web.organization.accounts.models import Account
+from saanphaen.web.organization.accounts.sign_in_names import format_login, new_account_numbers, sign_in_names_of
+from saanphaen.workflows.core.calendar import day_of, moment_of, read_calendar
+from saanphaen.workflows.notifications.delivery.confidential_emails import cancel_confidential_emails
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.organization.directory.staff import start_dates_of_newcomers
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.models import Person
 
 _LAST_MINUTE: Final = dt.time(23, 59)
 

@@ -11,12 +11,12 @@ from typing import Final
 from sqlalchemy import Select, func, or_, select
 from sqlalchemy.orm import Session
 
-from web.organization.accounts.models import Account, are_open
-from web.organization.accounts.sign_in_names import has_not_left
-from workflows.organization import geography
-from workflows.organization.directory.staff import next_appointments_of
-from workflows.organization.models import Person, Position, PositionAppointment, covers, starts_after
-from workflows.organization.units import units_below
+from saanphaen.web.organization.accounts.models import Account, are_open
+from saanphaen.web.organization.accounts.sign_in_names import has_not_left
+from saanphaen.workflows.organization import geography
+from saanphaen.workflows.organization.directory.staff import next_appointments_of
+from saanphaen.workflows.organization.models import Person, Position, PositionAppointment, covers, starts_after
+from saanphaen.workflows.organization.units import units_below
 
 MAX_INVITEES: Final = 1_000
 

@@ -7,16 +7,16 @@ from collections.abc import Sequence
 
 from sqlalchemy.orm import Session
 
-from web.core.config.settings import Settings
-from web.core.encryption import cipher_for_settings
-from web.organization.accounts.credentials.one_time_links import Purpose, one_time_link_url
-from web.organization.accounts.invites.invitations import IssuedLink
-from workflows.notifications.delivery.confidential_emails import (
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.core.encryption import cipher_for_settings
+from saanphaen.web.organization.accounts.credentials.one_time_links import Purpose, one_time_link_url
+from saanphaen.web.organization.accounts.invites.invitations import IssuedLink
+from saanphaen.workflows.notifications.delivery.confidential_emails import (
     ConfidentialEmail,
     encryption_purpose,
     queue_confidential_emails,
 )
-from workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.kinds import MessageKind
 
 
 def has_mail(settings: Settings) -> bool:

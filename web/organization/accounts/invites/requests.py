@@ -8,11 +8,11 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork
-from web.organization.accounts.invites.invitees import Invitee, find_invitees
-from workflows.organization.approvals import changes
-from workflows.organization.approvals.commands import command_of
-from workflows.organization.approvals.models import ChangeRequest, RequestState
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.organization.accounts.invites.invitees import Invitee, find_invitees
+from saanphaen.workflows.organization.approvals import changes
+from saanphaen.workflows.organization.approvals.commands import command_of
+from saanphaen.workflows.organization.approvals.models import ChangeRequest, RequestState
 
 INVITE_PEOPLE: Final = "invite_people"
 """The kind of the command in such a request."""

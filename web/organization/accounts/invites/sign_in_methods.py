@@ -9,7 +9,7 @@ from babel.lists import format_list
 from flask_babel import get_locale
 from flask_babel import gettext as _
 
-from web.core.config.providers import Provider
+from saanphaen.web.core.config.providers import Provider
 
 
 @dataclass(frozen=True, slots=True)

@@ -22,21 +22,21 @@ from sqlalchemy import Select, func, select
 from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading, composition, directory, reading, transact
-from web.core.display.qr_codes import qr_code_svg
-from web.core.inputs import Action, Button, Code, Flag, Many, Query, QueryOrAction
-from web.core.outbound.host_resolution import is_local_only_url
-from web.core.pagination import UncountedPage, page_number
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.installation_scope import served_area_choices
-from web.core.permissions.route_guards import background, requires_role
-from web.core.text.template_texts import language
-from web.organization.accounts.account_log import AccountActionKind, log_account_action
-from web.organization.accounts.credentials.one_time_links import Purpose, code_entry_url, one_time_link_url
-from web.organization.accounts.invites.invitations import IssuedLink, invite
-from web.organization.accounts.invites.invitees import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, composition, directory, reading, transact
+from saanphaen.web.core.display.qr_codes import qr_code_svg
+from saanphaen.web.core.inputs import Action, Button, Code, Flag, Many, Query, QueryOrAction
+from saanphaen.web.core.outbound.host_resolution import is_local_only_url
+from saanphaen.web.core.pagination import UncountedPage, page_number
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.installation_scope import served_area_choices
+from saanphaen.web.core.permissions.route_guards import background, requires_role
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.organization.accounts.account_log import AccountActionKind, log_account_action
+from saanphaen.web.organization.accounts.credentials.one_time_links import Purpose, code_entry_url, one_time_link_url
+from saanphaen.web.organization.accounts.invites.invitations import IssuedLink, invite
+from saanphaen.web.organization.accounts.invites.invitees import (
     MAX_INVITEES,
     Hindrance,
     count_invitees,
@@ -44,19 +44,19 @@ from web.organization.accounts.invites.invitees import (
     invitees_query,
     positions_of,
 )
-from web.organization.accounts.invites.link_emails import has_mail, queue_link_emails
-from web.organization.accounts.invites.requests import close_fulfilled_requests
-from web.organization.accounts.models import OneTimeLink
-from web.organization.accounts.reauthentication import carried_fields, requires_reauthentication
-from web.organization.accounts.security_log import log_security_event
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.models import Delivery
-from workflows.notifications.preference_commands import languages_of
-from workflows.notifications.states import DeliveryState
-from workflows.organization.geography import NATION, province_of
-from workflows.organization.positions.titles import unit_name
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.organization.units import units_below
+from saanphaen.web.organization.accounts.invites.link_emails import has_mail, queue_link_emails
+from saanphaen.web.organization.accounts.invites.requests import close_fulfilled_requests
+from saanphaen.web.organization.accounts.models import OneTimeLink
+from saanphaen.web.organization.accounts.reauthentication import carried_fields, requires_reauthentication
+from saanphaen.web.organization.accounts.security_log import log_security_event
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.models import Delivery
+from saanphaen.workflows.notifications.preference_commands import languages_of
+from saanphaen.workflows.notifications.states import DeliveryState
+from saanphaen.workflows.organization.geography import NATION, province_of
+from saanphaen.workflows.organization.positions.titles import unit_name
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.organization.units import units_below
 
 _INVITATIONS: Final = Delivery.kind == str(MessageKind.INVITATION)
 
@@ -112,7 +112,7 @@ class Slip:
 
 def slip_of(link: IssuedLink, positions: Sequence[str], site_url: str) -> Slip:
     """Return a person's slip in the current language."""
-    from web.organization.accounts.invites.sign_in_methods import SignInMethods
+    from saanphaen.web.organization.accounts.invites.sign_in_methods import SignInMethods
 
     methods = SignInMethods(composition().settings.sign_in_providers, link.may_use_password, link.has_password)
     return Slip(

@@ -11,24 +11,24 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import composition, reading, transact
-from web.core.inputs import Action, Parameter
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import open_during_two_factor_setup, signed_in
-from web.organization.accounts import browser_session, identities, service
-from web.organization.accounts.authentication.provider_sign_in import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import composition, reading, transact
+from saanphaen.web.core.inputs import Action, Parameter
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import open_during_two_factor_setup, signed_in
+from saanphaen.web.organization.accounts import browser_session, identities, service
+from saanphaen.web.organization.accounts.authentication.provider_sign_in import (
     CONFIRM,
     LINK_IDENTITY,
     provider_or_404,
     redirect_to_provider,
 )
-from web.organization.accounts.credentials import sessions
-from web.organization.accounts.inputs import NextPage
-from web.organization.accounts.reauthentication import requires_reauthentication
-from web.organization.accounts.security_log import log_security_warning
-from workflows.core.database.ids import is_valid_id
+from saanphaen.web.organization.accounts.credentials import sessions
+from saanphaen.web.organization.accounts.inputs import NextPage
+from saanphaen.web.organization.accounts.reauthentication import requires_reauthentication
+from saanphaen.web.organization.accounts.security_log import log_security_warning
+from saanphaen.workflows.core.database.ids import is_valid_id
 
 blueprint = Blueprint("own_identities", __name__, url_prefix="/account")
 set_access_heading(blueprint, "account")

@@ -8,22 +8,26 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import composition, transact
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import open_during_password_setup, open_during_two_factor_setup, signed_in
-from web.core.runtime.cpu_slots import heavy_computation
-from web.organization.accounts import browser_session, reauthentication, service
-from web.organization.accounts.authentication.password_form import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import composition, transact
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import (
+    open_during_password_setup,
+    open_during_two_factor_setup,
+    signed_in,
+)
+from saanphaen.web.core.runtime.cpu_slots import heavy_computation
+from saanphaen.web.organization.accounts import browser_session, reauthentication, service
+from saanphaen.web.organization.accounts.authentication.password_form import (
     PasswordChangeForm,
     unchanged_password_message,
 )
-from web.organization.accounts.credentials import sessions
-from web.organization.accounts.credentials.password_hashing import hash_password
-from web.organization.accounts.inputs import Credentials, LinkedNextPage, NextPage
-from web.organization.accounts.invites.link_emails import has_mail
-from web.organization.accounts.security_log import log_security_event
+from saanphaen.web.organization.accounts.credentials import sessions
+from saanphaen.web.organization.accounts.credentials.password_hashing import hash_password
+from saanphaen.web.organization.accounts.inputs import Credentials, LinkedNextPage, NextPage
+from saanphaen.web.organization.accounts.invites.link_emails import has_mail
+from saanphaen.web.organization.accounts.security_log import log_security_event
 
 blueprint = Blueprint("own_password", __name__, url_prefix="/account")
 set_access_heading(blueprint, "account")

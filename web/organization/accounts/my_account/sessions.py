@@ -9,17 +9,17 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import composition, reading, transact
-from web.core.inputs import Action, Code
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import signed_in
-from web.organization.accounts.credentials import sessions
-from web.organization.accounts.credentials.sessions import EndReason
-from web.organization.accounts.reauthentication import requires_reauthentication
-from web.organization.accounts.security_log import log_security_event
-from workflows.core.database.ids import is_valid_id
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import composition, reading, transact
+from saanphaen.web.core.inputs import Action, Code
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.organization.accounts.credentials import sessions
+from saanphaen.web.organization.accounts.credentials.sessions import EndReason
+from saanphaen.web.organization.accounts.reauthentication import requires_reauthentication
+from saanphaen.web.organization.accounts.security_log import log_security_event
+from saanphaen.workflows.core.database.ids import is_valid_id
 
 blueprint = Blueprint("own_sessions", __name__)
 set_access_heading(blueprint, "account")

@@ -12,22 +12,22 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import composition, reading, transact
-from web.core.display.qr_codes import qr_code_svg
-from web.core.encryption import SealBroken, current_cipher
-from web.core.inputs import Action, Code
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route, set_access_heading
-from web.core.permissions.route_guards import open_during_two_factor_setup, signed_in
-from web.organization.accounts import browser_session
-from web.organization.accounts.credentials import sessions, two_factor
-from web.organization.accounts.credentials.permissions_stamp import needs_second_factor
-from web.organization.accounts.credentials.readable_codes import clean_code, grouped
-from web.organization.accounts.credentials.sessions import EndReason, SignInStage
-from web.organization.accounts.inputs import Credentials, LinkedNextPage
-from web.organization.accounts.reauthentication import requires_reauthentication
-from web.organization.accounts.security_log import log_security_event, log_security_warning
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import composition, reading, transact
+from saanphaen.web.core.display.qr_codes import qr_code_svg
+from saanphaen.web.core.encryption import SealBroken, current_cipher
+from saanphaen.web.core.inputs import Action, Code
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
+from saanphaen.web.core.permissions.route_guards import open_during_two_factor_setup, signed_in
+from saanphaen.web.organization.accounts import browser_session
+from saanphaen.web.organization.accounts.credentials import sessions, two_factor
+from saanphaen.web.organization.accounts.credentials.permissions_stamp import needs_second_factor
+from saanphaen.web.organization.accounts.credentials.readable_codes import clean_code, grouped
+from saanphaen.web.organization.accounts.credentials.sessions import EndReason, SignInStage
+from saanphaen.web.organization.accounts.inputs import Credentials, LinkedNextPage
+from saanphaen.web.organization.accounts.reauthentication import requires_reauthentication
+from saanphaen.web.organization.accounts.security_log import log_security_event, log_security_warning
 
 blueprint = Blueprint("own_factor", __name__, url_prefix="/account/second-factor")
 set_access_heading(blueprint, "account")

@@ -9,18 +9,18 @@ from typing import TYPE_CHECKING, ClassVar
 
 from typing_extensions import override
 
-from engine import UnitOfWork
-from workflows.core.calendar import day_of
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.store import find_import, require_ready
-from workflows.organization.staffing.accounts import AccountUpdates, update_accounts
-from workflows.organization.staffing.preview import StaffingCommand
-from workflows.organization.staffing.rules import StaffingRules
-from workflows.organization.staffing.undo_record import recording_staff
-from workflows.organization.structure.office_listener import announce_offices
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.store import find_import, require_ready
+from saanphaen.workflows.organization.staffing.accounts import AccountUpdates, update_accounts
+from saanphaen.workflows.organization.staffing.preview import StaffingCommand
+from saanphaen.workflows.organization.staffing.rules import StaffingRules
+from saanphaen.workflows.organization.staffing.undo_record import recording_staff
+from saanphaen.workflows.organization.structure.office_listener import announce_offices
 
 if TYPE_CHECKING:
-    from workflows.organization.staff_import.preview import StaffImportChoices
+    from saanphaen.workflows.organization.staff_import.preview import StaffImportChoices
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,7 +41,7 @@ class Selection:
     @property
     def choice(self) -> StaffImportChoices:
         """The selection as a `StaffImportChoices`."""
-        from workflows.organization.staff_import.preview import StaffImportChoices
+        from saanphaen.workflows.organization.staff_import.preview import StaffImportChoices
 
         return StaffImportChoices(self.answers, self.left_out, self.ending)
 
@@ -81,8 +81,8 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
 
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        from web.organization.staffing.staff_import.store import load_staff
-        from workflows.organization.staff_import.applying import preview_staff_import
+        from saanphaen.web.organization.staffing.staff_import.store import load_staff
+        from saanphaen.workflows.organization.staff_import.applying import preview_staff_import
 
         rules = StaffingRules(uow)
         content = load_staff(self._lock_import(uow).content)
@@ -93,8 +93,8 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
 
     @override
     def apply(self, uow: UnitOfWork, /) -> AccountUpdates:
-        from web.organization.staffing.staff_import.store import finish_import, load_staff
-        from workflows.organization.staff_import.applying import SeenPreview, import_staff_list
+        from saanphaen.web.organization.staffing.staff_import.store import finish_import, load_staff
+        from saanphaen.workflows.organization.staff_import.applying import SeenPreview, import_staff_list
 
         stored = self._lock_import(uow)
         preview = self.preview
@@ -118,7 +118,7 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
         return update_accounts(uow, renamed=result.renamed, readdressed=result.people_with_new_email)
 
     def _lock_import(self, uow: UnitOfWork) -> StoredImport:
-        from workflows.organization.staff_import.applying import ListChanged
+        from saanphaen.workflows.organization.staff_import.applying import ListChanged
 
         stored = find_import(uow.session, ImportKind.STAFF, self.province, self.list_id, lock=True)
         if stored is None or not stored.is_preview:

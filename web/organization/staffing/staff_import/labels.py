@@ -14,21 +14,26 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.escalation import current_role_names
-from web.core.text.formatting import long_date
-from web.core.text.imports.spreadsheets import FIELDS
-from workflows.organization.roles import UnitKind, split_group
-from workflows.organization.staff_import.missing_staff import COMPLETE_LIST, PARTIAL_LIST
-from workflows.organization.staff_import.office_matching import SEPARATE_OFFICE
-from workflows.organization.staff_import.people_matching import DIFFERENT_PERSON, written_name
-from workflows.organization.staff_import.preview import LineState, StaffImportProposal
-from workflows.organization.staff_import.proposed_term import AppointmentChangeKind
-from workflows.organization.staff_import.questions import LEAVE_VACANT, SKIP_LINES, QuestionKind, StaffImportQuestion
-from workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
-from workflows.organization.staff_import.report import Rejection, StaffImportReport, other_row, rejection_of
-from workflows.organization.staff_import.returning_staff import HAS_RETURNED
-from workflows.organization.staff_import.spellings import KEEP, POSITION_PREFIX, TAKE
-from workflows.organization.staff_import.term_dates import IN_TURN, NO_END, UNTIL
+from saanphaen.web.core.text.escalation import current_role_names
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.text.imports.spreadsheets import FIELDS
+from saanphaen.workflows.organization.roles import UnitKind, split_group
+from saanphaen.workflows.organization.staff_import.missing_staff import COMPLETE_LIST, PARTIAL_LIST
+from saanphaen.workflows.organization.staff_import.office_matching import SEPARATE_OFFICE
+from saanphaen.workflows.organization.staff_import.people_matching import DIFFERENT_PERSON, written_name
+from saanphaen.workflows.organization.staff_import.preview import LineState, StaffImportProposal
+from saanphaen.workflows.organization.staff_import.proposed_term import AppointmentChangeKind
+from saanphaen.workflows.organization.staff_import.questions import (
+    LEAVE_VACANT,
+    SKIP_LINES,
+    QuestionKind,
+    StaffImportQuestion,
+)
+from saanphaen.workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
+from saanphaen.workflows.organization.staff_import.report import Rejection, StaffImportReport, other_row, rejection_of
+from saanphaen.workflows.organization.staff_import.returning_staff import HAS_RETURNED
+from saanphaen.workflows.organization.staff_import.spellings import KEEP, POSITION_PREFIX, TAKE
+from saanphaen.workflows.organization.staff_import.term_dates import IN_TURN, NO_END, UNTIL
 
 REASON_MESSAGES: Final[Mapping[StaffImportReason, LazyString | str]] = {
     StaffImportReason.ACTING: _l(

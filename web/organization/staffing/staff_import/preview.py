@@ -11,9 +11,9 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 from werkzeug.datastructures import MultiDict
 
-from web.core.pagination import Page, offset_page
-from web.core.text.formatting import period, short_date
-from web.organization.staffing.staff_import.labels import (
+from saanphaen.web.core.pagination import Page, offset_page
+from saanphaen.web.core.text.formatting import period, short_date
+from saanphaen.web.organization.staffing.staff_import.labels import (
     CHANGE_LABELS,
     describe_option,
     describe_question,
@@ -21,13 +21,13 @@ from web.organization.staffing.staff_import.labels import (
     describe_rejected_line,
     proposed_position_title,
 )
-from workflows.organization.staff_import.departure_remarks import remark_of
-from workflows.organization.staff_import.people_matching import differing_fields, written_name
-from workflows.organization.staff_import.preview import LineState, StaffImportChoices, StaffImportProposal
-from workflows.organization.staff_import.proposed_term import AppointmentChangeKind, ProposedTerm
-from workflows.organization.staff_import.questions import QuestionKind, StaffImportQuestion, grant_role_answer
-from workflows.organization.staff_import.reader import StaffLine
-from workflows.organization.staff_import.register_snapshot import KnownTerm
+from saanphaen.workflows.organization.staff_import.departure_remarks import remark_of
+from saanphaen.workflows.organization.staff_import.people_matching import differing_fields, written_name
+from saanphaen.workflows.organization.staff_import.preview import LineState, StaffImportChoices, StaffImportProposal
+from saanphaen.workflows.organization.staff_import.proposed_term import AppointmentChangeKind, ProposedTerm
+from saanphaen.workflows.organization.staff_import.questions import QuestionKind, StaffImportQuestion, grant_role_answer
+from saanphaen.workflows.organization.staff_import.reader import StaffLine
+from saanphaen.workflows.organization.staff_import.register_snapshot import KnownTerm
 
 LINES_PER_PAGE: Final = 100
 _MAX_OPEN_QUESTIONS: Final = 100

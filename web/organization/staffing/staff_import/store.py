@@ -10,24 +10,24 @@ from typing import Any, Final
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from workflows.imports.codec import build, dump, parse
-from workflows.imports.drafts import draft_of, record_keys, with_draft
-from workflows.imports.models import ImportKind, ImportState, StoredImport
-from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.sheets import OpenedFile
-from workflows.imports.reading import TableReader
-from workflows.imports.store import ParsedFile, mark_applied, options_of, recent_imports
-from workflows.organization.staff_import.answers import (
+from saanphaen.workflows.imports.codec import build, dump, parse
+from saanphaen.workflows.imports.drafts import draft_of, record_keys, with_draft
+from saanphaen.workflows.imports.models import ImportKind, ImportState, StoredImport
+from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+from saanphaen.workflows.imports.readers.sheets import OpenedFile
+from saanphaen.workflows.imports.reading import TableReader
+from saanphaen.workflows.imports.store import ParsedFile, mark_applied, options_of, recent_imports
+from saanphaen.workflows.organization.staff_import.answers import (
     answers_by_content,
     answers_by_keys,
     choice_from_keys,
     choice_from_saved_answers,
     lasting_answers,
 )
-from workflows.organization.staff_import.applying import StaffImportResult
-from workflows.organization.staff_import.preview import LineState, StaffImportChoices
-from workflows.organization.staff_import.reader import StaffLine, StaffList, mask_staff, read_staff
-from workflows.organization.staff_import.report import StaffImportReport, report_of
+from saanphaen.workflows.organization.staff_import.applying import StaffImportResult
+from saanphaen.workflows.organization.staff_import.preview import LineState, StaffImportChoices
+from saanphaen.workflows.organization.staff_import.reader import StaffLine, StaffList, mask_staff, read_staff
+from saanphaen.workflows.organization.staff_import.report import StaffImportReport, report_of
 
 _REUSABLE_ANSWERS: Final = "said"
 """The option in which an imported list stores the answers that also apply to the next list."""

@@ -17,43 +17,43 @@ from flask_login import current_user
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading, current_or_new_reading, directory, reading
-from web.core.forms.people_picker import manages_all_units
-from web.core.http.request_limits import takes_files
-from web.core.inputs import Action, Button, Code, Many, Parameter, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.installation_scope import served_area_choices
-from web.core.permissions.route_guards import may_open, requires_role, signed_in
-from web.core.record_forms import Form, Text
-from web.core.text.areas import area_name
-from web.core.text.imports.causes import file_notices
-from web.core.text.imports.spreadsheets import describe_row_location
-from web.core.text.template_texts import language
-from web.core.text.typed_text import validate_text_length
-from web.imports import flow, pages
-from web.imports.importer import ImportPage, TableImporter
-from web.organization.staffing.confirmations import submit_and_confirm
-from web.organization.staffing.permissions import rules_for_current_user, staffs_province
-from web.organization.staffing.staff_import.command import ImportStaffList, Selection, StaffImportPreview
-from web.organization.staffing.views import blueprint
-from workflows.core.calendar import day_of
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.imports.drafts import draft_of
-from workflows.imports.errors import PreviewOutdated
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.store import ParsedFile, outcome_of
-from workflows.organization.approvals.commands import ChangeCommand
-from workflows.organization.geography import NATION, clusters, provinces
-from workflows.organization.roles import ADMINISTRATOR
-from workflows.organization.safeguards.account_status import units_manage_staff
-from workflows.organization.structure.installation_scope import served_unit_code
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, current_or_new_reading, directory, reading
+from saanphaen.web.core.forms.people_picker import manages_all_units
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.inputs import Action, Button, Code, Many, Parameter, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.installation_scope import served_area_choices
+from saanphaen.web.core.permissions.route_guards import may_open, requires_role, signed_in
+from saanphaen.web.core.record_forms import Form, Text
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.imports.causes import file_notices
+from saanphaen.web.core.text.imports.spreadsheets import describe_row_location
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.core.text.typed_text import validate_text_length
+from saanphaen.web.imports import flow, pages
+from saanphaen.web.imports.importer import ImportPage, TableImporter
+from saanphaen.web.organization.staffing.confirmations import submit_and_confirm
+from saanphaen.web.organization.staffing.permissions import rules_for_current_user, staffs_province
+from saanphaen.web.organization.staffing.staff_import.command import ImportStaffList, Selection, StaffImportPreview
+from saanphaen.web.organization.staffing.views import blueprint
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.imports.drafts import draft_of
+from saanphaen.workflows.imports.errors import PreviewOutdated
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.store import ParsedFile, outcome_of
+from saanphaen.workflows.organization.approvals.commands import ChangeCommand
+from saanphaen.workflows.organization.geography import NATION, clusters, provinces
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
+from saanphaen.workflows.organization.safeguards.account_status import units_manage_staff
+from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
 
 if TYPE_CHECKING:
-    from web.organization.staffing.staff_import.store import StaffReader
-    from workflows.organization.staff_import.preview import StaffImportChoices, StaffImportProposal
-    from workflows.organization.staff_import.reader import StaffList
+    from saanphaen.web.organization.staffing.staff_import.store import StaffReader
+    from saanphaen.workflows.organization.staff_import.preview import StaffImportChoices, StaffImportProposal
+    from saanphaen.workflows.organization.staff_import.reader import StaffList
 
 MAX_NAMES_SHOWN: Final = 100
 """The maximum number of people who are named below the totals of an import."""
@@ -118,14 +118,14 @@ class StaffImporter(TableImporter):
 
     @override
     def reader(self, name: str, _options: Mapping[str, Any], /) -> StaffReader:
-        from web.organization.staffing.staff_import.store import StaffReader
+        from saanphaen.web.organization.staffing.staff_import.store import StaffReader
 
         return StaffReader(self.province, name)
 
     @override
     def carry_over(self, read: Reading, parsed: ParsedFile, previous: StoredImport | None, /) -> ParsedFile:
         """Apply earlier answers about people and offices to the rows that have the same text."""
-        from web.organization.staffing.staff_import.store import (
+        from saanphaen.web.organization.staffing.staff_import.store import (
             as_options,
             earlier_choice,
             load_staff,
@@ -145,19 +145,19 @@ class StaffImporter(TableImporter):
 
     @override
     def save_draft(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        from web.organization.staffing.staff_import.preview import choice_in_form
-        from web.organization.staffing.staff_import.store import choice_of, reason_of, save_choice
+        from saanphaen.web.organization.staffing.staff_import.preview import choice_in_form
+        from saanphaen.web.organization.staffing.staff_import.store import choice_of, reason_of, save_choice
 
         choice = choice_in_form(request.form, choice_of(stored))
         save_choice(stored, choice, now=uow.now, reason=request.form.get("reason", reason_of(stored)))
 
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
-        from web.organization.staffing.staff_import.labels import LINE_STATE_LABELS, describe_staffing
-        from web.organization.staffing.staff_import.preview import build_review, describe_departure_remark
-        from web.organization.staffing.staff_import.store import choice_of, load_staff, reason_of
-        from workflows.organization.staff_import.people_matching import written_name
-        from workflows.organization.staff_import.report import report_of
+        from saanphaen.web.organization.staffing.staff_import.labels import LINE_STATE_LABELS, describe_staffing
+        from saanphaen.web.organization.staffing.staff_import.preview import build_review, describe_departure_remark
+        from saanphaen.web.organization.staffing.staff_import.store import choice_of, load_staff, reason_of
+        from saanphaen.workflows.organization.staff_import.people_matching import written_name
+        from saanphaen.workflows.organization.staff_import.report import report_of
 
         staff_list = load_staff(stored.content)
         proposal = _compare(read, stored, staff_list)
@@ -183,7 +183,7 @@ class StaffImporter(TableImporter):
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> ImportStaffList | None:
-        from web.organization.staffing.staff_import.store import choice_of
+        from saanphaen.web.organization.staffing.staff_import.store import choice_of
 
         sent = StaffImportAction()
         before = choice_of(stored)
@@ -208,7 +208,7 @@ class StaffImporter(TableImporter):
 
     @override
     def submit(self, command: ChangeCommand[Any], /) -> None:
-        from workflows.organization.staff_import.applying import ListChanged
+        from saanphaen.workflows.organization.staff_import.applying import ListChanged
 
         assert isinstance(command, ImportStaffList)
         try:
@@ -218,7 +218,7 @@ class StaffImporter(TableImporter):
 
     @override
     def result(self, read: Reading, stored: StoredImport, /) -> ImportPage:
-        from web.organization.staffing.staff_import.store import load_staff
+        from saanphaen.web.organization.staffing.staff_import.store import load_staff
 
         outcome = _outcome(stored)
         total = outcome.get("sum")  # Earlier releases did not count it.
@@ -242,9 +242,9 @@ class StaffImporter(TableImporter):
 
     @override
     def rejected(self, read: Reading, stored: StoredImport, /) -> bytes:
-        from web.organization.staffing.staff_import.labels import describe_rejected_line
-        from web.organization.staffing.staff_import.store import load_staff
-        from workflows.organization.staff_import.rejected_rows import as_workbook
+        from saanphaen.web.organization.staffing.staff_import.labels import describe_rejected_line
+        from saanphaen.web.organization.staffing.staff_import.store import load_staff
+        from saanphaen.workflows.organization.staff_import.rejected_rows import as_workbook
 
         staff_list = load_staff(stored.content)
         if not stored.is_preview:
@@ -258,8 +258,8 @@ class StaffImporter(TableImporter):
 
     def _uses_answers(self, read: Reading, staff_list: StaffList, choice: StaffImportChoices) -> bool:
         """Return whether the answers make any difference to the preview."""
-        from workflows.organization.staff_import.applying import preview_staff_import
-        from workflows.organization.staff_import.preview import StaffImportChoices
+        from saanphaen.workflows.organization.staff_import.applying import preview_staff_import
+        from saanphaen.workflows.organization.staff_import.preview import StaffImportChoices
 
         answered, unanswered = (
             preview_staff_import(
@@ -359,8 +359,8 @@ def typed_reason(form: Mapping[str, str]) -> str:
 
 def _outcome(stored: StoredImport) -> Mapping[str, Any]:
     """Return the outcome of an import with its sentences in the reader's language."""
-    from web.organization.staffing.staff_import.labels import describe_rejection, describe_staffing
-    from web.organization.staffing.staff_import.store import stored_report
+    from saanphaen.web.organization.staffing.staff_import.labels import describe_rejection, describe_staffing
+    from saanphaen.web.organization.staffing.staff_import.store import stored_report
 
     outcome = outcome_of(stored)
     report = stored_report(outcome)
@@ -369,8 +369,8 @@ def _outcome(stored: StoredImport) -> Mapping[str, Any]:
 
 
 def _compare(read: Reading, stored: StoredImport, staff_list: StaffList) -> StaffImportProposal:
-    from web.organization.staffing.staff_import.store import choice_of
-    from workflows.organization.staff_import.applying import preview_staff_import
+    from saanphaen.web.organization.staffing.staff_import.store import choice_of
+    from saanphaen.workflows.organization.staff_import.applying import preview_staff_import
 
     return preview_staff_import(
         read.session,

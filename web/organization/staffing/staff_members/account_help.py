@@ -12,23 +12,23 @@ from flask import abort, flash, redirect, url_for
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, composition, reading
-from web.core.forms.change_commands import submit_change
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.organization.accounts.command_texts import account_error_message, report_invitations
-from web.organization.accounts.commands import AccountChangeRefused, ResetSecondFactor
-from web.organization.accounts.credentials import two_factor
-from web.organization.accounts.invitation_commands import InvitePeople
-from web.organization.accounts.invites.link_emails import has_mail
-from web.organization.accounts.invites.requests import uninvited_or_unused, waiting_invitations
-from web.organization.accounts.invites.views import InvitationStatus, invitations_of
-from web.organization.accounts.reauthentication import requires_reauthentication
-from web.organization.accounts.service import find_account_of_person
-from web.organization.staffing.permissions import rules_for_current_user
-from web.organization.staffing.views import blueprint
-from workflows.organization.approvals.commands import ChangeCommand
+from saanphaen.web.core.composition import Reading, composition, reading
+from saanphaen.web.core.forms.change_commands import submit_change
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.organization.accounts.command_texts import account_error_message, report_invitations
+from saanphaen.web.organization.accounts.commands import AccountChangeRefused, ResetSecondFactor
+from saanphaen.web.organization.accounts.credentials import two_factor
+from saanphaen.web.organization.accounts.invitation_commands import InvitePeople
+from saanphaen.web.organization.accounts.invites.link_emails import has_mail
+from saanphaen.web.organization.accounts.invites.requests import uninvited_or_unused, waiting_invitations
+from saanphaen.web.organization.accounts.invites.views import InvitationStatus, invitations_of
+from saanphaen.web.organization.accounts.reauthentication import requires_reauthentication
+from saanphaen.web.organization.accounts.service import find_account_of_person
+from saanphaen.web.organization.staffing.permissions import rules_for_current_user
+from saanphaen.web.organization.staffing.views import blueprint
+from saanphaen.workflows.organization.approvals.commands import ChangeCommand
 
 
 @dataclass(frozen=True, slots=True)

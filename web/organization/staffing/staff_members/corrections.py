@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from web.core.composition import Reading
-from web.core.inputs import Code, Query
-from web.organization.staffing.inputs import StaffingAction
-from web.organization.staffing.permissions import rules_for_current_user
-from web.organization.staffing.views import ID_DIGIT_LIMIT
-from workflows.organization.models import Person, PositionAppointment
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.organization.staffing.inputs import StaffingAction
+from saanphaen.web.organization.staffing.permissions import rules_for_current_user
+from saanphaen.web.organization.staffing.views import ID_DIGIT_LIMIT
+from saanphaen.workflows.organization.models import Person, PositionAppointment
 
 # The values of the form's `act` field.
 CORRECT = "term"

@@ -9,45 +9,56 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading, directory
-from web.core.forms.page_forms import POSITIONS
-from web.core.forms.people_picker import Positions
-from web.core.record_forms import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.forms.page_forms import POSITIONS
+from saanphaen.web.core.forms.people_picker import Positions
+from saanphaen.web.core.record_forms import (
     Choice,
     Search,
     Text,
 )
-from web.core.text.formatting import bangkok_date, long_date
-from web.organization.staffing.edit_conflicts import RegisterEditForm
-from web.organization.staffing.forms import StaffingForm, reason_field, staffing_field_error, title_field
-from web.organization.staffing.periods import FirstDay, LastDay, TransferDay, date_check_variables, open_end_field
-from web.organization.staffing.staff_members.shared_emails import (
+from saanphaen.web.core.text.formatting import bangkok_date, long_date
+from saanphaen.web.organization.staffing.edit_conflicts import RegisterEditForm
+from saanphaen.web.organization.staffing.forms import StaffingForm, reason_field, staffing_field_error, title_field
+from saanphaen.web.organization.staffing.periods import (
+    FirstDay,
+    LastDay,
+    TransferDay,
+    date_check_variables,
+    open_end_field,
+)
+from saanphaen.web.organization.staffing.staff_members.shared_emails import (
     check_address,
     email_field,
     offer_sharing,
     sharing_field,
 )
-from workflows.core.errors import DomainError
-from workflows.core.form_values import as_day
-from workflows.organization.approvals.authors import authors_of_endings
-from workflows.organization.directory.staff import terms_of_person
-from workflows.organization.errors import PeriodRefused
-from workflows.organization.models import Person, PositionAppointment
-from workflows.organization.positions.appointments import get_person
-from workflows.organization.positions.corrections import last_corrected_by
-from workflows.organization.positions.dates import last_day
-from workflows.organization.positions.departures import home_unit_of
-from workflows.organization.staffing.conflicts import ChangedMeanwhile
-from workflows.organization.staffing.people import (
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.form_values import as_day
+from saanphaen.workflows.organization.approvals.authors import authors_of_endings
+from saanphaen.workflows.organization.directory.staff import terms_of_person
+from saanphaen.workflows.organization.errors import PeriodRefused
+from saanphaen.workflows.organization.models import Person, PositionAppointment
+from saanphaen.workflows.organization.positions.appointments import get_person
+from saanphaen.workflows.organization.positions.corrections import last_corrected_by
+from saanphaen.workflows.organization.positions.dates import last_day
+from saanphaen.workflows.organization.positions.departures import home_unit_of
+from saanphaen.workflows.organization.staffing.conflicts import ChangedMeanwhile
+from saanphaen.workflows.organization.staffing.people import (
     CorrectPerson,
     RecordDeparture,
     departure_changed_by,
     departure_fields,
     person_fields,
 )
-from workflows.organization.staffing.rules import POLICY, StaffingRules, unexpired_appointments
-from workflows.organization.staffing.term_commands import CorrectTerm, TransferPerson, term_changed_by, term_fields
+from saanphaen.workflows.organization.staffing.rules import POLICY, StaffingRules, unexpired_appointments
+from saanphaen.workflows.organization.staffing.term_commands import (
+    CorrectTerm,
+    TransferPerson,
+    term_changed_by,
+    term_fields,
+)
 
 
 class PersonForm(StaffingForm, RegisterEditForm[Person]):

@@ -11,31 +11,31 @@ from sqlalchemy import select
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, directory, reading
-from web.core.inputs import Code, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import (
+from saanphaen.web.core.composition import Reading, directory, reading
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import (
     Choice,
 )
-from web.core.text.formatting import bangkok_date
-from web.core.text.template_texts import language
-from web.organization.staffing.forms import staffing_field_error
-from web.organization.staffing.inputs import StaffingAction
-from web.organization.staffing.offices import get_headed_unit
-from web.organization.staffing.periods import FirstDay, LastDay
-from web.organization.staffing.permissions import rules_for_current_user
-from web.organization.staffing.staff_members.person_field import CandidateForm
-from web.organization.staffing.staff_members.successor import render_successor_page
-from web.organization.staffing.views import blueprint
-from workflows.core.errors import DomainError
-from workflows.organization.errors import PositionTaken
-from workflows.organization.models import Position, Unit
-from workflows.organization.positions.titles import unit_name
-from workflows.organization.staffing.appointments import AddMember
-from workflows.organization.staffing.rules import StaffingRules
-from workflows.organization.structure.installation_scope import offered_positions
+from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.organization.staffing.forms import staffing_field_error
+from saanphaen.web.organization.staffing.inputs import StaffingAction
+from saanphaen.web.organization.staffing.offices import get_headed_unit
+from saanphaen.web.organization.staffing.periods import FirstDay, LastDay
+from saanphaen.web.organization.staffing.permissions import rules_for_current_user
+from saanphaen.web.organization.staffing.staff_members.person_field import CandidateForm
+from saanphaen.web.organization.staffing.staff_members.successor import render_successor_page
+from saanphaen.web.organization.staffing.views import blueprint
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.errors import PositionTaken
+from saanphaen.workflows.organization.models import Position, Unit
+from saanphaen.workflows.organization.positions.titles import unit_name
+from saanphaen.workflows.organization.staffing.appointments import AddMember
+from saanphaen.workflows.organization.staffing.rules import StaffingRules
+from saanphaen.workflows.organization.structure.installation_scope import offered_positions
 
 
 class NewMemberQuery(Query):

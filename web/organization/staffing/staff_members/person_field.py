@@ -14,30 +14,30 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from web.core.composition import Reading, current_or_new_reading, directory
-from web.core.forms.people_picker import People, anybody
-from web.core.record_forms import (
+from saanphaen.web.core.composition import Reading, current_or_new_reading, directory
+from saanphaen.web.core.forms.people_picker import People, anybody
+from saanphaen.web.core.record_forms import (
     Choice,
     Group,
     Search,
     Text,
 )
-from web.core.record_forms.field_set import Submission
-from web.core.task_forms import Field
-from web.core.task_forms.record_search import look_up
-from web.organization.staffing.forms import StaffingForm, title_field
-from web.organization.staffing.inputs import StaffingAction
-from web.organization.staffing.periods import date_check_variables
-from web.organization.staffing.staff_members.shared_emails import (
+from saanphaen.web.core.record_forms.field_set import Submission
+from saanphaen.web.core.task_forms import Field
+from saanphaen.web.core.task_forms.record_search import look_up
+from saanphaen.web.organization.staffing.forms import StaffingForm, title_field
+from saanphaen.web.organization.staffing.inputs import StaffingAction
+from saanphaen.web.organization.staffing.periods import date_check_variables
+from saanphaen.web.organization.staffing.staff_members.shared_emails import (
     check_address,
     email_field,
     offer_sharing,
     sharing_field,
 )
-from workflows.organization.directory.staff import people_named, terms_of_person
-from workflows.organization.people_search import Among, Others
-from workflows.organization.roles import split_group
-from workflows.organization.staffing.appointments import AppointmentCandidate
+from saanphaen.workflows.organization.directory.staff import people_named, terms_of_person
+from saanphaen.workflows.organization.people_search import Among, Others
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.staffing.appointments import AppointmentCandidate
 
 LEAVES = "leaves"
 KEEPS = "keeps"

@@ -7,22 +7,22 @@ from typing import Final
 from flask import render_template
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import directory, reading
-from web.core.inputs import Code, QueryOrAction, SearchText
-from web.core.pagination import PAGE_SIZE, UncountedPage, offset_page, page_number
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.text.template_texts import language
-from web.organization.staffing.offices import get_headed_unit
-from web.organization.staffing.views import blueprint
-from workflows.organization.directory.staff import next_appointments_of
-from workflows.organization.directory.vacancies import units_in_area
-from workflows.organization.geography import NATION
-from workflows.organization.people_search import Among, Others, find_people
-from workflows.organization.positions.dates import last_day
-from workflows.organization.positions.titles import unit_name
-from workflows.organization.search_index import MAX_QUERY_LENGTH
+from saanphaen.web.core.composition import directory, reading
+from saanphaen.web.core.inputs import Code, QueryOrAction, SearchText
+from saanphaen.web.core.pagination import PAGE_SIZE, UncountedPage, offset_page, page_number
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.organization.staffing.offices import get_headed_unit
+from saanphaen.web.organization.staffing.views import blueprint
+from saanphaen.workflows.organization.directory.staff import next_appointments_of
+from saanphaen.workflows.organization.directory.vacancies import units_in_area
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.people_search import Among, Others, find_people
+from saanphaen.workflows.organization.positions.dates import last_day
+from saanphaen.workflows.organization.positions.titles import unit_name
+from saanphaen.workflows.organization.search_index import MAX_QUERY_LENGTH
 
 MAX_MATCHES: Final = 5_000
 """The pages cover this many people. The last page of a longer list asks for another search word."""

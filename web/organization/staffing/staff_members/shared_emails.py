@@ -7,15 +7,15 @@ from collections.abc import Sequence
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import Reading
-from web.core.record_forms import (
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.record_forms import (
     Checkbox,
     Form,
     Group,
     Text,
 )
-from workflows.organization.directory.shared_emails import others_with_email
-from workflows.organization.models import Person
+from saanphaen.workflows.organization.directory.shared_emails import others_with_email
+from saanphaen.workflows.organization.models import Person
 
 _MAX_NAMES_SHOWN = 3
 

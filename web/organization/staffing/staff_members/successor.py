@@ -16,30 +16,30 @@ from sqlalchemy import or_, select
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, directory, reading
-from web.core.inputs import Parameter, QueryOrAction
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Checklist, Text
-from web.core.text.formatting import bangkok_date, long_date
-from web.organization.staffing.forms import staffing_field_error
-from web.organization.staffing.inputs import StaffingAction
-from web.organization.staffing.periods import TransferDay
-from web.organization.staffing.permissions import check_position, rules_for_current_user
-from web.organization.staffing.staff_members.person_field import CandidateForm
-from web.organization.staffing.terms import Term, as_terms
-from web.organization.staffing.views import blueprint
-from workflows.core.errors import DomainError
-from workflows.core.fiscal_years import FIRST_FISCAL_MONTH
-from workflows.core.form_values import MAX_REASON_LENGTH, as_day
-from workflows.organization.errors import PeriodRefused, PositionTaken
-from workflows.organization.geography import provinces
-from workflows.organization.models import PositionAppointment
-from workflows.organization.positions.departures import home_unit_of, orders_ending_with
-from workflows.organization.roles import role_of, split_group
-from workflows.organization.staffing.appointments import NameSuccessor
-from workflows.organization.staffing.rules import StaffingRules
+from saanphaen.web.core.composition import Reading, directory, reading
+from saanphaen.web.core.inputs import Parameter, QueryOrAction
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import Checklist, Text
+from saanphaen.web.core.text.formatting import bangkok_date, long_date
+from saanphaen.web.organization.staffing.forms import staffing_field_error
+from saanphaen.web.organization.staffing.inputs import StaffingAction
+from saanphaen.web.organization.staffing.periods import TransferDay
+from saanphaen.web.organization.staffing.permissions import check_position, rules_for_current_user
+from saanphaen.web.organization.staffing.staff_members.person_field import CandidateForm
+from saanphaen.web.organization.staffing.terms import Term, as_terms
+from saanphaen.web.organization.staffing.views import blueprint
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.fiscal_years import FIRST_FISCAL_MONTH
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH, as_day
+from saanphaen.workflows.organization.errors import PeriodRefused, PositionTaken
+from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.organization.models import PositionAppointment
+from saanphaen.workflows.organization.positions.departures import home_unit_of, orders_ending_with
+from saanphaen.workflows.organization.roles import role_of, split_group
+from saanphaen.workflows.organization.staffing.appointments import NameSuccessor
+from saanphaen.workflows.organization.staffing.rules import StaffingRules
 
 _TRANSFER_SEASON_START: Final = 4  # The month from which October's transfers become known.
 _MAX_ID_DIGITS: Final = 18

@@ -14,44 +14,44 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, directory, reading
-from web.core.display.change_authors import describe_authors
-from web.core.forms.change_commands import submit_change
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.organization.staffing.confirmations import submit_and_confirm
-from web.organization.staffing.forms import StaffingForm, staffing_field_error
-from web.organization.staffing.inputs import StaffingAction
-from web.organization.staffing.permissions import describe_appointers, rules_for_current_user
-from web.organization.staffing.staff_members.account_help import account_help
-from web.organization.staffing.staff_members.corrections import (
+from saanphaen.web.core.composition import Reading, directory, reading
+from saanphaen.web.core.display.change_authors import describe_authors
+from saanphaen.web.core.forms.change_commands import submit_change
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.organization.staffing.confirmations import submit_and_confirm
+from saanphaen.web.organization.staffing.forms import StaffingForm, staffing_field_error
+from saanphaen.web.organization.staffing.inputs import StaffingAction
+from saanphaen.web.organization.staffing.permissions import describe_appointers, rules_for_current_user
+from saanphaen.web.organization.staffing.staff_members.account_help import account_help
+from saanphaen.web.organization.staffing.staff_members.corrections import (
     CORRECT,
     UNDO_DEPARTURE,
     UNDO_END,
     selected_appointment,
 )
-from web.organization.staffing.staff_members.forms import DepartureForm, PersonForm, TermForm, TransferForm
-from web.organization.staffing.terms import as_terms, describe_corrections
-from web.organization.staffing.views import blueprint
-from workflows.core.errors import DomainError
-from workflows.organization.approvals.authors import STAFFING_ACTIONS
-from workflows.organization.authority import administers
-from workflows.organization.directory.staff import terms_of_person
-from workflows.organization.geography import province_of
-from workflows.organization.models import Person, PositionAppointment
-from workflows.organization.positions.corrections import corrections_of
-from workflows.organization.positions.dates import last_day
-from workflows.organization.positions.departures import home_unit_of
-from workflows.organization.safeguards.two_person_rule import waits_for_approval
-from workflows.organization.staffing.people import (
+from saanphaen.web.organization.staffing.staff_members.forms import DepartureForm, PersonForm, TermForm, TransferForm
+from saanphaen.web.organization.staffing.terms import as_terms, describe_corrections
+from saanphaen.web.organization.staffing.views import blueprint
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.approvals.authors import STAFFING_ACTIONS
+from saanphaen.workflows.organization.authority import administers
+from saanphaen.workflows.organization.directory.staff import terms_of_person
+from saanphaen.workflows.organization.geography import province_of
+from saanphaen.workflows.organization.models import Person, PositionAppointment
+from saanphaen.workflows.organization.positions.corrections import corrections_of
+from saanphaen.workflows.organization.positions.dates import last_day
+from saanphaen.workflows.organization.positions.departures import home_unit_of
+from saanphaen.workflows.organization.safeguards.two_person_rule import waits_for_approval
+from saanphaen.workflows.organization.staffing.people import (
     EndLastDay,
     UndoDeparture,
     leaves_tonight,
 )
-from workflows.organization.staffing.preview import StaffingCommand
-from workflows.organization.staffing.rules import POLICY, StaffingRules
-from workflows.organization.staffing.term_commands import (
+from saanphaen.workflows.organization.staffing.preview import StaffingCommand
+from saanphaen.workflows.organization.staffing.rules import POLICY, StaffingRules
+from saanphaen.workflows.organization.staffing.term_commands import (
     UndoEnd,
     why_not_undo_appointment,
     why_not_undo_end,

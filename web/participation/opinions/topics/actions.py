@@ -11,16 +11,16 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import reading, transact
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Form
-from web.participation.opinions.blueprint import blueprint
-from web.participation.opinions.current_round import RoundPage, load_round_for_editing
-from web.participation.opinions.topics.answers import GROUP_PATH, group_page
-from web.participation.opinions.topics.forms import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import Form
+from saanphaen.web.participation.opinions.blueprint import blueprint
+from saanphaen.web.participation.opinions.current_round import RoundPage, load_round_for_editing
+from saanphaen.web.participation.opinions.topics.answers import GROUP_PATH, group_page
+from saanphaen.web.participation.opinions.topics.forms import (
     AnswerForm,
     AssignmentForm,
     OfficeReplyForm,
@@ -30,9 +30,9 @@ from web.participation.opinions.topics.forms import (
     UnfinishedAnswer,
     flash_moved_opinions,
 )
-from workflows.participation.opinions.answers import agency_tasks, group_commands, groups, redaction
-from workflows.participation.opinions.errors import GroupRefused
-from workflows.plans.models import Opinion
+from saanphaen.workflows.participation.opinions.answers import agency_tasks, group_commands, groups, redaction
+from saanphaen.workflows.participation.opinions.errors import GroupRefused
+from saanphaen.workflows.plans.models import Opinion
 
 
 @blueprint.post(f"{GROUP_PATH}/name")

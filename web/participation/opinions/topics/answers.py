@@ -14,18 +14,23 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import NotAuthorized, UnitOfWork
-from web.core.composition import Reading, directory, reading, transact
-from web.core.error_pages.error_handlers import http_status_for_error
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Form
-from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import RoundPage, load_round_for_editing, load_round_page
-from web.participation.opinions.queue import open_task_of_round, redirect_to_next_step, topics_left, with_due_date
-from web.participation.opinions.topics.forms import (
+from saanphaen.engine import NotAuthorized, UnitOfWork
+from saanphaen.web.core.composition import Reading, directory, reading, transact
+from saanphaen.web.core.error_pages.error_handlers import http_status_for_error
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import Form
+from saanphaen.web.participation.opinions.blueprint import ROUND, blueprint
+from saanphaen.web.participation.opinions.current_round import RoundPage, load_round_for_editing, load_round_page
+from saanphaen.web.participation.opinions.queue import (
+    open_task_of_round,
+    redirect_to_next_step,
+    topics_left,
+    with_due_date,
+)
+from saanphaen.web.participation.opinions.topics.forms import (
     AnswerForm,
     AssignmentForm,
     OfficeReplyForm,
@@ -34,26 +39,26 @@ from web.participation.opinions.topics.forms import (
     TopicAction,
     topic_choices,
 )
-from web.plans.writing.offices import office_names
-from workflows.participation.opinions import listing
-from workflows.participation.opinions.answers import groups, reason_templates
-from workflows.participation.opinions.answers.group_commands import (
+from saanphaen.web.plans.writing.offices import office_names
+from saanphaen.workflows.participation.opinions import listing
+from saanphaen.workflows.participation.opinions.answers import groups, reason_templates
+from saanphaen.workflows.participation.opinions.answers.group_commands import (
     TopicRenamed,
     create_group_for_opinion,
     name_version,
     proposed_topic,
     rename_group,
 )
-from workflows.participation.opinions.answers.report import answer_rows
-from workflows.participation.opinions.classification.near_duplicates import cluster_near_group
-from workflows.participation.opinions.errors import AnswerRefused, AnswersFinal, GroupChanged, GroupRefused
-from workflows.participation.opinions.listing import AWAITS_ANSWER
-from workflows.participation.opinions.masking import masked_row
-from workflows.participation.opinions.models import OpinionHistoryEntry
-from workflows.plans.access.partner_masking import load_partner_mask
-from workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import IS_ADMITTED, Opinion, OpinionGroup
+from saanphaen.workflows.participation.opinions.answers.report import answer_rows
+from saanphaen.workflows.participation.opinions.classification.near_duplicates import cluster_near_group
+from saanphaen.workflows.participation.opinions.errors import AnswerRefused, AnswersFinal, GroupChanged, GroupRefused
+from saanphaen.workflows.participation.opinions.listing import AWAITS_ANSWER
+from saanphaen.workflows.participation.opinions.masking import masked_row
+from saanphaen.workflows.participation.opinions.models import OpinionHistoryEntry
+from saanphaen.workflows.plans.access.partner_masking import load_partner_mask
+from saanphaen.workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import IS_ADMITTED, Opinion, OpinionGroup
 
 GROUP_PATH: Final = f"{ROUND}/topics/<int:group_id>"
 _OPINION_PATH: Final = f"{ROUND}/register/<int:opinion_id>"

@@ -5,13 +5,13 @@ from __future__ import annotations
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.inputs import Code, RecordId
-from web.core.record_forms import Form, LongText
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.participation.opinions.answers.effects import MAX_EFFECT_LENGTH
-from workflows.participation.opinions.listing import as_id
-from workflows.plans.models import Effect
-from workflows.plans.states import EffectKind
+from saanphaen.web.core.inputs import Code, RecordId
+from saanphaen.web.core.record_forms import Form, LongText
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.participation.opinions.answers.effects import MAX_EFFECT_LENGTH
+from saanphaen.workflows.participation.opinions.listing import as_id
+from saanphaen.workflows.plans.models import Effect
+from saanphaen.workflows.plans.states import EffectKind
 
 
 class EffectForm(Form):

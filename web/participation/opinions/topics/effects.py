@@ -14,37 +14,41 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug import Response
 
-from engine import TaskFilter, UnitOfWork, fold, sought_words
-from web.core.composition import Reading, reading, transact
-from web.core.inputs import Button, Code, QueryOrAction, RecordId
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import RoundPage, load_round_for_editing
-from web.participation.opinions.queue import open_task_of_round, redirect_to_next_step
-from web.participation.opinions.topics.answers import GROUP_PATH
-from web.participation.opinions.topics.effect_forms import EffectForm, LossForm
-from workflows.participation.opinions.answers.effect_status import current_edition
-from workflows.participation.opinions.answers.effects import (
+from saanphaen.engine import TaskFilter, UnitOfWork, fold, sought_words
+from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.inputs import Button, Code, QueryOrAction, RecordId
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.participation.opinions.blueprint import ROUND, blueprint
+from saanphaen.web.participation.opinions.current_round import RoundPage, load_round_for_editing
+from saanphaen.web.participation.opinions.queue import open_task_of_round, redirect_to_next_step
+from saanphaen.web.participation.opinions.topics.answers import GROUP_PATH
+from saanphaen.web.participation.opinions.topics.effect_forms import EffectForm, LossForm
+from saanphaen.workflows.participation.opinions.answers.effect_status import current_edition
+from saanphaen.workflows.participation.opinions.answers.effects import (
     ConsultationDiff,
     add_effect,
     drop_effect,
     effects_of,
     groups_without_effect,
 )
-from workflows.participation.opinions.answers.groups import get_group
-from workflows.participation.opinions.answers.lost_effects import explain_losses, list_lost_effects, losses_revision
-from workflows.participation.opinions.answers.report import answer_row_index, answer_rows
-from workflows.participation.opinions.rounds import Round
-from workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.editions.lifecycle import last_edition
-from workflows.plans.editions.required_files import PUBLISH_ANSWERS_STEP
-from workflows.plans.handover.seal_on_send import last_submitted_number
-from workflows.plans.models import OpinionGroup
-from workflows.plans.states import FINAL_STATES
+from saanphaen.workflows.participation.opinions.answers.groups import get_group
+from saanphaen.workflows.participation.opinions.answers.lost_effects import (
+    explain_losses,
+    list_lost_effects,
+    losses_revision,
+)
+from saanphaen.workflows.participation.opinions.answers.report import answer_row_index, answer_rows
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.editions.lifecycle import last_edition
+from saanphaen.workflows.plans.editions.required_files import PUBLISH_ANSWERS_STEP
+from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_number
+from saanphaen.workflows.plans.models import OpinionGroup
+from saanphaen.workflows.plans.states import FINAL_STATES
 
 _MAX_CHOICES: Final = 20
 

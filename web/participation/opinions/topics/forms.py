@@ -13,27 +13,27 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading
-from web.core.forms.date_ranges import limit_years_from_today
-from web.core.inputs import Action, Button, Code, Parameter
-from web.core.record_forms import Choice, Day, EditForm, Form, LongText, Text, conflict_message
-from web.core.record_forms.field_set import declared_fields
-from web.core.task_forms.date_limits import TODAY
-from web.core.text.labels import DISPOSITIONS
-from web.core.text.typed_text import clean_text
-from web.participation.opinions.current_round import RoundPage
-from web.participation.opinions.inputs import number_or_zero
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.participation.opinions import listing
-from workflows.participation.opinions.answers.group_commands import get_or_create_named_group
-from workflows.participation.opinions.answers.groups import MAX_NAME_LENGTH, GroupAnswer, get_group
-from workflows.participation.opinions.errors import NothingChosen
-from workflows.participation.opinions.register import MAX_OPINION_LENGTH
-from workflows.participation.opinions.rounds import Round, lock_round_for_editing
-from workflows.plans.content.assignments.assign_parts import assignable_offices
-from workflows.plans.models import OpinionGroup
-from workflows.plans.states import Disposition
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.date_ranges import limit_years_from_today
+from saanphaen.web.core.inputs import Action, Button, Code, Parameter
+from saanphaen.web.core.record_forms import Choice, Day, EditForm, Form, LongText, Text, conflict_message
+from saanphaen.web.core.record_forms.field_set import declared_fields
+from saanphaen.web.core.task_forms.date_limits import TODAY
+from saanphaen.web.core.text.labels import DISPOSITIONS
+from saanphaen.web.core.text.typed_text import clean_text
+from saanphaen.web.participation.opinions.current_round import RoundPage
+from saanphaen.web.participation.opinions.inputs import number_or_zero
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.participation.opinions import listing
+from saanphaen.workflows.participation.opinions.answers.group_commands import get_or_create_named_group
+from saanphaen.workflows.participation.opinions.answers.groups import MAX_NAME_LENGTH, GroupAnswer, get_group
+from saanphaen.workflows.participation.opinions.errors import NothingChosen
+from saanphaen.workflows.participation.opinions.register import MAX_OPINION_LENGTH
+from saanphaen.workflows.participation.opinions.rounds import Round, lock_round_for_editing
+from saanphaen.workflows.plans.content.assignments.assign_parts import assignable_offices
+from saanphaen.workflows.plans.models import OpinionGroup
+from saanphaen.workflows.plans.states import Disposition
 
 MAX_CHOICES: Final = 300
 

@@ -18,36 +18,39 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import ColumnElement, select
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading, composition, reading, transact
-from web.core.inputs import Action, Button, ByKey, Code, Many, Parameter, Query
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.text.typed_text import clean_text
-from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import RoundPage, load_round_for_editing
-from web.participation.opinions.inputs import number_or_zero, without_nul
-from web.participation.opinions.queue import redirect_to_next_step
-from web.participation.opinions.topics.actions import return_with_unsaved_answer
-from web.participation.opinions.topics.answers import GROUP_PATH
-from web.participation.opinions.topics.forms import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, composition, reading, transact
+from saanphaen.web.core.inputs import Action, Button, ByKey, Code, Many, Parameter, Query
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.typed_text import clean_text
+from saanphaen.web.participation.opinions.blueprint import ROUND, blueprint
+from saanphaen.web.participation.opinions.current_round import RoundPage, load_round_for_editing
+from saanphaen.web.participation.opinions.inputs import number_or_zero, without_nul
+from saanphaen.web.participation.opinions.queue import redirect_to_next_step
+from saanphaen.web.participation.opinions.topics.actions import return_with_unsaved_answer
+from saanphaen.web.participation.opinions.topics.answers import GROUP_PATH
+from saanphaen.web.participation.opinions.topics.forms import (
     TopicAction,
     flash_moved_opinions,
     topic_choices,
 )
-from workflows.participation.opinions import listing
-from workflows.participation.opinions.answers.group_commands import UNGROUPED_WITH_SUBJECT, get_or_create_named_group
-from workflows.participation.opinions.answers.groups import get_group
-from workflows.participation.opinions.classification import near_duplicates, topic_assignment
-from workflows.participation.opinions.classification.comparison_job import UNCOMPARED, Comparer
-from workflows.participation.opinions.classification.topic_assignment import UNSORTED
-from workflows.participation.opinions.classification.topic_suggestions import build_topic_model
-from workflows.participation.opinions.errors import GroupChanged, GroupRefused, NothingChosen
-from workflows.participation.opinions.rounds import Round, lock_round_for_editing
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import IS_ADMITTED, Opinion, OpinionGroup
+from saanphaen.workflows.participation.opinions import listing
+from saanphaen.workflows.participation.opinions.answers.group_commands import (
+    UNGROUPED_WITH_SUBJECT,
+    get_or_create_named_group,
+)
+from saanphaen.workflows.participation.opinions.answers.groups import get_group
+from saanphaen.workflows.participation.opinions.classification import near_duplicates, topic_assignment
+from saanphaen.workflows.participation.opinions.classification.comparison_job import UNCOMPARED, Comparer
+from saanphaen.workflows.participation.opinions.classification.topic_assignment import UNSORTED
+from saanphaen.workflows.participation.opinions.classification.topic_suggestions import build_topic_model
+from saanphaen.workflows.participation.opinions.errors import GroupChanged, GroupRefused, NothingChosen
+from saanphaen.workflows.participation.opinions.rounds import Round, lock_round_for_editing
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import IS_ADMITTED, Opinion, OpinionGroup
 
 _NEW_TOPIC_PREFIX: Final = "new:"  # marks the choice of a topic that does not exist yet
 _TEXTS_PER_PAGE: Final = 20
@@ -207,7 +210,7 @@ def _topic_suggestions(
     read: Reading, round_page: RoundPage, texts: Sequence[tuple[str, int | None]]
 ) -> dict[str, object]:
     """Return the template values that suggest topics for texts. The topic of a near-duplicate comes first."""
-    from workflows.participation.surveys.starting_topics import StartingTopics
+    from saanphaen.workflows.participation.surveys.starting_topics import StartingTopics
 
     topic_model = build_topic_model(read.session, round_page.round)
     ranked = [

@@ -7,8 +7,8 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from workflows.core.form_values import rows, text
-from workflows.plans.content.publication.models import Ruling
+from saanphaen.workflows.core.form_values import rows, text
+from saanphaen.workflows.plans.content.publication.models import Ruling
 
 RULINGS: Final = {
     Ruling.CLEAR: _l("The matches are not citizen numbers"),

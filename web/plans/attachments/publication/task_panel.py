@@ -5,14 +5,14 @@ from __future__ import annotations
 from flask import url_for
 from flask_login import current_user
 
-from engine import Task
-from web.core.composition import Reading
-from web.core.task_panels.slots import Contribution
-from web.plans.attachments.personal_data import describe_hold
-from workflows.plans.content.publication.decisions import may_decide
-from workflows.plans.content.publication.queries import undecided_files
-from workflows.plans.content.publication.tasks import PUBLICATION_BINDING
-from workflows.plans.models import Document
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.plans.attachments.personal_data import describe_hold
+from saanphaen.workflows.plans.content.publication.decisions import may_decide
+from saanphaen.workflows.plans.content.publication.queries import undecided_files
+from saanphaen.workflows.plans.content.publication.tasks import PUBLICATION_BINDING
+from saanphaen.workflows.plans.models import Document
 
 
 def publication_url(document: Document) -> str:

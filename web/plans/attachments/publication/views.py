@@ -10,29 +10,29 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from engine import NotAuthorized, UnitOfWork
-from web.core.composition import Reading, composition, directory, reading
-from web.core.http.downloads import continues_download
-from web.core.http.request_limits import takes_files
-from web.core.inputs import Code, Many, RecordId
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Form, Hidden, Text, Upload
-from web.core.stored_files import damaged_file_response, open_stored, send_bytes
-from web.plans.attachments.files import log_file_access
-from web.plans.attachments.personal_data import describe_hold, search_uploaded_book
-from web.plans.attachments.publication.labels import RULINGS
-from web.plans.attachments.publication.task_panel import publication_url
-from web.plans.plan_page.page import visible_document
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.plans.access.read_log import FileAccessMethod
-from workflows.plans.content.publication import decisions
-from workflows.plans.content.publication.queries import reviewable_files
-from workflows.plans.content.publication.rule import Book, decisions_in_force, private_pictures
-from workflows.plans.models import Document
-from workflows.plans.schedule.cycles import plan_key
+from saanphaen.engine import NotAuthorized, UnitOfWork
+from saanphaen.web.core.composition import Reading, composition, directory, reading
+from saanphaen.web.core.http.downloads import continues_download
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.inputs import Code, Many, RecordId
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.record_forms import Form, Hidden, Text, Upload
+from saanphaen.web.core.stored_files import damaged_file_response, open_stored, send_bytes
+from saanphaen.web.plans.attachments.files import log_file_access
+from saanphaen.web.plans.attachments.personal_data import describe_hold, search_uploaded_book
+from saanphaen.web.plans.attachments.publication.labels import RULINGS
+from saanphaen.web.plans.attachments.publication.task_panel import publication_url
+from saanphaen.web.plans.plan_page.page import visible_document
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.plans.access.read_log import FileAccessMethod
+from saanphaen.workflows.plans.content.publication import decisions
+from saanphaen.workflows.plans.content.publication.queries import reviewable_files
+from saanphaen.workflows.plans.content.publication.rule import Book, decisions_in_force, private_pictures
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.schedule.cycles import plan_key
 
 publication = Blueprint("publication", __name__)
 _PATH: Final = "/<cycle>/<unit>/publication"

@@ -18,39 +18,39 @@ from flask import g, url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from engine import Cache
-from web.core.composition import Reading, current_or_new_reading
-from web.core.text.plan_content import CHANGE_LABELS, KINDS
-from web.plans.attachments.read_permissions import ensure_readable
-from web.plans.checks.blueprint import blueprint
-from web.plans.checks.comparison.redlines import Redline, redlines
-from web.plans.checks.comparison.summaries import summarize_changes
-from web.plans.editions.object_descriptions import describe_object, name_of
-from web.plans.plan_page.page import may_draft
-from web.plans.working_copy import content_edit_url, plan_url_arguments
-from workflows.core.database.read_cache import shared_row
-from workflows.plans.access.edition_access import Reader, classify_reader
-from workflows.plans.content.diff.comparison import (
+from saanphaen.engine import Cache
+from saanphaen.web.core.composition import Reading, current_or_new_reading
+from saanphaen.web.core.text.plan_content import CHANGE_LABELS, KINDS
+from saanphaen.web.plans.attachments.read_permissions import ensure_readable
+from saanphaen.web.plans.checks.blueprint import blueprint
+from saanphaen.web.plans.checks.comparison.redlines import Redline, redlines
+from saanphaen.web.plans.checks.comparison.summaries import summarize_changes
+from saanphaen.web.plans.editions.object_descriptions import describe_object, name_of
+from saanphaen.web.plans.plan_page.page import may_draft
+from saanphaen.web.plans.working_copy import content_edit_url, plan_url_arguments
+from saanphaen.workflows.core.database.read_cache import shared_row
+from saanphaen.workflows.plans.access.edition_access import Reader, classify_reader
+from saanphaen.workflows.plans.content.diff.comparison import (
     ObjectChange,
     find_action_on,
     has_changed_yearly_amounts,
     requested_satang,
 )
-from workflows.plans.content.diff.file_comparison import ContentComparison, compare_content_files
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.projects.budget_totals import unread_amounts
-from workflows.plans.content.storage.sealing import find_content_file, read_content_bytes
-from workflows.plans.content.storage.working_copy import ChangeAction
-from workflows.plans.editions.edition_status import unanswered_returns
-from workflows.plans.editions.lifecycle import find_edition, get_document, last_edition
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Decision, Document, Edition
-from workflows.plans.queries.remarks import ObservationView, observations
-from workflows.plans.rules.plan_types import cycle_kind_of
-from workflows.plans.states import FINAL_STATES
-from workflows.plans.tracking.carried_remarks import CONSULTATION_PROMISE_BODY
+from saanphaen.workflows.plans.content.diff.file_comparison import ContentComparison, compare_content_files
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.projects.budget_totals import unread_amounts
+from saanphaen.workflows.plans.content.storage.sealing import find_content_file, read_content_bytes
+from saanphaen.workflows.plans.content.storage.working_copy import ChangeAction
+from saanphaen.workflows.plans.editions.edition_status import unanswered_returns
+from saanphaen.workflows.plans.editions.lifecycle import find_edition, get_document, last_edition
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import Decision, Document, Edition
+from saanphaen.workflows.plans.queries.remarks import ObservationView, observations
+from saanphaen.workflows.plans.rules.plan_types import cycle_kind_of
+from saanphaen.workflows.plans.states import FINAL_STATES
+from saanphaen.workflows.plans.tracking.carried_remarks import CONSULTATION_PROMISE_BODY
 
 MAX_SUMMARY_ROWS: Final = 6
 """The number of rows in a list that has to fit on one printed page."""
@@ -78,7 +78,7 @@ class OpenedEdition:
 
     def object_url(self, uid: str) -> str:
         """Return the URL at which the person edits or reads an object, or "" if it does not exist."""
-        from web.plans.editions.page import object_url_in_edition
+        from saanphaen.web.plans.editions.page import object_url_in_edition
 
         if uid not in self.content.items:
             return ""

@@ -11,21 +11,21 @@ from flask_babel import gettext as _
 from flask_login import current_user
 from sqlalchemy import select
 
-from web.core.composition import Reading
-from web.core.text.formatting import date_time
-from web.core.text.translated_names import translated
-from web.plans.attachments.read_permissions import readable_contents
-from web.plans.checks.comparison.changes import load_readable_content
-from web.plans.working_copy import reads_working_copy
-from workflows.plans.access.read_log import find_previous_read
-from workflows.plans.content.diff.substance import consulted_edition_numbers
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.history.point_in_time import content_file_at
-from workflows.plans.content.storage.sealing import find_content_file, read_content_bytes
-from workflows.plans.editions.required_files import SIGN_SUBMISSION_STEP
-from workflows.plans.handover.file_copies import last_announced_edition
-from workflows.plans.models import Document, Edition, FileRead, PlanFile, Sending
-from workflows.plans.states import EditionState, FileRole
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.text.formatting import date_time
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.plans.attachments.read_permissions import readable_contents
+from saanphaen.web.plans.checks.comparison.changes import load_readable_content
+from saanphaen.web.plans.working_copy import reads_working_copy
+from saanphaen.workflows.plans.access.read_log import find_previous_read
+from saanphaen.workflows.plans.content.diff.substance import consulted_edition_numbers
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.history.point_in_time import content_file_at
+from saanphaen.workflows.plans.content.storage.sealing import find_content_file, read_content_bytes
+from saanphaen.workflows.plans.editions.required_files import SIGN_SUBMISSION_STEP
+from saanphaen.workflows.plans.handover.file_copies import last_announced_edition
+from saanphaen.workflows.plans.models import Document, Edition, FileRead, PlanFile, Sending
+from saanphaen.workflows.plans.states import EditionState, FileRole
 
 LAST_SEEN_KEY: Final = "seen"
 _FILE: Final = "file"

@@ -6,14 +6,14 @@ from typing import Final, NamedTuple
 
 from flask_babel import gettext as _
 
-from web.core.text.formatting import number
-from web.core.text.years import year_label
-from web.plans.checks.comparison.changes import OpenedEdition
-from web.plans.editions.object_descriptions import name_of
-from workflows.plans.content.diff.comparison import ObjectChange, has_changed_yearly_amounts, requested_satang
-from workflows.plans.content.diff.file_comparison import ContentComparison
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.storage.working_copy import ChangeAction
+from saanphaen.web.core.text.formatting import number
+from saanphaen.web.core.text.years import year_label
+from saanphaen.web.plans.checks.comparison.changes import OpenedEdition
+from saanphaen.web.plans.editions.object_descriptions import name_of
+from saanphaen.workflows.plans.content.diff.comparison import ObjectChange, has_changed_yearly_amounts, requested_satang
+from saanphaen.workflows.plans.content.diff.file_comparison import ContentComparison
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.storage.working_copy import ChangeAction
 
 _MAX_PROJECTS: Final = 10
 

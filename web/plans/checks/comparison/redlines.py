@@ -13,19 +13,19 @@ from typing import NamedTuple
 
 from flask_babel import gettext as _
 
-from web.core.text.formatting import number
-from web.core.text.plan_content import KINDS
-from web.core.text.years import year_label
-from web.plans.editions.block_labels import titled_differences
-from web.plans.editions.object_descriptions import describe_object, name_of, yearly_figures
-from workflows.core.numbers import without_exponent
-from workflows.core.richtext.blocks import Image
-from workflows.plans.content.diff.comparison import period_shift_years
-from workflows.plans.content.diff.word_diff import Edit, inline_diff
-from workflows.plans.content.new_plan.copying import shift_years
-from workflows.plans.content.objects.kinds import Activity, Body, Project, Section
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.storage.working_copy import ChangeAction
+from saanphaen.web.core.text.formatting import number
+from saanphaen.web.core.text.plan_content import KINDS
+from saanphaen.web.core.text.years import year_label
+from saanphaen.web.plans.editions.block_labels import titled_differences
+from saanphaen.web.plans.editions.object_descriptions import describe_object, name_of, yearly_figures
+from saanphaen.workflows.core.numbers import without_exponent
+from saanphaen.workflows.core.richtext.blocks import Image
+from saanphaen.workflows.plans.content.diff.comparison import period_shift_years
+from saanphaen.workflows.plans.content.diff.word_diff import Edit, inline_diff
+from saanphaen.workflows.plans.content.new_plan.copying import shift_years
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project, Section
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.storage.working_copy import ChangeAction
 
 
 class TextDifference(NamedTuple):

@@ -12,24 +12,24 @@ from typing import Final, NamedTuple
 from flask import url_for
 from flask_babel import gettext as _
 
-from engine import Task
-from web.core.composition import Reading, composition, current_or_new_reading
-from web.core.config.settings import Settings
-from web.plans.checks.blueprint import blueprint
-from web.plans.checks.comparison.changes import compare_cached, load_readable_content
-from web.plans.checks.comparison.earlier_editions import BaselineFinder
-from web.plans.checks.comparison.summaries import explain_assessment
-from web.plans.working_copy import plan_url_arguments
-from workflows.plans.content.diff.file_comparison import ContentComparison
-from workflows.plans.content.diff.substance import (
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, composition, current_or_new_reading
+from saanphaen.web.core.config.settings import Settings
+from saanphaen.web.plans.checks.blueprint import blueprint
+from saanphaen.web.plans.checks.comparison.changes import compare_cached, load_readable_content
+from saanphaen.web.plans.checks.comparison.earlier_editions import BaselineFinder
+from saanphaen.web.plans.checks.comparison.summaries import explain_assessment
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.workflows.plans.content.diff.file_comparison import ContentComparison
+from saanphaen.workflows.plans.content.diff.substance import (
     Thresholds,
     assess_against_thresholds,
     find_baseline_editions,
     has_changed_tables,
 )
-from workflows.plans.editions.lifecycle import find_edition, get_document, has_content
-from workflows.plans.editions.required_files import COMMITTEE_STEP, SIGN_SUBMISSION_STEP
-from workflows.plans.models import Document, Edition, PlanFile
+from saanphaen.workflows.plans.editions.lifecycle import find_edition, get_document, has_content
+from saanphaen.workflows.plans.editions.required_files import COMMITTEE_STEP, SIGN_SUBMISSION_STEP
+from saanphaen.workflows.plans.models import Document, Edition, PlanFile
 
 _STEPS_THAT_CAN_RETURN: Final = (COMMITTEE_STEP, SIGN_SUBMISSION_STEP, "screen", "regional_review")
 

@@ -13,17 +13,17 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.text.formatting import join_with_and, number
-from web.core.text.plan_content import KINDS
-from web.plans.editions.object_descriptions import name_of
-from workflows.core.money import MILLION_BAHT, format_baht, to_million_baht
-from workflows.core.numbers import format_trimmed
-from workflows.core.thai import shortened
-from workflows.plans.content.diff.comparison import ObjectChange, period_shift_years, requested_satang
-from workflows.plans.content.diff.file_comparison import ContentComparison
-from workflows.plans.content.diff.substance import ChangedShare, Substance, has_changed_tables, is_plan_level
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.storage.working_copy import ChangeAction
+from saanphaen.web.core.text.formatting import join_with_and, number
+from saanphaen.web.core.text.plan_content import KINDS
+from saanphaen.web.plans.editions.object_descriptions import name_of
+from saanphaen.workflows.core.money import MILLION_BAHT, format_baht, to_million_baht
+from saanphaen.workflows.core.numbers import format_trimmed
+from saanphaen.workflows.core.thai import shortened
+from saanphaen.workflows.plans.content.diff.comparison import ObjectChange, period_shift_years, requested_satang
+from saanphaen.workflows.plans.content.diff.file_comparison import ContentComparison
+from saanphaen.workflows.plans.content.diff.substance import ChangedShare, Substance, has_changed_tables, is_plan_level
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.storage.working_copy import ChangeAction
 
 ACTION_ORDER: Final = (ChangeAction.ADDED, ChangeAction.REMOVED, ChangeAction.MOVED, ChangeAction.CHANGED)
 """The order in which the kinds of change are reported."""

@@ -15,29 +15,33 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import false
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, composition, current_or_new_reading, reading
-from web.core.inputs import Button, Code, Parameter, Query
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.plans.attachments.files import log_file_access, respond_to_damaged_file
-from web.plans.attachments.read_permissions import readable_content, readable_contents
-from web.plans.checks.blueprint import blueprint
-from web.plans.checks.comparison import money_differences
-from web.plans.checks.comparison.changes import OpenedEdition, describe_differences
-from web.plans.checks.comparison.earlier_editions import BaselineFinder, ComparisonBaseline, baseline_key_for_file
-from web.plans.checks.comparison.redlines import redlines
-from web.plans.checks.comparison.substance_changes import assess_edition, assess_substance
-from web.plans.checks.comparison.summaries import ACTION_ORDER
-from web.plans.editions.object_descriptions import name_of
-from web.plans.working_copy import load_workspace, plan_url_arguments
-from workflows.plans.access.read_log import FileAccessMethod
-from workflows.plans.content.diff.file_comparison import compare_content_files, read_object_versions
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.storage.sealing import editions_with_content, read_content_bytes
-from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.queries.remarks import ObservationView
+from saanphaen.web.core.composition import Reading, composition, current_or_new_reading, reading
+from saanphaen.web.core.inputs import Button, Code, Parameter, Query
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.plans.attachments.files import log_file_access, respond_to_damaged_file
+from saanphaen.web.plans.attachments.read_permissions import readable_content, readable_contents
+from saanphaen.web.plans.checks.blueprint import blueprint
+from saanphaen.web.plans.checks.comparison import money_differences
+from saanphaen.web.plans.checks.comparison.changes import OpenedEdition, describe_differences
+from saanphaen.web.plans.checks.comparison.earlier_editions import (
+    BaselineFinder,
+    ComparisonBaseline,
+    baseline_key_for_file,
+)
+from saanphaen.web.plans.checks.comparison.redlines import redlines
+from saanphaen.web.plans.checks.comparison.substance_changes import assess_edition, assess_substance
+from saanphaen.web.plans.checks.comparison.summaries import ACTION_ORDER
+from saanphaen.web.plans.editions.object_descriptions import name_of
+from saanphaen.web.plans.working_copy import load_workspace, plan_url_arguments
+from saanphaen.workflows.plans.access.read_log import FileAccessMethod
+from saanphaen.workflows.plans.content.diff.file_comparison import compare_content_files, read_object_versions
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.storage.sealing import editions_with_content, read_content_bytes
+from saanphaen.workflows.plans.models import Document, Edition, PlanFile
+from saanphaen.workflows.plans.queries.remarks import ObservationView
 
 
 class ComparisonQuery(Query):

@@ -8,11 +8,11 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from web.core.composition import Reading
-from web.core.forms.date_ranges import limit_years_from_today
-from web.core.inputs import Button, Many
-from web.core.record_forms import Checklist, Choice, Day, Form, LongText
-from web.core.task_forms.date_limits import TODAY
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.date_ranges import limit_years_from_today
+from saanphaen.web.core.inputs import Button, Many
+from saanphaen.web.core.record_forms import Checklist, Choice, Day, Form, LongText
+from saanphaen.web.core.task_forms.date_limits import TODAY
 
 
 class InvitationForm(Form):

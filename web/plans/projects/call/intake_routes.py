@@ -7,8 +7,8 @@ from typing import Final
 from flask import abort, redirect, request, url_for
 from werkzeug.wrappers import Response
 
-from web.plans.projects.blueprint import blueprint
-from workflows.plans.states import is_intake_key, plan_key_of_intake
+from saanphaen.web.plans.projects.blueprint import blueprint
+from saanphaen.workflows.plans.states import is_intake_key, plan_key_of_intake
 
 _EDITOR_ENDPOINTS: Final = frozenset(
     {

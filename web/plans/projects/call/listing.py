@@ -7,18 +7,18 @@ from typing import Any, Final
 
 from flask import render_template
 
-from web.core.composition import Reading, reading
-from web.core.pagination import offset_page
-from web.plans.projects.call.forms import SendingForm
-from web.plans.projects.call.page import CallView, find_open_call
-from web.plans.projects.cluster_offers.access import open_proposals
-from web.plans.projects.cluster_offers.forms import ReplyForm
-from web.plans.projects.cluster_offers.page import received_offers_context
-from web.plans.projects.cluster_offers.table import TableQuery
-from workflows.plans.content.call.drafts import Draft, proposing_offices
-from workflows.plans.content.projects.summaries import summary_of
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.schedule.cycles import plan_key
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.plans.projects.call.forms import SendingForm
+from saanphaen.web.plans.projects.call.page import CallView, find_open_call
+from saanphaen.web.plans.projects.cluster_offers.access import open_proposals
+from saanphaen.web.plans.projects.cluster_offers.forms import ReplyForm
+from saanphaen.web.plans.projects.cluster_offers.page import received_offers_context
+from saanphaen.web.plans.projects.cluster_offers.table import TableQuery
+from saanphaen.workflows.plans.content.call.drafts import Draft, proposing_offices
+from saanphaen.workflows.plans.content.projects.summaries import summary_of
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.schedule.cycles import plan_key
 
 DRAFTS_PER_PAGE: Final = 200
 

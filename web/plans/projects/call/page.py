@@ -8,25 +8,25 @@ from typing import Any
 
 from flask_login import current_user
 
-from engine import Task
-from web.core.composition import Reading, current_or_new_reading, directory
-from web.plans.plan_page.page import may_draft, require_visible_plan
-from web.plans.projects.blueprint import blueprint
-from web.plans.working_copy import plan_url_arguments
-from workflows.organization.roles import split_group
-from workflows.plans.content.call.drafts import Draft, list_drafts, why_not_send
-from workflows.plans.content.call.intake import find_intake, get_calling_plan
-from workflows.plans.content.call.invitations import SendingRights, invitations_of, sending_rights
-from workflows.plans.content.call.process import INVITATION
-from workflows.plans.content.call.status import CallStatus, find_call_status
-from workflows.plans.content.objects.rows import load_plan_frame
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.ownership.assigned_parts import assigned_parts
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.editions.lifecycle import ensure_plan_in_progress, get_document
-from workflows.plans.models import Document
-from workflows.plans.schedule.cycles import plan_key
-from workflows.plans.states import FINAL_STATES, intake_key
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, current_or_new_reading, directory
+from saanphaen.web.plans.plan_page.page import may_draft, require_visible_plan
+from saanphaen.web.plans.projects.blueprint import blueprint
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.plans.content.call.drafts import Draft, list_drafts, why_not_send
+from saanphaen.workflows.plans.content.call.intake import find_intake, get_calling_plan
+from saanphaen.workflows.plans.content.call.invitations import SendingRights, invitations_of, sending_rights
+from saanphaen.workflows.plans.content.call.process import INVITATION
+from saanphaen.workflows.plans.content.call.status import CallStatus, find_call_status
+from saanphaen.workflows.plans.content.objects.rows import load_plan_frame
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.ownership.assigned_parts import assigned_parts
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.editions.lifecycle import ensure_plan_in_progress, get_document
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.schedule.cycles import plan_key
+from saanphaen.workflows.plans.states import FINAL_STATES, intake_key
 
 
 @dataclass

@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from engine import Task
-from web.core.composition import Reading
-from web.core.task_panels.slots import Contribution
-from web.plans.projects.call.page import find_call
-from workflows.core.form_values import text
-from workflows.organization.assignees import PROJECT_CALL
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.rules.process_contracts import COLLECT_PROPOSALS, PROVINCIAL_PLAN
-from workflows.processes.bindings.binding import action_of
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.plans.projects.call.page import find_call
+from saanphaen.workflows.core.form_values import text
+from saanphaen.workflows.organization.assignees import PROJECT_CALL
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.rules.process_contracts import COLLECT_PROPOSALS, PROVINCIAL_PLAN
+from saanphaen.workflows.processes.bindings.binding import action_of
 
 
 def call_slots(read: Reading, task: Task) -> Contribution | None:

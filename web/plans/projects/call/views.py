@@ -8,27 +8,27 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import reading, transact
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.plans.projects.blueprint import blueprint
-from web.plans.projects.call.forms import InvitationForm, SendingForm
-from web.plans.projects.call.listing import render_proposals
-from web.plans.projects.call.page import require_call
-from web.plans.projects.cluster_offers.forms import ReplyForm
-from web.plans.projects.cluster_offers.views import mention_late_referral, received_url, writable_plan_key
-from workflows.plans.content.call.drafts import proposing_offices, send_drafts
-from workflows.plans.content.call.intake import get_calling_plan, open_intake
-from workflows.plans.content.call.invitations import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.plans.projects.blueprint import blueprint
+from saanphaen.web.plans.projects.call.forms import InvitationForm, SendingForm
+from saanphaen.web.plans.projects.call.listing import render_proposals
+from saanphaen.web.plans.projects.call.page import require_call
+from saanphaen.web.plans.projects.cluster_offers.forms import ReplyForm
+from saanphaen.web.plans.projects.cluster_offers.views import mention_late_referral, received_url, writable_plan_key
+from saanphaen.workflows.plans.content.call.drafts import proposing_offices, send_drafts
+from saanphaen.workflows.plans.content.call.intake import get_calling_plan, open_intake
+from saanphaen.workflows.plans.content.call.invitations import (
     close_call,
     finish_proposing,
     invitable_offices,
     invitations_of,
     invite,
 )
-from workflows.plans.content.offers.answering import answer_together
+from saanphaen.workflows.plans.content.offers.answering import answer_together
 
 
 @blueprint.get("/proposals")

@@ -5,16 +5,16 @@ from __future__ import annotations
 from flask_login import current_user
 from sqlalchemy import select
 
-from web.core.composition import Reading
-from web.plans.working_copy import Workspace, load_workspace
-from workflows.plans.content.models import Offer
-from workflows.plans.content.objects.rows import load_plan_frame
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.offers.permissions import office_among
-from workflows.plans.content.offers.record import Proposal, get_proposal
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.schedule.cycles import plan_key
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.plans.working_copy import Workspace, load_workspace
+from saanphaen.workflows.plans.content.models import Offer
+from saanphaen.workflows.plans.content.objects.rows import load_plan_frame
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.offers.permissions import office_among
+from saanphaen.workflows.plans.content.offers.record import Proposal, get_proposal
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.schedule.cycles import plan_key
 
 
 def open_proposals(read: Reading, cycle: str, unit: str, *, is_invited: bool = False) -> tuple[Workspace, str]:

@@ -15,20 +15,20 @@ from flask_babel import gettext as _
 from flask_login import current_user
 from sqlalchemy import ColumnElement, select
 
-from web.core.composition import Reading
-from web.core.permissions.visibility import sight
-from web.core.text.areas import area_name
-from web.core.text.exchange_files import incoming_label
-from web.core.text.years import year_label
-from web.plans.editions.object_descriptions import describe_object, describe_provinces, name_of
-from web.plans.projects.search import sealed_project_url
-from web.plans.working_copy import Workspace
-from workflows.core.money import format_baht
-from workflows.organization.geography import provinces_overlapping
-from workflows.plans.content.models import Offer, SealedProject
-from workflows.plans.content.objects.kinds import Activity
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.offers.queries import (
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.permissions.visibility import sight
+from saanphaen.web.core.text.areas import area_name
+from saanphaen.web.core.text.exchange_files import incoming_label
+from saanphaen.web.core.text.years import year_label
+from saanphaen.web.plans.editions.object_descriptions import describe_object, describe_provinces, name_of
+from saanphaen.web.plans.projects.search import sealed_project_url
+from saanphaen.web.plans.working_copy import Workspace
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.plans.content.models import Offer, SealedProject
+from saanphaen.workflows.plans.content.objects.kinds import Activity
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.offers.queries import (
     VOID_OFFER_STATES,
     OfferState,
     OfferWithState,
@@ -37,20 +37,20 @@ from workflows.plans.content.offers.queries import (
     offered_content,
     offers_to,
 )
-from workflows.plans.content.offers.received_editions import received_projects
-from workflows.plans.content.projects.budget_totals import unread_amounts
-from workflows.plans.content.projects.project_search import SearchSource, get_search_scope
-from workflows.plans.content.projects.summaries import ProjectSummary, summary_of
-from workflows.plans.content.similarity.across_plans import LocatedProject, Proximity
-from workflows.plans.content.similarity.duplicate_search import (
+from saanphaen.workflows.plans.content.offers.received_editions import received_projects
+from saanphaen.workflows.plans.content.projects.budget_totals import unread_amounts
+from saanphaen.workflows.plans.content.projects.project_search import SearchSource, get_search_scope
+from saanphaen.workflows.plans.content.projects.summaries import ProjectSummary, summary_of
+from saanphaen.workflows.plans.content.similarity.across_plans import LocatedProject, Proximity
+from saanphaen.workflows.plans.content.similarity.duplicate_search import (
     DuplicateQuery,
     SearchProgress,
     get_duplicates,
     get_search_progress,
 )
-from workflows.plans.data_requests.inputs import find_cluster
-from workflows.plans.models import Document, ReceivedFile
-from workflows.plans.states import PlanLevel
+from saanphaen.workflows.plans.data_requests.inputs import find_cluster
+from saanphaen.workflows.plans.models import Document, ReceivedFile
+from saanphaen.workflows.plans.states import PlanLevel
 
 
 @dataclass(frozen=True, slots=True)

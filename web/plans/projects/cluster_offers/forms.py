@@ -6,14 +6,14 @@ from collections.abc import Sequence
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.inputs import Button, Code, Many, Parameter
-from web.core.record_forms import Checkbox, Choice, Day, Form, LongText, Text
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.plans.content.objects.funders import CLUSTER_SOURCE
-from workflows.plans.content.offers.answering import MAX_FUNDER_LENGTH, OfferReply
-from workflows.plans.content.offers.events import Act
-from workflows.plans.content.offers.record import Position, Proposal
-from workflows.plans.content.offers.texts import MAX_TEXT_LENGTH
+from saanphaen.web.core.inputs import Button, Code, Many, Parameter
+from saanphaen.web.core.record_forms import Checkbox, Choice, Day, Form, LongText, Text
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.plans.content.objects.funders import CLUSTER_SOURCE
+from saanphaen.workflows.plans.content.offers.answering import MAX_FUNDER_LENGTH, OfferReply
+from saanphaen.workflows.plans.content.offers.events import Act
+from saanphaen.workflows.plans.content.offers.record import Position, Proposal
+from saanphaen.workflows.plans.content.offers.texts import MAX_TEXT_LENGTH
 
 
 class OfferForm(Form):

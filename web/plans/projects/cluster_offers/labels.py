@@ -9,10 +9,10 @@ from flask import url_for
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from workflows.plans.content.objects.funders import Funder
-from workflows.plans.content.offers.events import Act, Disagreement, Requested, Side
-from workflows.plans.content.offers.queries import OfferState, OfferWithState
-from workflows.plans.content.offers.record import Funding, Position, Proposal
+from saanphaen.workflows.plans.content.objects.funders import Funder
+from saanphaen.workflows.plans.content.offers.events import Act, Disagreement, Requested, Side
+from saanphaen.workflows.plans.content.offers.queries import OfferState, OfferWithState
+from saanphaen.workflows.plans.content.offers.record import Funding, Position, Proposal
 
 POSITION_LABELS: Final[Mapping[Position, LazyString]] = {
     Position.PROPOSED: _l("Proposal sent"),

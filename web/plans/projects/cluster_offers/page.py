@@ -16,39 +16,39 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from engine import Task, TaskFilter, sought_words
-from web.core.composition import Reading
-from web.core.inputs import Code, Query
-from web.core.pagination import offset_page
-from web.plans.editions.object_descriptions import describe_object, describe_provinces, name_of
-from web.plans.panels.late_inputs import addendum_sender
-from web.plans.plan_page.page import may_draft
-from web.plans.projects.cluster_offers import labels
-from web.plans.projects.cluster_offers.duplicates import (
+from saanphaen.engine import Task, TaskFilter, sought_words
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.plans.editions.object_descriptions import describe_object, describe_provinces, name_of
+from saanphaen.web.plans.panels.late_inputs import addendum_sender
+from saanphaen.web.plans.plan_page.page import may_draft
+from saanphaen.web.plans.projects.cluster_offers import labels
+from saanphaen.web.plans.projects.cluster_offers.duplicates import (
     Duplicates,
     compare_offer_with_candidate,
     compare_project_summaries,
     read_projects_of_other_plan,
 )
-from web.plans.projects.cluster_offers.table import record_context, table_context
-from web.plans.working_copy import Workspace
-from workflows.core.money import format_baht
-from workflows.plans.content.models import Offer, SealedProject
-from workflows.plans.content.new_plan.copying import copies_by_origin
-from workflows.plans.content.objects.funders import Funder
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.offers.answering import possible_outcomes
-from workflows.plans.content.offers.events import Side
-from workflows.plans.content.offers.follow_up import is_settled_in_draft
-from workflows.plans.content.offers.marking import funder_to_mark, plan_to_mark
-from workflows.plans.content.offers.merged import (
+from saanphaen.web.plans.projects.cluster_offers.table import record_context, table_context
+from saanphaen.web.plans.working_copy import Workspace
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.plans.content.models import Offer, SealedProject
+from saanphaen.workflows.plans.content.new_plan.copying import copies_by_origin
+from saanphaen.workflows.plans.content.objects.funders import Funder
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.offers.answering import possible_outcomes
+from saanphaen.workflows.plans.content.offers.events import Side
+from saanphaen.workflows.plans.content.offers.follow_up import is_settled_in_draft
+from saanphaen.workflows.plans.content.offers.marking import funder_to_mark, plan_to_mark
+from saanphaen.workflows.plans.content.offers.merged import (
     parts_from_offers,
     remnants_of_offer,
     source_province,
     stray_parts_by_project,
 )
-from workflows.plans.content.offers.permissions import may_withdraw
-from workflows.plans.content.offers.queries import (
+from saanphaen.workflows.plans.content.offers.permissions import may_withdraw
+from saanphaen.workflows.plans.content.offers.queries import (
     ACCEPTED_OFFER_STATES,
     VOID_OFFER_STATES,
     OfferState,
@@ -63,16 +63,16 @@ from workflows.plans.content.offers.queries import (
     offers_of_project,
     offers_to,
 )
-from workflows.plans.content.offers.record import Position, Proposal, load_proposals
-from workflows.plans.content.offers.sending import changed_since_offered, member_provinces
-from workflows.plans.content.projects.budget_totals import count_omitted_from_budget, project_budget
-from workflows.plans.content.projects.summaries import ProjectSummary, summary_of
-from workflows.plans.content.similarity.across_plans import Proximity
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.data_requests.inputs import is_signed, takes_only_addenda
-from workflows.plans.models import Document
-from workflows.plans.queries.registers import inputs_to
-from workflows.plans.states import FINAL_STATES, PlanLevel
+from saanphaen.workflows.plans.content.offers.record import Position, Proposal, load_proposals
+from saanphaen.workflows.plans.content.offers.sending import changed_since_offered, member_provinces
+from saanphaen.workflows.plans.content.projects.budget_totals import count_omitted_from_budget, project_budget
+from saanphaen.workflows.plans.content.projects.summaries import ProjectSummary, summary_of
+from saanphaen.workflows.plans.content.similarity.across_plans import Proximity
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.data_requests.inputs import is_signed, takes_only_addenda
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.queries.registers import inputs_to
+from saanphaen.workflows.plans.states import FINAL_STATES, PlanLevel
 
 OFFER_STATE_LABELS: Final[Mapping[OfferState, LazyString]] = {
     OfferState.OPEN: _l("waiting for the cluster's answer"),

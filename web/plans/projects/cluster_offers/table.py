@@ -10,23 +10,23 @@ from typing import Any, Final
 from flask_babel import get_locale
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import Reading, directory
-from web.core.inputs import Code, Query
-from web.core.pagination import offset_page
-from web.plans.working_copy import Workspace
-from workflows.organization.units import unit_names
-from workflows.plans.content.models import ProposalEvent
-from workflows.plans.content.objects.kinds import Issue
-from workflows.plans.content.objects.rows import read_file
-from workflows.plans.content.offers.answering import joint_outcomes
-from workflows.plans.content.offers.events import Act, Side
-from workflows.plans.content.offers.funding import PlanRequests, accepted_amounts
-from workflows.plans.content.offers.issues import issues_by_proposal
-from workflows.plans.content.offers.queries import OfferWithState, indexed_projects
-from workflows.plans.content.offers.record import Funding, Position, Proposal
-from workflows.plans.content.projects.budget_totals import count_omitted_from_budget, project_budget
-from workflows.plans.content.storage.sealing import intact_files
-from workflows.plans.data_requests.inputs import is_signed
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.plans.working_copy import Workspace
+from saanphaen.workflows.organization.units import unit_names
+from saanphaen.workflows.plans.content.models import ProposalEvent
+from saanphaen.workflows.plans.content.objects.kinds import Issue
+from saanphaen.workflows.plans.content.objects.rows import read_file
+from saanphaen.workflows.plans.content.offers.answering import joint_outcomes
+from saanphaen.workflows.plans.content.offers.events import Act, Side
+from saanphaen.workflows.plans.content.offers.funding import PlanRequests, accepted_amounts
+from saanphaen.workflows.plans.content.offers.issues import issues_by_proposal
+from saanphaen.workflows.plans.content.offers.queries import OfferWithState, indexed_projects
+from saanphaen.workflows.plans.content.offers.record import Funding, Position, Proposal
+from saanphaen.workflows.plans.content.projects.budget_totals import count_omitted_from_budget, project_budget
+from saanphaen.workflows.plans.content.storage.sealing import intact_files
+from saanphaen.workflows.plans.data_requests.inputs import is_signed
 
 ROWS_PER_PAGE: Final = 150
 GROUP_LABELS: Final = {

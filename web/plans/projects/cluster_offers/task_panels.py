@@ -14,26 +14,26 @@ from typing import Final
 from flask import url_for
 from flask_login import current_user
 
-from engine import Task
-from web.core.composition import Reading, current_or_new_reading
-from web.core.task_panels.registry import Panels
-from web.core.task_panels.slots import Contribution
-from web.plans.checks.display import is_own_plan
-from web.plans.panels.late_inputs import addendum_sender
-from web.plans.plan_page.page import may_draft
-from web.plans.projects.blueprint import blueprint
-from web.plans.projects.cluster_offers.labels import DISAGREEMENT_LABELS, EXPLANATIONS, proposal_url
-from web.plans.working_copy import plan_url_arguments, reads_working_copy
-from workflows.plans.content.checks.blocking_rules import SUBMISSION_STEPS
-from workflows.plans.content.checks.funding_findings import disagreements_about_requests
-from workflows.plans.content.models import Offer
-from workflows.plans.content.offers.follow_up import (
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, current_or_new_reading
+from saanphaen.web.core.task_panels.registry import Panels
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.plans.checks.display import is_own_plan
+from saanphaen.web.plans.panels.late_inputs import addendum_sender
+from saanphaen.web.plans.plan_page.page import may_draft
+from saanphaen.web.plans.projects.blueprint import blueprint
+from saanphaen.web.plans.projects.cluster_offers.labels import DISAGREEMENT_LABELS, EXPLANATIONS, proposal_url
+from saanphaen.web.plans.working_copy import plan_url_arguments, reads_working_copy
+from saanphaen.workflows.plans.content.checks.blocking_rules import SUBMISSION_STEPS
+from saanphaen.workflows.plans.content.checks.funding_findings import disagreements_about_requests
+from saanphaen.workflows.plans.content.models import Offer
+from saanphaen.workflows.plans.content.offers.follow_up import (
     FOLLOW_UP_BINDING,
     TaskKind,
     disagreements_once_signed,
     proposals_of_task,
 )
-from workflows.plans.content.offers.queries import (
+from saanphaen.workflows.plans.content.offers.queries import (
     VOID_OFFER_STATES,
     OfferState,
     OfferWithState,
@@ -44,18 +44,18 @@ from workflows.plans.content.offers.queries import (
     offers_sent_by,
     offers_to,
 )
-from workflows.plans.content.offers.record import load_proposals, open_disagreements
-from workflows.plans.data_requests.inputs import find_cluster, takes_only_addenda
-from workflows.plans.editions.lifecycle import find_document, get_document
-from workflows.plans.editions.required_files import (
+from saanphaen.workflows.plans.content.offers.record import load_proposals, open_disagreements
+from saanphaen.workflows.plans.data_requests.inputs import find_cluster, takes_only_addenda
+from saanphaen.workflows.plans.editions.lifecycle import find_document, get_document
+from saanphaen.workflows.plans.editions.required_files import (
     ANNOUNCE_STEP,
     SIGN_INVITATION_STEP,
     SIGN_SUBMISSION_STEP,
     SendingStep,
 )
-from workflows.plans.models import Document, Edition
-from workflows.plans.queries.registers import InputView
-from workflows.plans.states import InputState, PlanLevel
+from saanphaen.workflows.plans.models import Document, Edition
+from saanphaen.workflows.plans.queries.registers import InputView
+from saanphaen.workflows.plans.states import InputState, PlanLevel
 
 # The text of a line, its offer, and the number of an edition sealed before the offer was answered (or 0).
 InputProjectLine = tuple[str, OfferWithState | None, int]

@@ -14,48 +14,53 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, composition, reading, transact
-from web.core.http.submitted_forms import form_source_url
-from web.core.inputs import Code, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import background, signed_in
-from web.core.text.funders import FUNDER_LABELS
-from web.core.withdrawals.views import take_back
-from web.plans.projects.blueprint import blueprint
-from web.plans.projects.cluster_offers.access import open_proposal
-from web.plans.projects.cluster_offers.duplicates import duplicates_of
-from web.plans.projects.cluster_offers.forms import ExplanationForm, OfferForm, ReplyForm
-from web.plans.projects.cluster_offers.labels import answer_label, position_label, proposal_url, revision_label
-from web.plans.projects.cluster_offers.page import (
+from saanphaen.web.core.composition import Reading, composition, reading, transact
+from saanphaen.web.core.http.submitted_forms import form_source_url
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import background, signed_in
+from saanphaen.web.core.text.funders import FUNDER_LABELS
+from saanphaen.web.core.withdrawals.views import take_back
+from saanphaen.web.plans.projects.blueprint import blueprint
+from saanphaen.web.plans.projects.cluster_offers.access import open_proposal
+from saanphaen.web.plans.projects.cluster_offers.duplicates import duplicates_of
+from saanphaen.web.plans.projects.cluster_offers.forms import ExplanationForm, OfferForm, ReplyForm
+from saanphaen.web.plans.projects.cluster_offers.labels import (
+    answer_label,
+    position_label,
+    proposal_url,
+    revision_label,
+)
+from saanphaen.web.plans.projects.cluster_offers.page import (
     OFFER_LABELS,
     offers_title,
     received_offers_context,
     sent_offers_context,
     single_offer_context,
 )
-from web.plans.working_copy import load_workspace, plan_to_write, plan_url_arguments
-from workflows.organization.geography import clusters
-from workflows.plans.content.models import Offer
-from workflows.plans.content.objects.funders import Funder
-from workflows.plans.content.offers.answering import record_offer_answer
-from workflows.plans.content.offers.follow_up import acknowledge
-from workflows.plans.content.offers.marking import mark_funder, plan_to_mark
-from workflows.plans.content.offers.queries import OfferState, get_offer_holder, get_offer_with_history
-from workflows.plans.content.offers.sending import OFFER_ENTRY, offer_projects
-from workflows.plans.content.similarity.duplicate_search import (
+from saanphaen.web.plans.working_copy import load_workspace, plan_to_write, plan_url_arguments
+from saanphaen.workflows.organization.geography import clusters
+from saanphaen.workflows.plans.content.models import Offer
+from saanphaen.workflows.plans.content.objects.funders import Funder
+from saanphaen.workflows.plans.content.offers.answering import record_offer_answer
+from saanphaen.workflows.plans.content.offers.follow_up import acknowledge
+from saanphaen.workflows.plans.content.offers.marking import mark_funder, plan_to_mark
+from saanphaen.workflows.plans.content.offers.queries import OfferState, get_offer_holder, get_offer_with_history
+from saanphaen.workflows.plans.content.offers.sending import OFFER_ENTRY, offer_projects
+from saanphaen.workflows.plans.content.similarity.duplicate_search import (
     DuplicateSearchRunner,
     SearchProgress,
     get_search_progress,
     request_search,
 )
-from workflows.plans.data_requests.inputs import find_cluster, takes_only_addenda
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import Document
-from workflows.plans.paper_records.exchange.importing import received_call
-from workflows.plans.paper_records.exchange.queries import exchange_partners
-from workflows.plans.schedule.cycles import plan_key
-from workflows.plans.states import PlanLevel
+from saanphaen.workflows.plans.data_requests.inputs import find_cluster, takes_only_addenda
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.paper_records.exchange.importing import received_call
+from saanphaen.workflows.plans.paper_records.exchange.queries import exchange_partners
+from saanphaen.workflows.plans.schedule.cycles import plan_key
+from saanphaen.workflows.plans.states import PlanLevel
 
 _SEARCH_LOCK: Final = threading.Lock()
 

@@ -12,20 +12,27 @@ from flask import request
 from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
-from web.core.inputs import Action, Button, Code, Many
-from web.core.text.bulk_changes import CHANGES
-from web.core.text.value_messages import invalid_number_message
-from web.core.text.years import year_label
-from web.plans.projects.grid.cells import FieldError
-from web.plans.projects.grid.listing import NONE
-from workflows.core.typed_values.numbers import parse_percent
-from workflows.plans.content.editing.name_resolution import match_candidates
-from workflows.plans.content.objects.issue_numbers import item_label
-from workflows.plans.content.objects.kinds import Issue, ProjectSet
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.unmatched_names import OFFICE_FIELD
-from workflows.plans.content.objects.values import Party
-from workflows.plans.content.projects.bulk_changes import Change, MoveToIssue, MoveToSet, Reassign, ScaleAmounts, Shift
+from saanphaen.web.core.inputs import Action, Button, Code, Many
+from saanphaen.web.core.text.bulk_changes import CHANGES
+from saanphaen.web.core.text.value_messages import invalid_number_message
+from saanphaen.web.core.text.years import year_label
+from saanphaen.web.plans.projects.grid.cells import FieldError
+from saanphaen.web.plans.projects.grid.listing import NONE
+from saanphaen.workflows.core.typed_values.numbers import parse_percent
+from saanphaen.workflows.plans.content.editing.name_resolution import match_candidates
+from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
+from saanphaen.workflows.plans.content.objects.kinds import Issue, ProjectSet
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.objects.unmatched_names import OFFICE_FIELD
+from saanphaen.workflows.plans.content.objects.values import Party
+from saanphaen.workflows.plans.content.projects.bulk_changes import (
+    Change,
+    MoveToIssue,
+    MoveToSet,
+    Reassign,
+    ScaleAmounts,
+    Shift,
+)
 
 _MAX_RAISE_PERCENT: Final = 999
 _PERCENT_PLACES: Final = 4

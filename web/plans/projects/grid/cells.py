@@ -12,17 +12,17 @@ from typing import Final, NamedTuple
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.forms.confirm_questions import GO_BACK
-from web.core.inputs import Action, Button, ByKey
-from web.core.text.value_messages import INVALID_AMOUNT
-from web.plans.projects.grid.listing import GridQuery
-from workflows.core.money import format_baht
-from workflows.core.short_names import short_names
-from workflows.plans.content.objects.kinds import Activity, Body
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import YEARS
-from workflows.plans.content.projects.budget_totals import project_budget
-from workflows.plans.content.projects.cell_edits import OFFICE, CellEdit, CellProblem, grid_cells
+from saanphaen.web.core.forms.confirm_questions import GO_BACK
+from saanphaen.web.core.inputs import Action, Button, ByKey
+from saanphaen.web.core.text.value_messages import INVALID_AMOUNT
+from saanphaen.web.plans.projects.grid.listing import GridQuery
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.core.short_names import short_names
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import YEARS
+from saanphaen.workflows.plans.content.projects.budget_totals import project_budget
+from saanphaen.workflows.plans.content.projects.cell_edits import OFFICE, CellEdit, CellProblem, grid_cells
 
 NAME_LENGTH: Final = 52  # A name of this many characters fits two lines of the first column.
 _MESSAGES: Final = {

@@ -10,19 +10,19 @@ from typing import Any, Final, NamedTuple
 
 from flask import request, url_for
 
-from engine import sought_words
-from web.core.inputs import Code, Query
-from web.plans.projects.working_copy import AssignedOffice
-from web.plans.working_copy import Workspace
-from workflows.organization.name_order import name_order
-from workflows.plans.content.objects.issue_numbers import item_label
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.unmatched_names import issue_number
-from workflows.plans.content.objects.values import YEARS
-from workflows.plans.content.projects.lead_offices import lead_offices_in, office_key, office_name
-from workflows.plans.content.projects.project_issues import issues_of
-from workflows.plans.content.projects.summaries import ProjectSummary, summary_of
+from saanphaen.engine import sought_words
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.plans.projects.working_copy import AssignedOffice
+from saanphaen.web.plans.working_copy import Workspace
+from saanphaen.workflows.organization.name_order import name_order
+from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.unmatched_names import issue_number
+from saanphaen.workflows.plans.content.objects.values import YEARS
+from saanphaen.workflows.plans.content.projects.lead_offices import lead_offices_in, office_key, office_name
+from saanphaen.workflows.plans.content.projects.project_issues import issues_of
+from saanphaen.workflows.plans.content.projects.summaries import ProjectSummary, summary_of
 
 # The filter value for projects without a set, an issue or an office.
 NONE: Final = "none"

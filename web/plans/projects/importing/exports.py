@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from workflows.core.spreadsheets import ExportSheet
-from workflows.plans.content.imports.workbook import WorkbookSheet
+from saanphaen.workflows.core.spreadsheets import ExportSheet
+from saanphaen.workflows.plans.content.imports.workbook import WorkbookSheet
 
 
 def as_sheets(tables: Iterable[WorkbookSheet]) -> list[ExportSheet]:

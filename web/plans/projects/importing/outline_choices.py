@@ -7,10 +7,10 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from workflows.imports.models import StoredImport
-from workflows.imports.readers.formats.docx.passages import Text
-from workflows.imports.store import options_of
-from workflows.plans.content.document_reader.outline import lookalikes, with_levels
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.imports.readers.formats.docx.passages import Text
+from saanphaen.workflows.imports.store import options_of
+from saanphaen.workflows.plans.content.document_reader.outline import lookalikes, with_levels
 
 
 @dataclass(frozen=True, slots=True)

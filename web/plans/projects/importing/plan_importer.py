@@ -7,13 +7,13 @@ from typing import Self
 from flask import abort
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.core.composition import Reading, reading
-from web.imports.importer import Importer
-from web.plans.projects.working_copy import require_writable_plan_share
-from web.plans.working_copy import plan_url_arguments
-from workflows.plans.content.objects.rows import load_plan_frame
-from workflows.plans.models import Document
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.imports.importer import Importer
+from saanphaen.web.plans.projects.working_copy import require_writable_plan_share
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.workflows.plans.content.objects.rows import load_plan_frame
+from saanphaen.workflows.plans.models import Document
 
 
 class PlanImporter(Importer):

@@ -16,9 +16,9 @@ from typing import Final, cast
 
 from flask_babel import gettext as _
 
-from web.core.text.imports.causes import format_notice, notices, visible_warnings
-from web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
-from web.core.text.plan_content import (
+from saanphaen.web.core.text.imports.causes import format_notice, notices, visible_warnings
+from saanphaen.web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
+from saanphaen.web.core.text.plan_content import (
     FINDINGS_AFFECTING_TOTAL,
     cell_title,
     describe_guess,
@@ -26,11 +26,11 @@ from web.core.text.plan_content import (
     describe_unknown_names,
     format_cell_value,
 )
-from web.core.text.years import reader_year
-from workflows.core.money import format_baht
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.values.areas import thai_area_name
-from workflows.plans.content.imports.lines import (
+from saanphaen.web.core.text.years import reader_year
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.plans.content.imports.lines import (
     DOUBTS_NEEDING_NO_FIX,
     MANUAL_EDIT_DOUBTS,
     MONEY,
@@ -41,12 +41,17 @@ from workflows.plans.content.imports.lines import (
     ListKind,
     Value,
 )
-from workflows.plans.content.imports.preview import ListImportProposal, ProposedCell, ProposedRow, cell_of_finding
-from workflows.plans.content.imports.projects import project_cells
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.projects.budget_totals import omitted_amounts_by_project
-from workflows.plans.states import is_action_key
+from saanphaen.workflows.plans.content.imports.preview import (
+    ListImportProposal,
+    ProposedCell,
+    ProposedRow,
+    cell_of_finding,
+)
+from saanphaen.workflows.plans.content.imports.projects import project_cells
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.projects.budget_totals import omitted_amounts_by_project
+from saanphaen.workflows.plans.states import is_action_key
 
 NEEDS_CHECKING: Final = "odd"
 """The filter for rows with a warning other than an unmatched name, which most rows of a first list have."""

@@ -13,16 +13,16 @@ from typing import TYPE_CHECKING, Any
 import orjson
 from typing_extensions import override
 
-from engine import UnitOfWork
-from web.plans.projects.importing.preview import ListReview
-from workflows.core.files.errors import ImageRefused
-from workflows.core.files.store import FileStore
-from workflows.core.richtext.blocks import Block
-from workflows.imports.codec import build, dump, parse
-from workflows.imports.models import StoredImport
-from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.findings import RowLocation
-from workflows.imports.readers.formats.docx.passages import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.plans.projects.importing.preview import ListReview
+from saanphaen.workflows.core.files.errors import ImageRefused
+from saanphaen.workflows.core.files.store import FileStore
+from saanphaen.workflows.core.richtext.blocks import Block
+from saanphaen.workflows.imports.codec import build, dump, parse
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.formats.docx.passages import (
     Look,
     NoteCode,
     OutlineConflict,
@@ -33,22 +33,28 @@ from workflows.imports.readers.formats.docx.passages import (
     Text,
     TextFragment,
 )
-from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.sheets import OpenedFile
-from workflows.imports.reading import TableReader
-from workflows.imports.store import ParsedFile, mark_applied
-from workflows.plans.content.document_reader.refused_images import without_images
-from workflows.plans.content.history.undo_import import recording_content
-from workflows.plans.content.imports.applying import apply_list_import, apply_text_import
-from workflows.plans.content.imports.lines import FILE_KINDS, ImportOutcomeState, ListKind, ListRow, ParsedList
-from workflows.plans.content.imports.preview import ListImportProposal
-from workflows.plans.content.imports.workbook import is_exported_workbook
-from workflows.plans.content.objects.codec import from_plain, to_plain
-from workflows.plans.content.objects.tree import PlanFrame
-from workflows.plans.content.storage.images import add_image
+from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+from saanphaen.workflows.imports.readers.sheets import OpenedFile
+from saanphaen.workflows.imports.reading import TableReader
+from saanphaen.workflows.imports.store import ParsedFile, mark_applied
+from saanphaen.workflows.plans.content.document_reader.refused_images import without_images
+from saanphaen.workflows.plans.content.history.undo_import import recording_content
+from saanphaen.workflows.plans.content.imports.applying import apply_list_import, apply_text_import
+from saanphaen.workflows.plans.content.imports.lines import (
+    FILE_KINDS,
+    ImportOutcomeState,
+    ListKind,
+    ListRow,
+    ParsedList,
+)
+from saanphaen.workflows.plans.content.imports.preview import ListImportProposal
+from saanphaen.workflows.plans.content.imports.workbook import is_exported_workbook
+from saanphaen.workflows.plans.content.objects.codec import from_plain, to_plain
+from saanphaen.workflows.plans.content.objects.tree import PlanFrame
+from saanphaen.workflows.plans.content.storage.images import add_image
 
 if TYPE_CHECKING:
-    from workflows.plans.content.imports import chapters
+    from saanphaen.workflows.plans.content.imports import chapters
 
 
 class ListReader(TableReader):
@@ -61,7 +67,7 @@ class ListReader(TableReader):
 
     @override
     def read(self, opened: OpenedFile, kind: str, choices: Choices, /) -> ParsedFile:
-        from workflows.plans.content.imports.reading import read_as, read_list
+        from saanphaen.workflows.plans.content.imports.reading import read_as, read_list
 
         is_export = is_exported_workbook(opened)  # An export may hold both kinds, and has nothing to correct.
         listed = (
@@ -74,7 +80,7 @@ class ListReader(TableReader):
 
     @override
     def refusal(self, opened: OpenedFile, errors: Sequence[FileUnreadable], /) -> FileUnreadable:
-        from workflows.plans.content.imports.reading import unreadable_list_error
+        from saanphaen.workflows.plans.content.imports.reading import unreadable_list_error
 
         return unreadable_list_error(opened, self.frame, self.kind, errors)
 
@@ -203,7 +209,7 @@ def apply_text(
     uow: UnitOfWork, stored: StoredImport, plan_key: str, text: Text, choices: chapters.TextImportChoices
 ) -> chapters.TextProposal:
     """Import a document and record the outcome."""
-    from web.plans.projects.importing import word_preview
+    from saanphaen.web.plans.projects.importing import word_preview
 
     with recording_content(uow, stored, plan_key):
         applied = apply_text_import(uow, plan_key, text, choices)

@@ -24,47 +24,64 @@ from flask_login import current_user
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from engine import NotAuthorized, UnitOfWork
-from web.core.composition import Reading, current_or_new_reading, reading
-from web.core.http.downloads import download
-from web.core.http.request_limits import takes_files
-from web.core.inputs import Action, Button, ByKey, Code, Many, Parameter, QueryOrAction
-from web.core.pagination import offset_page
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.stored_files import open_stored
-from web.core.text.imports.spreadsheets import describe_row_location
-from web.core.text.plan_content import STATES, describe_missing_kinds
-from web.imports import flow, pages
-from web.imports.importer import ImportPage, TableImporter
-from web.plans.attachments.files import log_file_access
-from web.plans.checks.display import kinds_among, unresolved_findings
-from web.plans.projects.blueprint import blueprint
-from web.plans.projects.importing.exports import as_sheets
-from web.plans.projects.importing.plan_importer import PlanImporter
-from web.plans.projects.importing.preview import EDITED, ROW_FILTERS, ListReview, totals_after_import
-from web.plans.projects.importing.store import ListReader, apply_list, dump_list, load_list, rejected_lines, store_list
-from web.plans.projects.working_copy import load_project_workspace, require_writable_plan_share
-from web.plans.working_copy import plan_url_arguments
-from web.plans.writing.offices import office_names
-from workflows.core.files.kinds import XLSX
-from workflows.core.spreadsheets import as_workbook
-from workflows.imports.drafts import draft_of, record_keys, update_draft, with_draft
-from workflows.imports.errors import PreviewOutdated
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.findings import RowLocation
-from workflows.imports.store import ParsedFile, outcome_of
-from workflows.plans.access.read_log import FileAccessMethod
-from workflows.plans.content.imports.applying import preview_list_import
-from workflows.plans.content.imports.lines import MANUAL_EDIT_DOUBTS, Doubt, ImportOutcomeState, ListKind, ParsedList
-from workflows.plans.content.imports.workbook import WorkbookSheet, build_export_sheets, build_rejected_row_sheets
-from workflows.plans.content.objects.unmatched_names import count_without_issue, list_unmatched_names
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.data_requests.agency_files import readable_file
-from workflows.plans.errors import PlanClosed, PlanNotFound
-from workflows.plans.models import ReturnFile
+from saanphaen.engine import NotAuthorized, UnitOfWork
+from saanphaen.web.core.composition import Reading, current_or_new_reading, reading
+from saanphaen.web.core.http.downloads import download
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.inputs import Action, Button, ByKey, Code, Many, Parameter, QueryOrAction
+from saanphaen.web.core.pagination import offset_page
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.stored_files import open_stored
+from saanphaen.web.core.text.imports.spreadsheets import describe_row_location
+from saanphaen.web.core.text.plan_content import STATES, describe_missing_kinds
+from saanphaen.web.imports import flow, pages
+from saanphaen.web.imports.importer import ImportPage, TableImporter
+from saanphaen.web.plans.attachments.files import log_file_access
+from saanphaen.web.plans.checks.display import kinds_among, unresolved_findings
+from saanphaen.web.plans.projects.blueprint import blueprint
+from saanphaen.web.plans.projects.importing.exports import as_sheets
+from saanphaen.web.plans.projects.importing.plan_importer import PlanImporter
+from saanphaen.web.plans.projects.importing.preview import EDITED, ROW_FILTERS, ListReview, totals_after_import
+from saanphaen.web.plans.projects.importing.store import (
+    ListReader,
+    apply_list,
+    dump_list,
+    load_list,
+    rejected_lines,
+    store_list,
+)
+from saanphaen.web.plans.projects.working_copy import load_project_workspace, require_writable_plan_share
+from saanphaen.web.plans.working_copy import plan_url_arguments
+from saanphaen.web.plans.writing.offices import office_names
+from saanphaen.workflows.core.files.kinds import XLSX
+from saanphaen.workflows.core.spreadsheets import as_workbook
+from saanphaen.workflows.imports.drafts import draft_of, record_keys, update_draft, with_draft
+from saanphaen.workflows.imports.errors import PreviewOutdated
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.store import ParsedFile, outcome_of
+from saanphaen.workflows.plans.access.read_log import FileAccessMethod
+from saanphaen.workflows.plans.content.imports.applying import preview_list_import
+from saanphaen.workflows.plans.content.imports.lines import (
+    MANUAL_EDIT_DOUBTS,
+    Doubt,
+    ImportOutcomeState,
+    ListKind,
+    ParsedList,
+)
+from saanphaen.workflows.plans.content.imports.workbook import (
+    WorkbookSheet,
+    build_export_sheets,
+    build_rejected_row_sheets,
+)
+from saanphaen.workflows.plans.content.objects.unmatched_names import count_without_issue, list_unmatched_names
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.data_requests.agency_files import readable_file
+from saanphaen.workflows.plans.errors import PlanClosed, PlanNotFound
+from saanphaen.workflows.plans.models import ReturnFile
 
 _MAX_ID_DIGITS: Final = 18
 # A line's `same_as` is the UID of the namesake that the user chose, or one of these values.

@@ -17,25 +17,25 @@ from flask_login import current_user
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading, composition
-from web.core.http.request_limits import takes_files
-from web.core.inputs import Action, ByKey, Code, Many, Parameter, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.text.imports.word_documents import describe_unreadable_document
-from web.imports import flow, pages
-from web.imports.importer import ImportPage
-from web.plans.projects.blueprint import blueprint
-from web.plans.projects.importing.plan_importer import PlanImporter
-from web.plans.projects.importing.store import apply_text, dump_text, load_text, store_images
-from workflows.imports.errors import PreviewOutdated, QuestionsOpen
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.formats.docx.passages import MAX_PARAGRAPHS, Text
-from workflows.imports.store import ParsedFile, outcome_of
-from workflows.plans.content.imports.applying import preview_text
+from saanphaen.engine import UnitOfWork
+from saanphaen.web.core.composition import Reading, composition
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.inputs import Action, ByKey, Code, Many, Parameter, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.imports.word_documents import describe_unreadable_document
+from saanphaen.web.imports import flow, pages
+from saanphaen.web.imports.importer import ImportPage
+from saanphaen.web.plans.projects.blueprint import blueprint
+from saanphaen.web.plans.projects.importing.plan_importer import PlanImporter
+from saanphaen.web.plans.projects.importing.store import apply_text, dump_text, load_text, store_images
+from saanphaen.workflows.imports.errors import PreviewOutdated, QuestionsOpen
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.formats.docx.passages import MAX_PARAGRAPHS, Text
+from saanphaen.workflows.imports.store import ParsedFile, outcome_of
+from saanphaen.workflows.plans.content.imports.applying import preview_text
 
 
 class ChapterChoices(Action):
@@ -88,7 +88,7 @@ class TextImporter(PlanImporter):
 
     @override
     def read(self, _read: Reading, _name: str, file: bytes, /) -> ParsedFile:
-        from workflows.plans.content.document_reader.reader import read_text
+        from saanphaen.workflows.plans.content.document_reader.reader import read_text
 
         self._uploaded = read_text(file)
         return ParsedFile(dump_text(self._uploaded))
@@ -104,16 +104,16 @@ class TextImporter(PlanImporter):
 
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
-        from web.core.text.imports import word_outline
-        from web.plans.projects.importing import word_preview
-        from web.plans.projects.importing.outline_choices import OutlineChoices
-        from workflows.plans.content.document_reader.outline import (
+        from saanphaen.web.core.text.imports import word_outline
+        from saanphaen.web.plans.projects.importing import word_preview
+        from saanphaen.web.plans.projects.importing.outline_choices import OutlineChoices
+        from saanphaen.workflows.plans.content.document_reader.outline import (
             lookalikes,
             outline_of,
             possible_headings,
             with_levels,
         )
-        from workflows.plans.content.imports.chapters import TextImportChoices
+        from saanphaen.workflows.plans.content.imports.chapters import TextImportChoices
 
         query = ChapterQuery()
         original = load_text(stored.content)
@@ -141,9 +141,9 @@ class TextImporter(PlanImporter):
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        from web.plans.projects.importing.outline_choices import OutlineChoices
-        from workflows.plans.content.document_reader.outline import with_levels
-        from workflows.plans.content.imports.chapters import TextImportChoices
+        from saanphaen.web.plans.projects.importing.outline_choices import OutlineChoices
+        from saanphaen.workflows.plans.content.document_reader.outline import with_levels
+        from saanphaen.workflows.plans.content.imports.chapters import TextImportChoices
 
         form = ChapterChoices()
         original = load_text(stored.content)
@@ -184,7 +184,7 @@ class TextImporter(PlanImporter):
         return self._page(import_summary=outcome_of(stored), proposal=None)
 
     def _page(self, **context: object) -> ImportPage:
-        from web.plans.projects.importing import word_preview
+        from saanphaen.web.plans.projects.importing import word_preview
 
         return ImportPage(
             "projects/text_review.html",

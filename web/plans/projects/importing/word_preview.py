@@ -10,18 +10,18 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.imports.word_documents import document_notices
-from web.core.text.imports.word_outline import describe_level
-from web.core.text.plan_content import STATES
-from workflows.core.richtext.blocks import Block, BlockKind
-from workflows.core.richtext.numbering import list_labels
-from workflows.core.richtext.walk import images
-from workflows.core.thai import shortened
-from workflows.imports.readers.formats.docx.passages import Passage, Text
-from workflows.imports.readers.formats.docx.styles import WORD_LEVEL_COUNT
-from workflows.plans.content.imports.chapters import ImportedChapter, TextProposal
-from workflows.plans.content.imports.lines import ImportOutcomeState
-from workflows.plans.content.imports.paragraphs import RewrittenText, text_of
+from saanphaen.web.core.text.imports.word_documents import document_notices
+from saanphaen.web.core.text.imports.word_outline import describe_level
+from saanphaen.web.core.text.plan_content import STATES
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind
+from saanphaen.workflows.core.richtext.numbering import list_labels
+from saanphaen.workflows.core.richtext.walk import images
+from saanphaen.workflows.core.thai import shortened
+from saanphaen.workflows.imports.readers.formats.docx.passages import Passage, Text
+from saanphaen.workflows.imports.readers.formats.docx.styles import WORD_LEVEL_COUNT
+from saanphaen.workflows.plans.content.imports.chapters import ImportedChapter, TextProposal
+from saanphaen.workflows.plans.content.imports.lines import ImportOutcomeState
+from saanphaen.workflows.plans.content.imports.paragraphs import RewrittenText, text_of
 
 CHAPTER_STATES: Final[Mapping[ImportOutcomeState, LazyString]] = {
     ImportOutcomeState.NEW: STATES[ImportOutcomeState.NEW],

@@ -19,35 +19,35 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response
 
-from web.core.composition import current_access, current_or_new_reading, reading, transact
-from web.core.inputs import Action, Button, Code, Parameter, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.text.periods import period_label
-from web.core.text.plan_content import GAPS
-from web.data.labels import formula_label
-from web.plans.checks.unreleased_data import NEEDS_RELEASE
-from web.plans.editions.baselines import usable_catalogues
-from web.plans.editions.block_labels import LIVE_QUERIES, LIVE_VIEWS
-from web.plans.working_copy import Workspace, load_workspace, plan_url_arguments
-from web.plans.writing.views import blueprint, visible_plan_key
-from workflows.core.richtext.blocks import Block, BlockKind, Live
-from workflows.data.models import Measure
-from workflows.data.permissions import DataAccess
-from workflows.plans.content.checks.finding_types import Gap
-from workflows.plans.content.checks.live_findings import live_gap
-from workflows.plans.content.live import drafting
-from workflows.plans.content.live.building import View, build_live_query, id_parameter
-from workflows.plans.content.live.datasets import CitedMeasure, cited_measures, current_dataset, list_measures
-from workflows.plans.content.live.plan_blocks import PLAN_QUERIES, plan_views
-from workflows.plans.content.live.resolving import fill_block, queried_measure_id, resolve_live_blocks
-from workflows.plans.content.live.series import available_queries, series_by_relevance, series_to_compare
-from workflows.plans.content.live.task_answers import unused_answer_blocks
-from workflows.plans.content.live.yearly_figures import calculated_dataset, yearly_formulas
-from workflows.plans.content.objects.codec import to_plain
-from workflows.plans.content.objects.issue_numbers import item_label
-from workflows.plans.content.objects.kinds import Issue, Section
+from saanphaen.web.core.composition import current_access, current_or_new_reading, reading, transact
+from saanphaen.web.core.inputs import Action, Button, Code, Parameter, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text.periods import period_label
+from saanphaen.web.core.text.plan_content import GAPS
+from saanphaen.web.data.labels import formula_label
+from saanphaen.web.plans.checks.unreleased_data import NEEDS_RELEASE
+from saanphaen.web.plans.editions.baselines import usable_catalogues
+from saanphaen.web.plans.editions.block_labels import LIVE_QUERIES, LIVE_VIEWS
+from saanphaen.web.plans.working_copy import Workspace, load_workspace, plan_url_arguments
+from saanphaen.web.plans.writing.views import blueprint, visible_plan_key
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind, Live
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.data.permissions import DataAccess
+from saanphaen.workflows.plans.content.checks.finding_types import Gap
+from saanphaen.workflows.plans.content.checks.live_findings import live_gap
+from saanphaen.workflows.plans.content.live import drafting
+from saanphaen.workflows.plans.content.live.building import View, build_live_query, id_parameter
+from saanphaen.workflows.plans.content.live.datasets import CitedMeasure, cited_measures, current_dataset, list_measures
+from saanphaen.workflows.plans.content.live.plan_blocks import PLAN_QUERIES, plan_views
+from saanphaen.workflows.plans.content.live.resolving import fill_block, queried_measure_id, resolve_live_blocks
+from saanphaen.workflows.plans.content.live.series import available_queries, series_by_relevance, series_to_compare
+from saanphaen.workflows.plans.content.live.task_answers import unused_answer_blocks
+from saanphaen.workflows.plans.content.live.yearly_figures import calculated_dataset, yearly_formulas
+from saanphaen.workflows.plans.content.objects.codec import to_plain
+from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
+from saanphaen.workflows.plans.content.objects.kinds import Issue, Section
 
 _MAX_OPTIONS: Final = 300
 _SEARCH_BOX_THRESHOLD: Final = 20
@@ -111,7 +111,7 @@ def may_see(space: Workspace, live: Live | None) -> bool:
 
 def preview_of(session: Session, space: Workspace, live: Live) -> LiveBlockPreview:
     """Run a query for the signed-in person."""
-    from workflows.plans.content.live.data_blocks import data_result
+    from saanphaen.workflows.plans.content.live.data_blocks import data_result
 
     if not may_see(space, live):
         return LiveBlockPreview(None)

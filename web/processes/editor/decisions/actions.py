@@ -16,11 +16,11 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import Grid, GridColumn, GridRule
-from web.core.text.typed_text import validate_text_length
-from web.processes.editor.decisions.submitted_grid import MAX_CELL_LENGTH, TYPES, SubmittedForm, column_for
-from web.processes.text.expressions.known_values import KnownValuesByName
-from web.processes.text.tables.cells import NO_LABELS, TEXT, cell_to_feel, column_choice_labels, column_unit
+from saanphaen.engine import Grid, GridColumn, GridRule
+from saanphaen.web.core.text.typed_text import validate_text_length
+from saanphaen.web.processes.editor.decisions.submitted_grid import MAX_CELL_LENGTH, TYPES, SubmittedForm, column_for
+from saanphaen.web.processes.text.expressions.known_values import KnownValuesByName
+from saanphaen.web.processes.text.tables.cells import NO_LABELS, TEXT, cell_to_feel, column_choice_labels, column_unit
 
 MAX_RULES: Final = 1_000
 _TOO_MANY: Final = _l("because a table is limited to 1,000 rules.")

@@ -11,13 +11,19 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import Grid
-from web.core.task_forms import DifferentLine
-from web.core.text.labels import HIT_POLICIES
-from web.processes.editor.concurrent_edits import BASELINE_INPUT, Inputs, MergedInputs, baseline_for, merge_inputs
-from web.processes.editor.decisions.submitted_grid import TYPES, SubmittedForm, cell_name, otherwise_name
-from web.processes.text.expressions.known_values import KnownValuesByName
-from web.processes.text.tables.cells import NO_LABELS, column_choice_labels, column_heading, format_cell
+from saanphaen.engine import Grid
+from saanphaen.web.core.task_forms import DifferentLine
+from saanphaen.web.core.text.labels import HIT_POLICIES
+from saanphaen.web.processes.editor.concurrent_edits import (
+    BASELINE_INPUT,
+    Inputs,
+    MergedInputs,
+    baseline_for,
+    merge_inputs,
+)
+from saanphaen.web.processes.editor.decisions.submitted_grid import TYPES, SubmittedForm, cell_name, otherwise_name
+from saanphaen.web.processes.text.expressions.known_values import KnownValuesByName
+from saanphaen.web.processes.text.tables.cells import NO_LABELS, column_choice_labels, column_heading, format_cell
 
 _COLUMN_ATTRIBUTES: Final = ("label", "text", "type", "values")
 _MERGED_INPUT_PREFIXES: Final = frozenset({"name", "policy", "cell", "otherwise", *_COLUMN_ATTRIBUTES})

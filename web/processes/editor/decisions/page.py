@@ -13,18 +13,24 @@ from typing import Final
 from flask import abort, render_template
 from flask_babel import gettext as _
 
-from engine import DecisionGrids, DeploymentRejected, Draft, DraftState, Grid, GridColumn, GridRule
-from web.core.composition import Reading
-from web.processes.drafts.file_pages import Files, read_origin_params
-from web.processes.editor.decisions.concurrent_edits import table_baseline
-from web.processes.editor.decisions.submitted_grid import TYPES, SubmittedForm, cell_name, otherwise_name, table_hash
-from web.processes.editor.decisions.try_out import TrialRunInput, TrialRunResult, trial_run_inputs, try_table
-from web.processes.editor.views import last_editor_name
-from web.processes.text.diagrams import step_names_by_setting
-from web.processes.text.expressions.known_values import KnownValuesByName, known_values_of_draft
-from web.processes.text.findings import DescribedProblem, describe_problems
-from web.processes.text.tables.analysis import analyse_table
-from web.processes.text.tables.cells import (
+from saanphaen.engine import DecisionGrids, DeploymentRejected, Draft, DraftState, Grid, GridColumn, GridRule
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.processes.drafts.file_pages import Files, read_origin_params
+from saanphaen.web.processes.editor.decisions.concurrent_edits import table_baseline
+from saanphaen.web.processes.editor.decisions.submitted_grid import (
+    TYPES,
+    SubmittedForm,
+    cell_name,
+    otherwise_name,
+    table_hash,
+)
+from saanphaen.web.processes.editor.decisions.try_out import TrialRunInput, TrialRunResult, trial_run_inputs, try_table
+from saanphaen.web.processes.editor.views import last_editor_name
+from saanphaen.web.processes.text.diagrams import step_names_by_setting
+from saanphaen.web.processes.text.expressions.known_values import KnownValuesByName, known_values_of_draft
+from saanphaen.web.processes.text.findings import DescribedProblem, describe_problems
+from saanphaen.web.processes.text.tables.analysis import analyse_table
+from saanphaen.web.processes.text.tables.cells import (
     NO_LABELS,
     TEXT,
     YES_NO,
@@ -33,7 +39,7 @@ from web.processes.text.tables.cells import (
     column_heading,
     format_cell,
 )
-from web.processes.text.tables.legend import Legend, legend_of
+from saanphaen.web.processes.text.tables.legend import Legend, legend_of
 
 REMARK: Final = "remark"
 _MAX_SUGGESTIONS: Final = 100

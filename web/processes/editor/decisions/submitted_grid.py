@@ -15,11 +15,11 @@ from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 from werkzeug.datastructures import MultiDict
 
-from engine import Grid, GridColumn, GridRule
-from web.core.text.labels import HIT_POLICIES
-from web.core.text.typed_text import validate_text_length
-from web.processes.text.expressions.known_values import KnownValue, KnownValuesByName
-from web.processes.text.tables.cells import (
+from saanphaen.engine import Grid, GridColumn, GridRule
+from saanphaen.web.core.text.labels import HIT_POLICIES
+from saanphaen.web.core.text.typed_text import validate_text_length
+from saanphaen.web.processes.text.expressions.known_values import KnownValue, KnownValuesByName
+from saanphaen.web.processes.text.tables.cells import (
     DATE,
     NUMBER,
     TEXT,

@@ -12,15 +12,15 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import ONE_WORD, ExpressionError, FeelError, Grid, GridColumn, compile_expression
-from web.core.composition import Reading, evaluate
-from web.core.text.formatting import long_date
-from web.core.text.translated_names import translated
-from web.processes.editor.decisions.submitted_grid import SubmittedForm, column_for
-from web.processes.text.expressions.known_values import KnownValue, KnownValuesByName
-from web.processes.text.tables.cells import YES_NO, column_choice_labels, column_unit, parse_trial_value
-from workflows.core.numbers import without_exponent
-from workflows.processes.decision_tables.contracts import CONTRACTS
+from saanphaen.engine import ONE_WORD, ExpressionError, FeelError, Grid, GridColumn, compile_expression
+from saanphaen.web.core.composition import Reading, evaluate
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.editor.decisions.submitted_grid import SubmittedForm, column_for
+from saanphaen.web.processes.text.expressions.known_values import KnownValue, KnownValuesByName
+from saanphaen.web.processes.text.tables.cells import YES_NO, column_choice_labels, column_unit, parse_trial_value
+from saanphaen.workflows.core.numbers import without_exponent
+from saanphaen.workflows.processes.decision_tables.contracts import CONTRACTS
 
 _VARIABLE_PATH: Final = re.compile(rf"{ONE_WORD}(?:\.{ONE_WORD})*")
 FAILURES: Final[dict[str, LazyString]] = {

@@ -18,7 +18,7 @@ from werkzeug.datastructures import MultiDict
 from werkzeug.exceptions import NotFound
 from werkzeug.wrappers import Response
 
-from engine import (
+from saanphaen.engine import (
     DecisionGrids,
     DeploymentRejected,
     DraftNotEditable,
@@ -30,15 +30,15 @@ from engine import (
     new_decision,
     read_decisions,
 )
-from web.core.composition import Reading, composition, reading
-from web.core.http.request_limits import takes_files
-from web.core.inputs import Action, Code, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.core.record_forms import Choice, Form, Text
-from web.processes.blueprint import blueprint
-from web.processes.drafts.file_pages import (
+from saanphaen.web.core.composition import Reading, composition, reading
+from saanphaen.web.core.http.request_limits import takes_files
+from saanphaen.web.core.inputs import Action, Code, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.core.record_forms import Choice, Form, Text
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.drafts.file_pages import (
     ChangedMeanwhile,
     Changes,
     FileAction,
@@ -51,22 +51,27 @@ from web.processes.drafts.file_pages import (
     read_origin_params,
     save_file_changes,
 )
-from web.processes.drafts.uploads import read_upload
-from web.processes.editor.concurrent_edits import BASELINE_INPUT, MergedInputs
-from web.processes.editor.decisions.concurrent_edits import (
+from saanphaen.web.processes.drafts.uploads import read_upload
+from saanphaen.web.processes.editor.concurrent_edits import BASELINE_INPUT, MergedInputs
+from saanphaen.web.processes.editor.decisions.concurrent_edits import (
     compare_cell_values,
     initial_table_inputs,
     merge_table_inputs,
 )
-from web.processes.editor.decisions.submitted_grid import SubmittedForm, apply_submitted_values, column_for, table_hash
-from web.processes.text.diagrams import step_names_by_setting
-from web.processes.text.expressions.known_values import KnownValue, known_values_of_draft
-from web.processes.text.tables.cells import TEXT
-from web.processes.versions.exports import send_process_file
-from workflows.organization.roles import ADMINISTRATOR
+from saanphaen.web.processes.editor.decisions.submitted_grid import (
+    SubmittedForm,
+    apply_submitted_values,
+    column_for,
+    table_hash,
+)
+from saanphaen.web.processes.text.diagrams import step_names_by_setting
+from saanphaen.web.processes.text.expressions.known_values import KnownValue, known_values_of_draft
+from saanphaen.web.processes.text.tables.cells import TEXT
+from saanphaen.web.processes.versions.exports import send_process_file
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
 
 if TYPE_CHECKING:
-    from web.processes.editor.decisions.page import TablePage
+    from saanphaen.web.processes.editor.decisions.page import TablePage
 
 ViewResult = Response | str | tuple[str, int]
 SUFFIX: Final = ".dmn"
@@ -125,7 +130,7 @@ def draft_decisions(draft_id: int) -> str:
 @describe_route(_l("The table of a decision"), expect.RECORD_ADMINS)
 def draft_decision(draft_id: int) -> ViewResult:
     """Show a decision as a grid."""
-    from web.processes.editor.decisions.page import open_table_page
+    from saanphaen.web.processes.editor.decisions.page import open_table_page
 
     with reading() as read:
         try:
@@ -140,8 +145,8 @@ def draft_decision(draft_id: int) -> ViewResult:
 @describe_route(_l("Change or try the table of a decision"), expect.RECORD_ADMINS)
 def save_decision(draft_id: int) -> ViewResult:
     """Save a table's submitted values, and optionally change its rules and columns or try it."""
-    from web.processes.editor.decisions.actions import TABLE_ACTIONS, ActionParams, paste_warning
-    from web.processes.editor.decisions.page import find_table, open_table_page
+    from saanphaen.web.processes.editor.decisions.actions import TABLE_ACTIONS, ActionParams, paste_warning
+    from saanphaen.web.processes.editor.decisions.page import find_table, open_table_page
 
     form_data = request.form
     decision_key = form_data.get("decision", "")
@@ -205,7 +210,7 @@ def save_decision(draft_id: int) -> ViewResult:
 @describe_route(_l("Create a table"), expect.RECORD_ADMINS)
 def begin_decision(draft_id: int) -> ViewResult:
     """Create a decision table, and assign it to the step from which the user came."""
-    from web.processes.editor.forms.field_keys import key_from_label
+    from saanphaen.web.processes.editor.forms.field_keys import key_from_label
 
     origin_params = read_origin_params()
     decision_key = ""
@@ -339,7 +344,7 @@ def _merged_form_data(form_data: SubmittedForm, merged: MergedInputs | None) -> 
 
 def _conflict_response(draft_id: int, decision_key: str, merged: MergedInputs | None) -> ViewResult:
     """Report a concurrent edit, showing both values of each conflicting input."""
-    from web.processes.editor.decisions.page import find_table, open_table_page
+    from saanphaen.web.processes.editor.decisions.page import find_table, open_table_page
 
     with reading() as read:
         if find_table(read.drafts.files(draft_id), decision_key) is None:

@@ -16,15 +16,27 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import DiagramSteps, form_ids
-from web.core.task_forms import DifferentLine, FormSchemaError
-from web.core.text.typed_text import too_long_message, validate_text_length
-from web.processes.drafts.file_pages import ChangedMeanwhile, Changes, Files, change_steps_using, is_background_request
-from web.processes.editor.forms.answer_references import rename_in_conditions
-from web.processes.editor.forms.document import FormDocument, component_hash
-from web.processes.editor.forms.field_keys import CASE_VARIABLES, feel_name, is_valid_key
-from web.processes.editor.forms.field_settings import Settings, apply_settings
-from web.processes.editor.forms.field_types import KINDS, NOT_IN_LISTS, add_component, answer_key_of, repeating_list_ids
+from saanphaen.engine import DiagramSteps, form_ids
+from saanphaen.web.core.task_forms import DifferentLine, FormSchemaError
+from saanphaen.web.core.text.typed_text import too_long_message, validate_text_length
+from saanphaen.web.processes.drafts.file_pages import (
+    ChangedMeanwhile,
+    Changes,
+    Files,
+    change_steps_using,
+    is_background_request,
+)
+from saanphaen.web.processes.editor.forms.answer_references import rename_in_conditions
+from saanphaen.web.processes.editor.forms.document import FormDocument, component_hash
+from saanphaen.web.processes.editor.forms.field_keys import CASE_VARIABLES, feel_name, is_valid_key
+from saanphaen.web.processes.editor.forms.field_settings import Settings, apply_settings
+from saanphaen.web.processes.editor.forms.field_types import (
+    KINDS,
+    NOT_IN_LISTS,
+    add_component,
+    answer_key_of,
+    repeating_list_ids,
+)
 
 MAX_LABEL_LENGTH: Final = 300
 

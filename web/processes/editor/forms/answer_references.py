@@ -7,10 +7,10 @@ import re
 from collections.abc import Iterator
 from typing import Final
 
-from engine import form_ids
-from web.processes.drafts.file_pages import Files
-from web.processes.editor.forms.field_keys import CASE_VARIABLES, feel_name, refers_to, rename_in_expression
-from workflows.processes import definitions
+from saanphaen.engine import form_ids
+from saanphaen.web.processes.drafts.file_pages import Files
+from saanphaen.web.processes.editor.forms.field_keys import CASE_VARIABLES, feel_name, refers_to, rename_in_expression
+from saanphaen.workflows.processes import definitions
 
 _EXPRESSIONS: Final = re.compile(r""""=([^"]*)"|'=([^']*)'|>\s*=([^<]*)<|<(?:\w+:)?text>([^<]*)<""")
 """Matches the expressions in BPMN and DMN: attributes and texts that begin with `=`, and table cells."""

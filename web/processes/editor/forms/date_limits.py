@@ -12,12 +12,12 @@ from typing import Any, Final
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.forms.form_dates import reference_date_descriptions
-from web.core.record_forms import Checkbox, Choice, FieldSet, Rows, Text, WholeNumber
-from web.core.task_forms.date_limits import EARLIEST, LATEST, MAX_OFFSET_DAYS, TODAY, Limit, read_limits
-from web.processes.editor.forms.document import Component, FormDocument, PlacedComponent, extension_settings
-from web.processes.editor.forms.field_keys import feel_name
-from web.processes.editor.forms.field_types import answer_key_of, component_label
+from saanphaen.web.core.forms.form_dates import reference_date_descriptions
+from saanphaen.web.core.record_forms import Checkbox, Choice, FieldSet, Rows, Text, WholeNumber
+from saanphaen.web.core.task_forms.date_limits import EARLIEST, LATEST, MAX_OFFSET_DAYS, TODAY, Limit, read_limits
+from saanphaen.web.processes.editor.forms.document import Component, FormDocument, PlacedComponent, extension_settings
+from saanphaen.web.processes.editor.forms.field_keys import feel_name
+from saanphaen.web.processes.editor.forms.field_types import answer_key_of, component_label
 
 LIMITS: Final = "limits"
 LimitRow = Mapping[str, Any]

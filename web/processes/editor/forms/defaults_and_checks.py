@@ -12,12 +12,12 @@ from typing import Any, Final
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import FeelError, compile_expression
-from web.core.record_forms import Checkbox, FieldSet, Rows, Text
-from web.core.task_forms import BoundForm
-from web.processes.editor.forms.document import LIST, Component, extension_settings
-from web.processes.editor.forms.field_types import OUTCOME, WITHOUT_ANSWER
-from web.processes.text.editor_forms import Fields, grouped, refuse_setting
+from saanphaen.engine import FeelError, compile_expression
+from saanphaen.web.core.record_forms import Checkbox, FieldSet, Rows, Text
+from saanphaen.web.core.task_forms import BoundForm
+from saanphaen.web.processes.editor.forms.document import LIST, Component, extension_settings
+from saanphaen.web.processes.editor.forms.field_types import OUTCOME, WITHOUT_ANSWER
+from saanphaen.web.processes.text.editor_forms import Fields, grouped, refuse_setting
 
 MAX_TEXT_LENGTH: Final = 1000
 CHECKS: Final = "checks"

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any, Final
 
-from web.core.task_forms import FormSchemaError
+from saanphaen.web.core.task_forms import FormSchemaError
 
 Component = dict[str, Any]
 GROUP: Final = "group"

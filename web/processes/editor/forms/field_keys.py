@@ -7,9 +7,9 @@ import re
 from collections.abc import Collection
 from typing import Any, Final
 
-from engine import ONE_WORD, THAI_MARKS, is_variable_path
-from web.core.text.typed_text import clean_text
-from web.processes.editor.forms.document import FormDocument
+from saanphaen.engine import ONE_WORD, THAI_MARKS, is_variable_path
+from saanphaen.web.core.text.typed_text import clean_text
+from saanphaen.web.processes.editor.forms.document import FormDocument
 
 MAX_KEY_LENGTH: Final = 100
 CASE_VARIABLES: Final = frozenset(

@@ -14,15 +14,15 @@ from typing import Any, Final
 
 from flask_babel import gettext as _
 
-from engine import field_identity
-from web.core.composition import Reading
-from web.core.record_forms import Checkbox, Choice, LongText, Number, Text
-from web.core.task_forms import BoundForm
-from web.core.task_forms.numbers import normalize_numbers, unit_from_label
-from web.core.task_forms.schema_reader import read_option
-from web.core.text.translated_names import translated
-from web.processes.editor.forms.date_limits import LIMITS, limit_rows, limits_field, write_limits
-from web.processes.editor.forms.defaults_and_checks import (
+from saanphaen.engine import field_identity
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.record_forms import Checkbox, Choice, LongText, Number, Text
+from saanphaen.web.core.task_forms import BoundForm
+from saanphaen.web.core.task_forms.numbers import normalize_numbers, unit_from_label
+from saanphaen.web.core.task_forms.schema_reader import read_option
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.editor.forms.date_limits import LIMITS, limit_rows, limits_field, write_limits
+from saanphaen.web.processes.editor.forms.defaults_and_checks import (
     CHECKS,
     add_feel_errors,
     as_expression,
@@ -30,8 +30,8 @@ from web.processes.editor.forms.defaults_and_checks import (
     input_option_fields,
     write_checks,
 )
-from web.processes.editor.forms.document import GROUP, LIST, Component, FormDocument, PlacedComponent
-from web.processes.editor.forms.field_keys import (
+from saanphaen.web.processes.editor.forms.document import GROUP, LIST, Component, FormDocument, PlacedComponent
+from saanphaen.web.processes.editor.forms.field_keys import (
     MAX_KEY_LENGTH,
     feel_literal,
     feel_name,
@@ -39,7 +39,7 @@ from web.processes.editor.forms.field_keys import (
     key_from_label,
     rename_key_references,
 )
-from web.processes.editor.forms.field_types import (
+from saanphaen.web.processes.editor.forms.field_types import (
     KINDS,
     NOT_IN_LISTS,
     OUTCOME,
@@ -51,9 +51,9 @@ from web.processes.editor.forms.field_types import (
     keys_in_scope,
     label_property,
 )
-from web.processes.editor.forms.options import option_rows, options_field, options_problem, write_options
-from web.processes.text.choices import PickerOption
-from web.processes.text.editor_forms import Fields, editor_form, grouped, picker, refuse_setting
+from saanphaen.web.processes.editor.forms.options import option_rows, options_field, options_problem, write_options
+from saanphaen.web.processes.text.choices import PickerOption
+from saanphaen.web.processes.text.editor_forms import Fields, editor_form, grouped, picker, refuse_setting
 
 Settings = Mapping[str, object]
 _SETTING_PATHS: Final[Mapping[str, tuple[str, ...]]] = {

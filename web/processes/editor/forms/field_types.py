@@ -15,11 +15,11 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.labels import OUTCOMES
-from web.processes.editor.forms.document import GROUP, LIST, Component, FormDocument, extension_settings
-from web.processes.editor.forms.field_keys import key_from_label
-from workflows.core.process_ids import PLAN_PROCESSES
-from workflows.processes.deploy_rules.form_rules import FILE_PICKER
+from saanphaen.web.core.text.labels import OUTCOMES
+from saanphaen.web.processes.editor.forms.document import GROUP, LIST, Component, FormDocument, extension_settings
+from saanphaen.web.processes.editor.forms.field_keys import key_from_label
+from saanphaen.workflows.core.process_ids import PLAN_PROCESSES
+from saanphaen.workflows.processes.deploy_rules.form_rules import FILE_PICKER
 
 OUTCOME: Final = "outcome"
 COMMENT: Final = "comment"

@@ -11,10 +11,10 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from engine import UnitOfWork, form_ids
-from web.core.composition import Reading
-from web.core.record_forms import EditForm, Form, Text
-from web.processes.editor.forms.document import FormDocument, extension_settings
+from saanphaen.engine import UnitOfWork, form_ids
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.record_forms import EditForm, Form, Text
+from saanphaen.web.processes.editor.forms.document import FormDocument, extension_settings
 
 MAX_NAME_LENGTH: Final = 100
 _JSON_PROPERTIES: Final = {"submit_label": "submitLabel", "confirm": "confirm"}

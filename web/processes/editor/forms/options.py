@@ -13,13 +13,13 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from web.core.record_forms import Checkbox, FieldSet, Rows, Text
-from web.core.task_forms import Field
-from web.core.task_forms.schema_reader import read_option
-from web.core.text.labels import OUTCOMES
-from web.processes.editor.forms.document import Component, extension_settings
-from web.processes.editor.forms.field_keys import key_from_label
-from web.processes.editor.forms.field_types import OUTCOME, component_kind
+from saanphaen.web.core.record_forms import Checkbox, FieldSet, Rows, Text
+from saanphaen.web.core.task_forms import Field
+from saanphaen.web.core.task_forms.schema_reader import read_option
+from saanphaen.web.core.text.labels import OUTCOMES
+from saanphaen.web.processes.editor.forms.document import Component, extension_settings
+from saanphaen.web.processes.editor.forms.field_keys import key_from_label
+from saanphaen.web.processes.editor.forms.field_types import OUTCOME, component_kind
 
 OptionRow = Mapping[str, Any]
 _WITH_OPTIONS: Final = frozenset({"radio", "select", "checklist", OUTCOME})

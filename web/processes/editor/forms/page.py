@@ -14,9 +14,9 @@ from typing import Final
 from flask import abort, render_template
 from flask_babel import gettext as _
 
-from engine import Draft, DraftState, Problem, form_ids
-from web.core.composition import Reading, evaluate
-from web.core.task_forms import (
+from saanphaen.engine import Draft, DraftState, Problem, form_ids
+from saanphaen.web.core.composition import Reading, evaluate
+from saanphaen.web.core.task_forms import (
     BoundForm,
     DifferentLine,
     FormSchemaError,
@@ -26,26 +26,26 @@ from web.core.task_forms import (
     parse_form,
     told,
 )
-from web.core.task_forms.schema import with_distinct_ids
-from web.core.task_forms.translation import translated_form
-from web.core.text.formatting import bangkok_date
-from web.processes.drafts.file_pages import Files, read_origin_params
-from web.processes.editor.concurrent_edits import (
+from saanphaen.web.core.task_forms.schema import with_distinct_ids
+from saanphaen.web.core.task_forms.translation import translated_form
+from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.web.processes.drafts.file_pages import Files, read_origin_params
+from saanphaen.web.processes.editor.concurrent_edits import (
     MergedInputs,
     baseline_for,
     compare_field_values,
     displayed_inputs,
     merge_inputs,
 )
-from web.processes.editor.forms.answer_references import (
+from saanphaen.web.processes.editor.forms.answer_references import (
     diagram_and_table_texts,
     is_answer_referenced,
     rename_in_conditions,
 )
-from web.processes.editor.forms.document import GROUP, LIST, FormDocument, PlacedComponent, component_hash
-from web.processes.editor.forms.field_keys import CASE_VARIABLES, key_from_label
-from web.processes.editor.forms.field_settings import open_settings, submit_settings
-from web.processes.editor.forms.field_types import (
+from saanphaen.web.processes.editor.forms.document import GROUP, LIST, FormDocument, PlacedComponent, component_hash
+from saanphaen.web.processes.editor.forms.field_keys import CASE_VARIABLES, key_from_label
+from saanphaen.web.processes.editor.forms.field_settings import open_settings, submit_settings
+from saanphaen.web.processes.editor.forms.field_types import (
     KINDS,
     answer_key_of,
     component_kind,
@@ -53,12 +53,12 @@ from web.processes.editor.forms.field_types import (
     offered_kinds,
     repeating_list_ids,
 )
-from web.processes.editor.forms.form_properties import FormProperties
-from web.processes.editor.views import last_editor_name
-from web.processes.text.diagrams import step_names_by_setting
-from web.processes.text.editor_forms import refuse_setting
-from web.processes.text.findings import DescribedProblem, describe_problems
-from web.processes.text.forms import form_title
+from saanphaen.web.processes.editor.forms.form_properties import FormProperties
+from saanphaen.web.processes.editor.views import last_editor_name
+from saanphaen.web.processes.text.diagrams import step_names_by_setting
+from saanphaen.web.processes.text.editor_forms import refuse_setting
+from saanphaen.web.processes.text.findings import DescribedProblem, describe_problems
+from saanphaen.web.processes.text.forms import form_title
 
 _PROCESS_ID: Final = re.compile(r"""<(?:\w+:)?process\b[^>]*?\sid=["']([^"']+)""")
 

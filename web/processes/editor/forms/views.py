@@ -17,15 +17,15 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import DraftNotEditable, DraftState, form_ids
-from web.core.composition import reading
-from web.core.inputs import Code, Parameter, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.core.task_forms import BoundForm, DifferentLine
-from web.processes.blueprint import blueprint
-from web.processes.drafts.file_pages import (
+from saanphaen.engine import DraftNotEditable, DraftState, form_ids
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.inputs import Code, Parameter, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.core.task_forms import BoundForm, DifferentLine
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.drafts.file_pages import (
     ChangedMeanwhile,
     Changes,
     FileAction,
@@ -39,14 +39,14 @@ from web.processes.drafts.file_pages import (
     read_origin_params,
     save_file_changes,
 )
-from web.processes.editor.concurrent_edits import BASELINE_INPUT, Inputs, MergedInputs
-from web.processes.editor.forms.document import FormDocument
-from web.processes.editor.forms.form_properties import FormName, FormProperties, write_form_properties
-from web.processes.text.diagrams import step_names_by_setting
-from workflows.organization.roles import ADMINISTRATOR
+from saanphaen.web.processes.editor.concurrent_edits import BASELINE_INPUT, Inputs, MergedInputs
+from saanphaen.web.processes.editor.forms.document import FormDocument
+from saanphaen.web.processes.editor.forms.form_properties import FormName, FormProperties, write_form_properties
+from saanphaen.web.processes.text.diagrams import step_names_by_setting
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
 
 if TYPE_CHECKING:
-    from web.processes.editor.forms.page import FormPage
+    from saanphaen.web.processes.editor.forms.page import FormPage
 
 ViewResult = Response | str | tuple[str, int]
 _EMPTY_FORM: Final = {"type": "default", "schemaVersion": 17, "components": []}
@@ -80,7 +80,7 @@ def draft_forms(draft_id: int) -> str:
 @describe_route(_l("A form of a draft, and how people see it"), expect.RECORD_ADMINS)
 def draft_form(draft_id: int) -> str:
     """Show the form editor with a preview."""
-    from web.processes.editor.forms.page import open_form_page
+    from saanphaen.web.processes.editor.forms.page import open_form_page
 
     with reading() as read:
         return open_form_page(read, draft_id, FormQuery().form, FormQuery().field).render()
@@ -91,8 +91,8 @@ def draft_form(draft_id: int) -> str:
 @describe_route(_l("Test a form"), expect.RECORD_ADMINS)
 def preview_form(draft_id: int) -> Response:
     """Report which fields of the preview are hidden for the entered values. Nothing is stored."""
-    from web.processes.editor.forms.actions import submitted_inputs
-    from web.processes.editor.forms.page import open_form_page
+    from saanphaen.web.processes.editor.forms.actions import submitted_inputs
+    from saanphaen.web.processes.editor.forms.page import open_form_page
 
     with reading() as read:
         preview = open_form_page(read, draft_id, FormQuery().form).preview(submitted_inputs())
@@ -104,14 +104,14 @@ def preview_form(draft_id: int) -> Response:
 @describe_route(_l("Change the fields of a form"), expect.RECORD_ADMINS)
 def save_form(draft_id: int) -> ViewResult:
     """Save the open field's settings, and apply any action on the list of fields."""
-    from web.processes.editor.forms.actions import (
+    from saanphaen.web.processes.editor.forms.actions import (
         FORM_ACTIONS,
         apply_submission,
         read_submission,
         submitted_inputs,
         unsaved_values,
     )
-    from web.processes.editor.forms.page import open_form_page
+    from saanphaen.web.processes.editor.forms.page import open_form_page
 
     submission = read_submission()
     with reading() as read:
@@ -211,7 +211,7 @@ def begin_form(draft_id: int) -> ViewResult:
 @describe_route(_l("Rename a form"), expect.RECORD_ADMINS)
 def name_form(draft_id: int) -> ViewResult:
     """Save a form's name and submit texts. Renaming also updates the steps that use the form."""
-    from web.processes.editor.forms.page import open_form_page
+    from saanphaen.web.processes.editor.forms.page import open_form_page
 
     with reading() as read:
         page = open_form_page(read, draft_id, FormChange().form)
@@ -265,7 +265,7 @@ def _unused_file_name(taken: Collection[str], form: str) -> str:
 
 
 def _render_list(draft_id: int, *, new: FormName | None = None, error_message: str = "") -> str:
-    from web.processes.editor.forms.page import read_form_documents
+    from saanphaen.web.processes.editor.forms.page import read_form_documents
 
     with reading() as read:
         draft = read.drafts.get(draft_id)

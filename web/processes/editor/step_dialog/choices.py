@@ -8,15 +8,15 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import ChangeRefused, ElementKind, form_ids
-from web.core.text.escalation import current_role_names, role_display_name
-from web.core.text.translated_names import translated
-from web.processes.roles import LEVELS
-from web.processes.text.expressions.known_values import KnownValue, plan_total_value, unit_value
-from web.processes.text.versions import describe_setting_value, listed_roles
-from workflows.organization.assignees import ACTION_PLAN, PLANNING_PROCESSES, PROCESSES_FOR_BOTH_LEVELS
-from workflows.processes.calendar_steps import ACTION_CALENDAR, CALENDAR
-from workflows.processes.step_edits import (
+from saanphaen.engine import ChangeRefused, ElementKind, form_ids
+from saanphaen.web.core.text.escalation import current_role_names, role_display_name
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.roles import LEVELS
+from saanphaen.web.processes.text.expressions.known_values import KnownValue, plan_total_value, unit_value
+from saanphaen.web.processes.text.versions import describe_setting_value, listed_roles
+from saanphaen.workflows.organization.assignees import ACTION_PLAN, PLANNING_PROCESSES, PROCESSES_FOR_BOTH_LEVELS
+from saanphaen.workflows.processes.calendar_steps import ACTION_CALENDAR, CALENDAR
+from saanphaen.workflows.processes.step_edits import (
     CORRECTION,
     TOTAL,
     UNIT,

@@ -11,19 +11,19 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from web.core.composition import Reading
-from web.core.inputs import Action, ByKey, Code, Flag
-from web.core.record_forms import Choice, Form, Lines, LongText, Text
-from web.core.record_forms.field_set import Submission
-from web.processes.editor.step_dialog.choices import NEW_ROLE, StepChoices
-from web.processes.roles import describe_role_error
-from workflows.core.calendar.durations import read_duration
-from workflows.core.errors import DomainError
-from workflows.core.typed_values.dates import read_date
-from workflows.core.typed_values.numbers import BAHT, parse_number
-from workflows.organization.positions.role_names import RoleNameTaken
-from workflows.organization.staffing.added_roles import RoleInvalid
-from workflows.processes.step_edits import (
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.inputs import Action, ByKey, Code, Flag
+from saanphaen.web.core.record_forms import Choice, Form, Lines, LongText, Text
+from saanphaen.web.core.record_forms.field_set import Submission
+from saanphaen.web.processes.editor.step_dialog.choices import NEW_ROLE, StepChoices
+from saanphaen.web.processes.roles import describe_role_error
+from saanphaen.workflows.core.calendar.durations import read_duration
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.typed_values.dates import read_date
+from saanphaen.workflows.core.typed_values.numbers import BAHT, parse_number
+from saanphaen.workflows.organization.positions.role_names import RoleNameTaken
+from saanphaen.workflows.organization.staffing.added_roles import RoleInvalid
+from saanphaen.workflows.processes.step_edits import (
     MAX_CONDITIONS,
     MAX_DAYS,
     MAX_NAME,

@@ -6,14 +6,14 @@ from collections.abc import Iterator
 
 from flask_babel import gettext as _
 
-from web.core.composition import current_or_new_reading
-from web.core.text.escalation import role_display_name
-from web.processes.editor.step_dialog.choices import NEW_ROLE, StepChoices
-from web.processes.roles import describe_role_shortage
-from web.processes.text.expressions.condition_form import describe_step_conditions
-from web.processes.text.versions import describe_due_dates
-from web.processes.text.word_lists import all_of, any_of, every_role
-from workflows.processes.step_edits import CORRECTION, TOTAL, NewStep
+from saanphaen.web.core.composition import current_or_new_reading
+from saanphaen.web.core.text.escalation import role_display_name
+from saanphaen.web.processes.editor.step_dialog.choices import NEW_ROLE, StepChoices
+from saanphaen.web.processes.roles import describe_role_shortage
+from saanphaen.web.processes.text.expressions.condition_form import describe_step_conditions
+from saanphaen.web.processes.text.versions import describe_due_dates
+from saanphaen.web.processes.text.word_lists import all_of, any_of, every_role
+from saanphaen.workflows.processes.step_edits import CORRECTION, TOTAL, NewStep
 
 
 def describe_step(step: NewStep, choices: StepChoices, new_role_name: str = "") -> list[str]:

@@ -17,7 +17,7 @@ from flask_babel import lazy_gettext as _l
 from werkzeug.datastructures import MultiDict
 from werkzeug.wrappers import Response
 
-from engine import (
+from saanphaen.engine import (
     ChangeRefused,
     DeploymentRejected,
     DiagramSteps,
@@ -27,14 +27,14 @@ from engine import (
     LimitExceeded,
     UnitOfWork,
 )
-from web.core.composition import reading, transact
-from web.core.task_forms import BoundForm
-from web.core.text.typed_text import TooMuchText, clean_text, too_long_message, validate_text_length
-from web.processes.editor.building_blocks import BUILDING_BLOCKS, EVENTS
-from web.processes.editor.steps.page import open_steps_page, step_hash
-from web.processes.editor.views import requested_diagram_name
-from web.processes.text.lanes import lanes_by_role
-from web.processes.text.step_rows import BEFORE_PREFIX
+from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.task_forms import BoundForm
+from saanphaen.web.core.text.typed_text import TooMuchText, clean_text, too_long_message, validate_text_length
+from saanphaen.web.processes.editor.building_blocks import BUILDING_BLOCKS, EVENTS
+from saanphaen.web.processes.editor.steps.page import open_steps_page, step_hash
+from saanphaen.web.processes.editor.views import requested_diagram_name
+from saanphaen.web.processes.text.lanes import lanes_by_role
+from saanphaen.web.processes.text.step_rows import BEFORE_PREFIX
 
 FormData = Mapping[str, str]
 MAX_NAME_LENGTH: Final = 255
@@ -156,7 +156,7 @@ def save_step_change(
 
     If the action fails, show the page again with the reason and the user's input.
     """
-    from workflows.processes.step_edits import remove_step
+    from saanphaen.workflows.processes.step_edits import remove_step
 
     revision = form_data.get("revision", "")
     file = form_data.get("file", "")

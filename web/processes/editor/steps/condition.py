@@ -6,21 +6,27 @@ from flask import flash, redirect, url_for
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import (
+from saanphaen.engine import (
     DiagramSteps,
 )
-from web.core.composition import reading
-from web.core.inputs import Code
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.processes.blueprint import blueprint
-from web.processes.editor.building_blocks import read_total_before
-from web.processes.editor.steps.actions import REFUSALS, FormData, StepAction, save_step_change, submitted_values
-from web.processes.editor.steps.page import open_steps_page
-from web.processes.inputs import StepQuery
-from workflows.core.job_types import PLAN_FACTS_PROCESSES
-from workflows.organization.roles import ADMINISTRATOR
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.inputs import Code
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.editor.building_blocks import read_total_before
+from saanphaen.web.processes.editor.steps.actions import (
+    REFUSALS,
+    FormData,
+    StepAction,
+    save_step_change,
+    submitted_values,
+)
+from saanphaen.web.processes.editor.steps.page import open_steps_page
+from saanphaen.web.processes.inputs import StepQuery
+from saanphaen.workflows.core.job_types import PLAN_FACTS_PROCESSES
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
 
 
 class ConditionQuery(StepQuery):

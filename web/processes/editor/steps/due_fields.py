@@ -12,12 +12,12 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.record_forms import Choice, Text, WholeNumber
-from web.core.task_forms.numbers import CALENDAR_DAYS, WORKING_DAYS, mismatched_unit, normalize_numbers
-from web.processes.text.choices import Choices
-from web.processes.text.editor_forms import Fields, grouped, picker
-from web.processes.text.expressions.diagram_values import CYCLE, OTHER, Due, read_due, write_due
-from workflows.organization.roles import UnitKind
+from saanphaen.web.core.record_forms import Choice, Text, WholeNumber
+from saanphaen.web.core.task_forms.numbers import CALENDAR_DAYS, WORKING_DAYS, mismatched_unit, normalize_numbers
+from saanphaen.web.processes.text.choices import Choices
+from saanphaen.web.processes.text.editor_forms import Fields, grouped, picker
+from saanphaen.web.processes.text.expressions.diagram_values import CYCLE, OTHER, Due, read_due, write_due
+from saanphaen.workflows.organization.roles import UnitKind
 
 MAX_DAYS: Final = 3650
 _HOLIDAY_AREA_KINDS: Final = (UnitKind.NATION, UnitKind.REGION, UnitKind.PROVINCE)

@@ -13,13 +13,13 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import ElementKind, EventKind, Step
-from web.core.composition import Reading
-from web.core.forms.page_forms import OFFICES
-from web.core.record_forms import Checkbox, Choice, LongText, Search, Text
-from web.core.task_forms import BoundForm
-from web.core.text.translated_names import translated
-from web.processes.editor.steps.due_fields import (
+from saanphaen.engine import ElementKind, EventKind, Step
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.page_forms import OFFICES
+from saanphaen.web.core.record_forms import Checkbox, Choice, LongText, Search, Text
+from saanphaen.web.core.task_forms import BoundForm
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.editor.steps.due_fields import (
     days_field,
     due_date_from_values,
     due_field_group,
@@ -28,9 +28,9 @@ from web.processes.editor.steps.due_fields import (
     strip_due_unit,
     unless,
 )
-from web.processes.text.choices import Choices, PickerOption, unit_kind_of_role
-from web.processes.text.editor_forms import Fields, editor_form, picker, refuse_setting
-from web.processes.text.expressions.diagram_values import (
+from saanphaen.web.processes.text.choices import Choices, PickerOption, unit_kind_of_role
+from saanphaen.web.processes.text.editor_forms import Fields, editor_form, picker, refuse_setting
+from saanphaen.web.processes.text.expressions.diagram_values import (
     default_unit_of_role,
     for_provinces_and_clusters,
     read_assignee,
@@ -38,8 +38,8 @@ from web.processes.text.expressions.diagram_values import (
     write_assignee,
     write_wait,
 )
-from web.processes.text.expressions.known_values import KnownValue
-from web.processes.text.expressions.result_roles import (
+from saanphaen.web.processes.text.expressions.known_values import KnownValue
+from saanphaen.web.processes.text.expressions.result_roles import (
     RESULT_PREFIX,
     AssignmentByResult,
     answer_labels_of,
@@ -48,11 +48,11 @@ from web.processes.text.expressions.result_roles import (
     suggest_assignment,
     write_by_result,
 )
-from web.processes.text.step_rows import ACTIVITY_KINDS
-from workflows.organization.assignees import OFFICE_VARIABLE
-from workflows.organization.geography import NATION
-from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind
-from workflows.organization.units import get_unit
+from saanphaen.web.processes.text.step_rows import ACTIVITY_KINDS
+from saanphaen.workflows.organization.assignees import OFFICE_VARIABLE
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind
+from saanphaen.workflows.organization.units import get_unit
 
 _ELSE: Final = "else"
 

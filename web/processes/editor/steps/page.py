@@ -13,25 +13,25 @@ from dataclasses import dataclass
 from flask import abort, render_template
 from flask_babel import gettext as _
 
-from engine import DeploymentRejected, DiagramSteps, Draft, DraftState, ElementKind, Step
-from web.core.composition import Reading
-from web.core.permissions.installation_scope import serves_one_province
-from web.core.task_forms import BoundForm, DifferentLine
-from web.core.text.formatting import date_time
-from web.processes.editor.building_blocks import EVENTS, ready_blocks_for, single_steps_for
-from web.processes.editor.concurrent_edits import BASELINE_INPUT, baseline_for, displayed_inputs
-from web.processes.editor.steps.forms import open_step_form, submit_step_form
-from web.processes.editor.views import last_editor_name, requested_diagram_name
-from web.processes.text.choices import Choices, load_picker_choices
-from web.processes.text.diagrams import diagrams_in
-from web.processes.text.expressions.condition_form import ConditionForm, describe_condition
-from web.processes.text.expressions.known_values import KnownValue, KnownValues, known_values_of_draft
-from web.processes.text.expressions.result_roles import values_with_fixed_answers
-from web.processes.text.findings import DescribedProblem
-from web.processes.text.fixed_steps import FixedNote, fixed_notes
-from web.processes.text.grouped_findings import grouped_findings
-from web.processes.text.lanes import analyse_lanes, lane_choices
-from web.processes.text.step_rows import (
+from saanphaen.engine import DeploymentRejected, DiagramSteps, Draft, DraftState, ElementKind, Step
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.permissions.installation_scope import serves_one_province
+from saanphaen.web.core.task_forms import BoundForm, DifferentLine
+from saanphaen.web.core.text.formatting import date_time
+from saanphaen.web.processes.editor.building_blocks import EVENTS, ready_blocks_for, single_steps_for
+from saanphaen.web.processes.editor.concurrent_edits import BASELINE_INPUT, baseline_for, displayed_inputs
+from saanphaen.web.processes.editor.steps.forms import open_step_form, submit_step_form
+from saanphaen.web.processes.editor.views import last_editor_name, requested_diagram_name
+from saanphaen.web.processes.text.choices import Choices, load_picker_choices
+from saanphaen.web.processes.text.diagrams import diagrams_in
+from saanphaen.web.processes.text.expressions.condition_form import ConditionForm, describe_condition
+from saanphaen.web.processes.text.expressions.known_values import KnownValue, KnownValues, known_values_of_draft
+from saanphaen.web.processes.text.expressions.result_roles import values_with_fixed_answers
+from saanphaen.web.processes.text.findings import DescribedProblem
+from saanphaen.web.processes.text.fixed_steps import FixedNote, fixed_notes
+from saanphaen.web.processes.text.grouped_findings import grouped_findings
+from saanphaen.web.processes.text.lanes import analyse_lanes, lane_choices
+from saanphaen.web.processes.text.step_rows import (
     ACTIVITY_KINDS,
     CONDITIONAL_GATEWAYS,
     STEP_CONDITION_LABELS,
@@ -42,7 +42,7 @@ from web.processes.text.step_rows import (
     insertion_points_before,
     move_destinations,
 )
-from workflows.organization.assignees import PLANNING_PROCESSES, PROCESSES_FOR_BOTH_LEVELS
+from saanphaen.workflows.organization.assignees import PLANNING_PROCESSES, PROCESSES_FOR_BOTH_LEVELS
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,21 +9,21 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import (
+from saanphaen.engine import (
     StateConflict,
     UnitOfWork,
     form_ids,
 )
-from web.core.composition import reading, transact
-from web.core.inputs import Code, Parameter
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.processes.blueprint import blueprint
-from web.processes.changes.drafts import describe_draft_changes, summarise_changes
-from web.processes.drafts.file_pages import read_origin_params
-from web.processes.inputs import RevisionAction
-from workflows.organization.roles import ADMINISTRATOR
+from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.inputs import Code, Parameter
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.changes.drafts import describe_draft_changes, summarise_changes
+from saanphaen.web.processes.drafts.file_pages import read_origin_params
+from saanphaen.web.processes.inputs import RevisionAction
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
 
 _RETURN_ENDPOINTS: Final = {
     "forms": "processes.draft_forms",

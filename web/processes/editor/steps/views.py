@@ -5,17 +5,17 @@ from __future__ import annotations
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import (
+from saanphaen.engine import (
     DiagramSteps,
 )
-from web.core.composition import reading
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.core.text.translated_names import translated
-from web.processes.blueprint import blueprint
-from web.processes.drafts.file_pages import autosave_response, is_background_request
-from web.processes.editor.concurrent_edits import (
+from saanphaen.web.core.composition import reading
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import requires_role
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.drafts.file_pages import autosave_response, is_background_request
+from saanphaen.web.processes.editor.concurrent_edits import (
     BASELINE_INPUT,
     Inputs,
     baseline_for,
@@ -23,11 +23,17 @@ from web.processes.editor.concurrent_edits import (
     displayed_inputs,
     merge_inputs,
 )
-from web.processes.editor.steps.actions import STEP_ACTIONS, FormData, StepAction, save_step_change, submitted_values
-from web.processes.editor.steps.forms import step_settings_from_form
-from web.processes.editor.steps.page import open_steps_page
-from web.processes.inputs import StepQuery
-from workflows.organization.roles import ADMINISTRATOR
+from saanphaen.web.processes.editor.steps.actions import (
+    STEP_ACTIONS,
+    FormData,
+    StepAction,
+    save_step_change,
+    submitted_values,
+)
+from saanphaen.web.processes.editor.steps.forms import step_settings_from_form
+from saanphaen.web.processes.editor.steps.page import open_steps_page
+from saanphaen.web.processes.inputs import StepQuery
+from saanphaen.workflows.organization.roles import ADMINISTRATOR
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/steps")

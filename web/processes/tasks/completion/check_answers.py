@@ -12,25 +12,25 @@ from dataclasses import replace
 from flask import render_template
 from flask.typing import ResponseReturnValue
 
-from engine import Task, TaskNotActive, UnitOfWork
-from web.core.composition import Reading, present_user, reading, transact
-from web.core.forms.confirm_effects import ConfirmationNeeded, confirmed_mark, sent_again, told_effects
-from web.core.forms.confirm_questions import Questions
-from web.core.task_forms.checks import SURE
-from web.processes.tasks.completion.draft_actions import (
+from saanphaen.engine import Task, TaskNotActive, UnitOfWork
+from saanphaen.web.core.composition import Reading, present_user, reading, transact
+from saanphaen.web.core.forms.confirm_effects import ConfirmationNeeded, confirmed_mark, sent_again, told_effects
+from saanphaen.web.core.forms.confirm_questions import Questions
+from saanphaen.web.core.task_forms.checks import SURE
+from saanphaen.web.processes.tasks.completion.draft_actions import (
     rebuild_page,
     save_input,
 )
-from web.processes.tasks.completion.submitted_form import SubmittedForm
-from web.processes.tasks.page import TaskPageView
-from web.processes.tasks.page_sections.answers import describe_form_answers
-from web.processes.tasks.submission import TaskSubmission
-from workflows.deadlines.conversation.return_requests import is_asked_back
-from workflows.plans.process.action_preview import Effects, SideEffectKind, collect_side_effects
-from workflows.plans.process.completion import Completion, check_ahead_of_locks, complete_task
-from workflows.plans.process.irreversible_steps import is_irreversible, opens_work_for_others
-from workflows.processes.claiming import claim_for_work
-from workflows.processes.tasks.approvals import RETURN
+from saanphaen.web.processes.tasks.completion.submitted_form import SubmittedForm
+from saanphaen.web.processes.tasks.page import TaskPageView
+from saanphaen.web.processes.tasks.page_sections.answers import describe_form_answers
+from saanphaen.web.processes.tasks.submission import TaskSubmission
+from saanphaen.workflows.deadlines.conversation.return_requests import is_asked_back
+from saanphaen.workflows.plans.process.action_preview import Effects, SideEffectKind, collect_side_effects
+from saanphaen.workflows.plans.process.completion import Completion, check_ahead_of_locks, complete_task
+from saanphaen.workflows.plans.process.irreversible_steps import is_irreversible, opens_work_for_others
+from saanphaen.workflows.processes.claiming import claim_for_work
+from saanphaen.workflows.processes.tasks.approvals import RETURN
 
 
 def complete_if_confirmed(submitted: SubmittedForm) -> tuple[Completion, Effects]:

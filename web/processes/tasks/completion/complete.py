@@ -6,39 +6,47 @@ from flask import flash, redirect, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import lazy_gettext as _l
 
-from engine import (
+from saanphaen.engine import (
     NotAuthorized,
     StateConflict,
     TaskAlreadyClaimed,
     TaskNotFound,
 )
-from web.core.composition import composition, reading
-from web.core.error_pages.field_errors import INVALID_INPUT_ERRORS
-from web.core.forms.confirm_effects import ConfirmationNeeded
-from web.core.http.prefetch import prefetches
-from web.core.http.request_limits import takes_files, takes_long_form
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.text import labels
-from web.processes.tasks.completion.check_answers import ask_for_confirmation, complete_if_confirmed
-from web.processes.tasks.completion.confirmation import MAX_OPEN_TASKS_READ, append_undoable_effects, completion_message
-from web.processes.tasks.completion.draft_actions import (
+from saanphaen.web.core.composition import composition, reading
+from saanphaen.web.core.error_pages.field_errors import INVALID_INPUT_ERRORS
+from saanphaen.web.core.forms.confirm_effects import ConfirmationNeeded
+from saanphaen.web.core.http.prefetch import prefetches
+from saanphaen.web.core.http.request_limits import takes_files, takes_long_form
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.text import labels
+from saanphaen.web.processes.tasks.completion.check_answers import ask_for_confirmation, complete_if_confirmed
+from saanphaen.web.processes.tasks.completion.confirmation import (
+    MAX_OPEN_TASKS_READ,
+    append_undoable_effects,
+    completion_message,
+)
+from saanphaen.web.processes.tasks.completion.draft_actions import (
     adopt_draft,
     review_merge,
     save_form,
 )
-from web.processes.tasks.completion.next_task import OpenWork
-from web.processes.tasks.completion.refusals import show_errors, show_lost_race, show_refusal
-from web.processes.tasks.completion.submitted_form import SubmittedForm, has_already_arrived, read_submitted_form
-from web.processes.tasks.submission import TaskSubmission
-from web.processes.tasks.views import blueprint
-from workflows.core.errors import DomainError
-from workflows.plans.process.action_preview import Effects
-from workflows.plans.process.completion import Completion
-from workflows.plans.process.irreversible_steps import is_irreversible
-from workflows.plans.review.agendas import AGENDA_STEPS
-from workflows.plans.review.delivery import delivery_progress
+from saanphaen.web.processes.tasks.completion.next_task import OpenWork
+from saanphaen.web.processes.tasks.completion.refusals import show_errors, show_lost_race, show_refusal
+from saanphaen.web.processes.tasks.completion.submitted_form import (
+    SubmittedForm,
+    has_already_arrived,
+    read_submitted_form,
+)
+from saanphaen.web.processes.tasks.submission import TaskSubmission
+from saanphaen.web.processes.tasks.views import blueprint
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.plans.process.action_preview import Effects
+from saanphaen.workflows.plans.process.completion import Completion
+from saanphaen.workflows.plans.process.irreversible_steps import is_irreversible
+from saanphaen.workflows.plans.review.agendas import AGENDA_STEPS
+from saanphaen.workflows.plans.review.delivery import delivery_progress
 
 blueprint.add_app_template_global(is_irreversible)
 

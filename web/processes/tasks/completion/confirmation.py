@@ -15,26 +15,26 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 from sqlalchemy import select
 
-from engine import ElementKind, InstanceState, Task, TaskFilter
-from web.core.composition import Reading, directory, present_user
-from web.core.forms.confirm_effects import told_effects
-from web.core.text import labels
-from web.core.text.translated_names import translated
-from web.core.withdrawals.task_link import with_withdrawal_link
-from web.processes.tasks.assignees import MAX_NAMED, describe_task_holders, join_with_remaining_count
-from workflows.organization.bodies import DecisionOutcome
-from workflows.organization.safeguards.excluded_people import round_task_ids
-from workflows.plans.editions.edition_status import last_rejection
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.editions.required_files import PLAN_MEETING_STEP
-from workflows.plans.handover.shown_content import ShownEdition
-from workflows.plans.models import Document
-from workflows.plans.process.action_preview import Effects
-from workflows.plans.review.agendas import follow_up_tasks
-from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP, ANSWER_REJECTION_STEP
-from workflows.plans.states import DocumentState
-from workflows.plans.tracking.plan_status import REVIEW_STAGE, pending_steps_by_plan
-from workflows.processes.calendar_steps import CALENDAR_NAMES
+from saanphaen.engine import ElementKind, InstanceState, Task, TaskFilter
+from saanphaen.web.core.composition import Reading, directory, present_user
+from saanphaen.web.core.forms.confirm_effects import told_effects
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.withdrawals.task_link import with_withdrawal_link
+from saanphaen.web.processes.tasks.assignees import MAX_NAMED, describe_task_holders, join_with_remaining_count
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.organization.safeguards.excluded_people import round_task_ids
+from saanphaen.workflows.plans.editions.edition_status import last_rejection
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.editions.required_files import PLAN_MEETING_STEP
+from saanphaen.workflows.plans.handover.shown_content import ShownEdition
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.process.action_preview import Effects
+from saanphaen.workflows.plans.review.agendas import follow_up_tasks
+from saanphaen.workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP, ANSWER_REJECTION_STEP
+from saanphaen.workflows.plans.states import DocumentState
+from saanphaen.workflows.plans.tracking.plan_status import REVIEW_STAGE, pending_steps_by_plan
+from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES
 
 _ENTERED: Final = "element_entered"
 _NAMED_STEP_KINDS: Final = frozenset({ElementKind.USER_TASK, ElementKind.CALL_ACTIVITY, ElementKind.SUB_PROCESS})

@@ -17,28 +17,28 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import RepairRefused, Task, TaskList
-from web.core.composition import Reading, reading, unit_of_work
-from web.core.forms.form_dates import task_reference_dates
-from web.core.inputs import Code, Query
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import visible_task
-from web.core.task_forms import Field, told
-from web.core.task_forms.decisions import is_decision
-from web.core.text import labels
-from web.core.text.translated_names import translated
-from web.processes.tasks.completion.correction_forms import CorrectionForm, WithdrawalForm
-from web.processes.tasks.form_loading import read_form
-from web.processes.tasks.views import blueprint
-from workflows.organization.authority import CORRECT_ACTION
-from workflows.plans.errors import NotCorrectable
-from workflows.plans.models import Cycle, Decision
-from workflows.plans.queries.registers import DecisionView, decision_views
-from workflows.plans.review.corrections import correct, follows_same_path
-from workflows.plans.review.recalls import can_recall, recall
-from workflows.plans.review.recorded_decisions import decisions_recorded_in_task
+from saanphaen.engine import RepairRefused, Task, TaskList
+from saanphaen.web.core.composition import Reading, reading, unit_of_work
+from saanphaen.web.core.forms.form_dates import task_reference_dates
+from saanphaen.web.core.inputs import Code, Query
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.permissions.visibility import visible_task
+from saanphaen.web.core.task_forms import Field, told
+from saanphaen.web.core.task_forms.decisions import is_decision
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.tasks.completion.correction_forms import CorrectionForm, WithdrawalForm
+from saanphaen.web.processes.tasks.form_loading import read_form
+from saanphaen.web.processes.tasks.views import blueprint
+from saanphaen.workflows.organization.authority import CORRECT_ACTION
+from saanphaen.workflows.plans.errors import NotCorrectable
+from saanphaen.workflows.plans.models import Cycle, Decision
+from saanphaen.workflows.plans.queries.registers import DecisionView, decision_views
+from saanphaen.workflows.plans.review.corrections import correct, follows_same_path
+from saanphaen.workflows.plans.review.recalls import can_recall, recall
+from saanphaen.workflows.plans.review.recorded_decisions import decisions_recorded_in_task
 
 
 class CorrectionQuery(Query):

@@ -10,20 +10,25 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from web.core.composition import Reading
-from web.core.forms.date_ranges import DateRange, limit_years_from_today
-from web.core.inputs import Button
-from web.core.record_forms import Choice, Day, Form, LongText, Text
-from web.core.task_forms import Field
-from web.core.task_forms.date_limits import TODAY, Days
-from web.core.task_forms.decisions import OBSERVATIONS
-from web.core.text.translated_names import translated
-from workflows.core.errors import DomainError
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.errors import ObservationRequired, ReasonRequired
-from workflows.plans.queries.registers import DecisionView
-from workflows.plans.schedule.reference_dates import MAX_DAYS_BEFORE_EDITION, PLAN_DAY, PRECEDING_MILESTONES, PlanDay
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.forms.date_ranges import DateRange, limit_years_from_today
+from saanphaen.web.core.inputs import Button
+from saanphaen.web.core.record_forms import Choice, Day, Form, LongText, Text
+from saanphaen.web.core.task_forms import Field
+from saanphaen.web.core.task_forms.date_limits import TODAY, Days
+from saanphaen.web.core.task_forms.decisions import OBSERVATIONS
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.errors import ObservationRequired, ReasonRequired
+from saanphaen.workflows.plans.queries.registers import DecisionView
+from saanphaen.workflows.plans.schedule.reference_dates import (
+    MAX_DAYS_BEFORE_EDITION,
+    PLAN_DAY,
+    PRECEDING_MILESTONES,
+    PlanDay,
+)
 
 _READ_BY_OTHERS: Final = _l("The unit and the other bodies read this.")
 

@@ -9,27 +9,27 @@ from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from engine import (
+from saanphaen.engine import (
     NotAuthorized,
     StateConflict,
     Task,
     TaskAlreadyClaimed,
     TaskList,
 )
-from web.core.composition import Reading, composition, reading, unit_of_work
-from web.core.http.post_redirect_get import keep_page
-from web.core.permissions.visibility import visible_task
-from web.core.task_forms import BoundForm, TaskForm
-from web.processes.tasks.completion.submitted_form import SubmittedForm
-from web.processes.tasks.concurrent_edits import DraftMerge
-from web.processes.tasks.form_drafts.others_drafts import answers_to_adopt, save_form_draft
-from web.processes.tasks.form_drafts.rows import identify_answered_rows
-from web.processes.tasks.form_loading import read_form
-from web.processes.tasks.page import TaskPageView, build_page
-from web.processes.tasks.return_url import list_from_form, redirect_to_task
-from web.processes.tasks.submission import TaskSubmission
-from workflows.processes.claiming import can_work_on, claim_for_work
-from workflows.processes.tasks.drafts import DraftAnswers, DraftTooLarge, StaleDraft
+from saanphaen.web.core.composition import Reading, composition, reading, unit_of_work
+from saanphaen.web.core.http.post_redirect_get import keep_page
+from saanphaen.web.core.permissions.visibility import visible_task
+from saanphaen.web.core.task_forms import BoundForm, TaskForm
+from saanphaen.web.processes.tasks.completion.submitted_form import SubmittedForm
+from saanphaen.web.processes.tasks.concurrent_edits import DraftMerge
+from saanphaen.web.processes.tasks.form_drafts.others_drafts import answers_to_adopt, save_form_draft
+from saanphaen.web.processes.tasks.form_drafts.rows import identify_answered_rows
+from saanphaen.web.processes.tasks.form_loading import read_form
+from saanphaen.web.processes.tasks.page import TaskPageView, build_page
+from saanphaen.web.processes.tasks.return_url import list_from_form, redirect_to_task
+from saanphaen.web.processes.tasks.submission import TaskSubmission
+from saanphaen.workflows.processes.claiming import can_work_on, claim_for_work
+from saanphaen.workflows.processes.tasks.drafts import DraftAnswers, DraftTooLarge, StaleDraft
 
 
 def save_form(submitted: SubmittedForm) -> ResponseReturnValue:

@@ -12,31 +12,31 @@ from http import HTTPStatus
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from engine import EngineError, LimitExceeded
-from web.core.error_pages.error_handlers import http_status_for_error
-from web.core.error_pages.error_texts import ERROR_TEXTS_BY_STATUS
-from web.core.error_pages.field_errors import specific_error_message
-from web.core.forms.page_forms import add_control_error
-from web.core.task_forms import BoundForm, Control
-from web.core.text import labels
-from web.core.text.formatting import date_time
-from web.core.text.translated_names import translated
-from web.processes.tasks.completion.remedies import describe_blocked_step
-from web.processes.tasks.page_sections.newer_drafts import describe_draft_not_shown
-from web.processes.tasks.page_sections.required_files import (
+from saanphaen.engine import EngineError, LimitExceeded
+from saanphaen.web.core.error_pages.error_handlers import http_status_for_error
+from saanphaen.web.core.error_pages.error_texts import ERROR_TEXTS_BY_STATUS
+from saanphaen.web.core.error_pages.field_errors import specific_error_message
+from saanphaen.web.core.forms.page_forms import add_control_error
+from saanphaen.web.core.task_forms import BoundForm, Control
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.formatting import date_time
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.tasks.completion.remedies import describe_blocked_step
+from saanphaen.web.processes.tasks.page_sections.newer_drafts import describe_draft_not_shown
+from saanphaen.web.processes.tasks.page_sections.required_files import (
     describe_duplicate_files,
     describe_missing_files,
     explain_reason_required,
     find_edition_control,
 )
-from workflows.core.errors import DomainError
-from workflows.core.files.errors import FileRefused
-from workflows.plans.content.storage import sealing
-from workflows.plans.editions.duplicate_files import NamedTwice
-from workflows.plans.editions.required_files import Demand, EnclosuresMissing
-from workflows.plans.errors import EditionCannotAnswer, PlanNotFound, ReasonRequired
-from workflows.plans.handover.newer_drafts import NewerDraftNotShown
-from workflows.plans.handover.shown_content import EditionDifference, ShownChanged
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.files.errors import FileRefused
+from saanphaen.workflows.plans.content.storage import sealing
+from saanphaen.workflows.plans.editions.duplicate_files import NamedTwice
+from saanphaen.workflows.plans.editions.required_files import Demand, EnclosuresMissing
+from saanphaen.workflows.plans.errors import EditionCannotAnswer, PlanNotFound, ReasonRequired
+from saanphaen.workflows.plans.handover.newer_drafts import NewerDraftNotShown
+from saanphaen.workflows.plans.handover.shown_content import EditionDifference, ShownChanged
 
 
 def attach_error_to_form(error: DomainError | EngineError, form: BoundForm | None) -> list[str]:

@@ -13,15 +13,15 @@ from typing import Final
 from flask import redirect, url_for
 from werkzeug.wrappers import Response
 
-from engine import Task, TaskList
-from web.core.composition import Reading, present_user
-from web.core.http.url_cache import cached_url_for
-from web.core.permissions.visibility import task_filter
-from web.processes.tasks.return_url import list_from_form
-from workflows.core.process_ids import CLOSE_INTAKE_STEP
-from workflows.plans.commands import CYCLE_PROCESS
-from workflows.plans.tracking.main_line import is_side_task
-from workflows.processes.claiming import can_work_on
+from saanphaen.engine import Task, TaskList
+from saanphaen.web.core.composition import Reading, present_user
+from saanphaen.web.core.http.url_cache import cached_url_for
+from saanphaen.web.core.permissions.visibility import task_filter
+from saanphaen.web.processes.tasks.return_url import list_from_form
+from saanphaen.workflows.core.process_ids import CLOSE_INTAKE_STEP
+from saanphaen.workflows.plans.commands import CYCLE_PROCESS
+from saanphaen.workflows.plans.tracking.main_line import is_side_task
+from saanphaen.workflows.processes.claiming import can_work_on
 
 _MAX_OPEN_TASKS: Final = 500  # Per plan.
 

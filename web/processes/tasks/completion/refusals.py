@@ -8,7 +8,7 @@ from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from engine import (
+from saanphaen.engine import (
     DecidedByOthers,
     EngineError,
     NotAuthorized,
@@ -16,33 +16,33 @@ from engine import (
     TaskNotFound,
     TaskState,
 )
-from web.core.composition import Reading, composition, reading, unit_of_work
-from web.core.error_pages.error_handlers import http_status_for_error
-from web.core.permissions.visibility import visible_task
-from web.core.task_forms.descriptions import describe_with_row_numbers
-from web.processes.tasks.completion.draft_actions import (
+from saanphaen.web.core.composition import Reading, composition, reading, unit_of_work
+from saanphaen.web.core.error_pages.error_handlers import http_status_for_error
+from saanphaen.web.core.permissions.visibility import visible_task
+from saanphaen.web.core.task_forms.descriptions import describe_with_row_numbers
+from saanphaen.web.processes.tasks.completion.draft_actions import (
     rebuild_page,
     render_task_page,
     save_input,
 )
-from web.processes.tasks.completion.error_display import attach_error_to_form
-from web.processes.tasks.completion.remedies import remedy_links
-from web.processes.tasks.completion.submitted_form import SubmittedForm
-from web.processes.tasks.form_drafts.unsent_answers import describe_task_end
-from web.processes.tasks.form_loading import read_form
-from web.processes.tasks.page import TaskPageView, build_page
-from web.processes.tasks.page_sections.required_files import read_entered_reason
-from web.processes.tasks.submission import TaskSubmission
-from workflows.core.errors import DomainError
-from workflows.plans.handover.newer_drafts import NewerDraftNotShown
-from workflows.plans.handover.shown_content import (
+from saanphaen.web.processes.tasks.completion.error_display import attach_error_to_form
+from saanphaen.web.processes.tasks.completion.remedies import remedy_links
+from saanphaen.web.processes.tasks.completion.submitted_form import SubmittedForm
+from saanphaen.web.processes.tasks.form_drafts.unsent_answers import describe_task_end
+from saanphaen.web.processes.tasks.form_loading import read_form
+from saanphaen.web.processes.tasks.page import TaskPageView, build_page
+from saanphaen.web.processes.tasks.page_sections.required_files import read_entered_reason
+from saanphaen.web.processes.tasks.submission import TaskSubmission
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.plans.handover.newer_drafts import NewerDraftNotShown
+from saanphaen.workflows.plans.handover.shown_content import (
     ShownChanged,
 )
-from workflows.plans.process.completion import predict_refusals
-from workflows.processes.claiming import can_work_on
-from workflows.processes.tasks.drafts import save_unsent_answers
+from saanphaen.workflows.plans.process.completion import predict_refusals
+from saanphaen.workflows.processes.claiming import can_work_on
+from saanphaen.workflows.processes.tasks.drafts import save_unsent_answers
 
-log = structlog.get_logger("web.tasks")
+log = structlog.get_logger(__name__)
 
 
 def show_refusal(submitted: SubmittedForm, refusal: DomainError | EngineError) -> ResponseReturnValue:

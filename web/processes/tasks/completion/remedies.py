@@ -12,17 +12,17 @@ from typing import cast
 from flask import url_for
 from flask_babel import gettext as _
 
-from engine import EngineError
-from web.core.navigation import Link
-from web.core.task_forms import BoundForm
-from web.core.text.formatting import long_date, number
-from web.core.text.plan_content import GAPS, KINDS
-from web.core.text.translated_names import translated
-from web.processes.tasks.page_sections.required_files import can_return_plan
-from workflows.core.errors import DomainError
-from workflows.core.form_values import as_day
-from workflows.plans.content.checks.finding_types import Gap
-from workflows.plans.documents.models import PrintState
+from saanphaen.engine import EngineError
+from saanphaen.web.core.navigation import Link
+from saanphaen.web.core.task_forms import BoundForm
+from saanphaen.web.core.text.formatting import long_date, number
+from saanphaen.web.core.text.plan_content import GAPS, KINDS
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.tasks.page_sections.required_files import can_return_plan
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.form_values import as_day
+from saanphaen.workflows.plans.content.checks.finding_types import Gap
+from saanphaen.workflows.plans.documents.models import PrintState
 
 
 def describe_blocked_step(error: DomainError, form: BoundForm | None) -> str:

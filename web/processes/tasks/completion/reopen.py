@@ -12,23 +12,23 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import Task, UnitOfWork
-from web.core.composition import Reading, reading
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import visible_task
-from web.core.text.translated_names import translated
-from web.core.withdrawals import views as withdrawals
-from web.core.withdrawals.kinds import Entry, Withdrawable
-from web.processes.tasks.form_drafts.others_drafts import save_form_draft
-from web.processes.tasks.form_loading import read_form
-from web.processes.tasks.views import blueprint
-from web.processes.tasks.withdrawal_offer import explain_refusal
-from workflows.plans.editions.required_files import GIVE_OPINION_STEP, HOLD_MEETING_STEP
-from workflows.plans.process.take_back import is_asked_again, take_back_task
-from workflows.processes.tasks.answers import submitted_variables
-from workflows.processes.tasks.drafts import draft_authors
+from saanphaen.engine import Task, UnitOfWork
+from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.permissions import expect
+from saanphaen.web.core.permissions.access_expectations import describe_route
+from saanphaen.web.core.permissions.route_guards import signed_in
+from saanphaen.web.core.permissions.visibility import visible_task
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.withdrawals import views as withdrawals
+from saanphaen.web.core.withdrawals.kinds import Entry, Withdrawable
+from saanphaen.web.processes.tasks.form_drafts.others_drafts import save_form_draft
+from saanphaen.web.processes.tasks.form_loading import read_form
+from saanphaen.web.processes.tasks.views import blueprint
+from saanphaen.web.processes.tasks.withdrawal_offer import explain_refusal
+from saanphaen.workflows.plans.editions.required_files import GIVE_OPINION_STEP, HOLD_MEETING_STEP
+from saanphaen.workflows.plans.process.take_back import is_asked_again, take_back_task
+from saanphaen.workflows.processes.tasks.answers import submitted_variables
+from saanphaen.workflows.processes.tasks.drafts import draft_authors
 
 
 @blueprint.get("/tasks/<task_id>/take-back")

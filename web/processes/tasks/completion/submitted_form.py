@@ -7,29 +7,29 @@ from dataclasses import dataclass
 
 from flask_login import current_user
 
-from engine import (
+from saanphaen.engine import (
     NotAuthorized,
     Task,
 )
-from web.core.composition import Reading, composition, present_user, reading
-from web.core.forms.confirm_questions import Questions, read_answers
-from web.core.permissions.partner_masking import partner_mask_for
-from web.core.permissions.visibility import is_own_task, is_waiting_agency, visible_task
-from web.core.task_forms import BoundForm, TaskForm
-from web.processes.tasks.concurrent_edits import DraftMerge, merge_with_stored_draft
-from web.processes.tasks.form_drafts.others_drafts import is_others_decision_draft
-from web.processes.tasks.form_drafts.unsent_answers import was_submitted_with_task
-from web.processes.tasks.form_loading import read_form
-from web.processes.tasks.page_sections.required_files import chosen_edition
-from web.processes.tasks.submission import TaskSubmission
-from web.processes.tasks.uploads import receive_uploads
-from workflows.plans.handover.shown_content import (
+from saanphaen.web.core.composition import Reading, composition, present_user, reading
+from saanphaen.web.core.forms.confirm_questions import Questions, read_answers
+from saanphaen.web.core.permissions.partner_masking import partner_mask_for
+from saanphaen.web.core.permissions.visibility import is_own_task, is_waiting_agency, visible_task
+from saanphaen.web.core.task_forms import BoundForm, TaskForm
+from saanphaen.web.processes.tasks.concurrent_edits import DraftMerge, merge_with_stored_draft
+from saanphaen.web.processes.tasks.form_drafts.others_drafts import is_others_decision_draft
+from saanphaen.web.processes.tasks.form_drafts.unsent_answers import was_submitted_with_task
+from saanphaen.web.processes.tasks.form_loading import read_form
+from saanphaen.web.processes.tasks.page_sections.required_files import chosen_edition
+from saanphaen.web.processes.tasks.submission import TaskSubmission
+from saanphaen.web.processes.tasks.uploads import receive_uploads
+from saanphaen.workflows.plans.handover.shown_content import (
     ShownEdition,
     editions_shown_by_task,
 )
-from workflows.plans.process.completion import Submission
-from workflows.processes.claiming import can_work_on
-from workflows.processes.tasks.drafts import DraftAnswers, find_draft
+from saanphaen.workflows.plans.process.completion import Submission
+from saanphaen.workflows.processes.claiming import can_work_on
+from saanphaen.workflows.processes.tasks.drafts import DraftAnswers, find_draft
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,8 +11,8 @@ from collections import defaultdict
 from collections.abc import Sequence
 from typing import Final
 
-from web.core.task_forms import BoundForm
-from workflows.processes.tasks.drafts import DraftAnswers
+from saanphaen.web.core.task_forms import BoundForm
+from saanphaen.workflows.processes.tasks.drafts import DraftAnswers
 
 _HASH_LENGTH: Final = 8
 _ROW_FIELD_NAME_PARTS: Final = 4  # A field in a row is named "v:list:row:key".

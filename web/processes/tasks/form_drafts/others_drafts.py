@@ -8,14 +8,14 @@ from __future__ import annotations
 import datetime as dt
 from dataclasses import dataclass
 
-from engine import Task, UnitOfWork
-from web.core.composition import Reading, composition, directory
-from web.core.task_forms import TaskForm
-from web.core.task_forms.descriptions import describe_with_row_numbers
-from web.core.task_forms.schema import CHOSEN
-from web.processes.tasks.form_drafts.renamed_answers import draft_in_current_version
-from workflows.plans.process.completion import is_others_decision
-from workflows.processes.tasks.drafts import Draft, DraftAnswers, find_draft, save_draft
+from saanphaen.engine import Task, UnitOfWork
+from saanphaen.web.core.composition import Reading, composition, directory
+from saanphaen.web.core.task_forms import TaskForm
+from saanphaen.web.core.task_forms.descriptions import describe_with_row_numbers
+from saanphaen.web.core.task_forms.schema import CHOSEN
+from saanphaen.web.processes.tasks.form_drafts.renamed_answers import draft_in_current_version
+from saanphaen.workflows.plans.process.completion import is_others_decision
+from saanphaen.workflows.processes.tasks.drafts import Draft, DraftAnswers, find_draft, save_draft
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,10 +6,10 @@ from collections.abc import Mapping
 from dataclasses import replace
 from urllib.parse import quote, unquote
 
-from engine import NotFound, Task, rename_answers, renamed_fields
-from web.core.composition import Reading
-from web.core.task_forms import FormSchemaError, parse_form
-from workflows.processes.tasks.drafts import Draft
+from saanphaen.engine import NotFound, Task, rename_answers, renamed_fields
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.task_forms import FormSchemaError, parse_form
+from saanphaen.workflows.processes.tasks.drafts import Draft
 
 
 def answers_in_version(read: Reading, task: Task, answers: object, definition_id: int) -> Mapping[str, object]:

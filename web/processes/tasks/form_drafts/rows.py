@@ -12,11 +12,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from engine import Task, TaskFilter, TaskState
-from web.core.composition import Reading
-from web.core.task_forms import BoundForm, Control
-from web.core.task_forms.descriptions import describe_answer, describe_row
-from workflows.processes.tasks.drafts import Draft, DraftAnswers, find_draft
+from saanphaen.engine import Task, TaskFilter, TaskState
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.task_forms import BoundForm, Control
+from saanphaen.web.core.task_forms.descriptions import describe_answer, describe_row
+from saanphaen.workflows.processes.tasks.drafts import Draft, DraftAnswers, find_draft
 
 _MAX_WITHDRAWN_TASKS: Final = 5  # Per step.
 

@@ -6,15 +6,15 @@ from itertools import compress
 
 from flask_babel import gettext as _
 
-from engine import Task
-from web.core.composition import Reading, directory
-from web.core.task_forms import BoundForm, TaskForm, told
-from web.core.task_forms.descriptions import describe_with_row_numbers
-from web.processes.tasks.form_drafts.rows import restore_row_names
-from workflows.core.thai import canonical
-from workflows.plans.access.masked_variables import masked_history
-from workflows.processes.tasks.answers import submitted_variables
-from workflows.processes.tasks.drafts import Draft, DraftAnswers
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.task_forms import BoundForm, TaskForm, told
+from saanphaen.web.core.task_forms.descriptions import describe_with_row_numbers
+from saanphaen.web.processes.tasks.form_drafts.rows import restore_row_names
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.plans.access.masked_variables import masked_history
+from saanphaen.workflows.processes.tasks.answers import submitted_variables
+from saanphaen.workflows.processes.tasks.drafts import Draft, DraftAnswers
 
 LabelledTexts = list[tuple[str, str]]
 

@@ -7,14 +7,14 @@ from typing import NamedTuple
 from flask import url_for
 from flask_babel import gettext as _
 
-from web.core.composition import Reading, composition, directory
-from web.core.text.formatting import near_date
-from web.core.text.translated_names import translated
-from web.core.text.truncation import truncate
-from web.core.users.current_user import Capacity, SignedIn
-from workflows.deadlines.conversation.models import NoteKind
-from workflows.deadlines.conversation.queries import asked_of
-from workflows.deadlines.conversation.return_requests import find_unreturnable_task
+from saanphaen.web.core.composition import Reading, composition, directory
+from saanphaen.web.core.text.formatting import near_date
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.text.truncation import truncate
+from saanphaen.web.core.users.current_user import Capacity, SignedIn
+from saanphaen.workflows.deadlines.conversation.models import NoteKind
+from saanphaen.workflows.deadlines.conversation.queries import asked_of
+from saanphaen.workflows.deadlines.conversation.return_requests import find_unreturnable_task
 
 
 class AskedRow(NamedTuple):

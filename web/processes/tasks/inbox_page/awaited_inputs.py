@@ -11,16 +11,16 @@ from typing import Final
 
 from sqlalchemy import select
 
-from engine import TaskList
-from web.core.composition import Reading
-from web.core.text.translated_names import translated
-from web.core.users.current_user import SignedIn
-from web.processes.tasks.inbox_page.lists import Inbox
-from workflows.plans.data_requests.inputs import members_without_input
-from workflows.plans.editions.lifecycle import includes_planner_group
-from workflows.plans.models import Cycle, Document
-from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import DocumentState, PlanLevel
+from saanphaen.engine import TaskList
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.users.current_user import SignedIn
+from saanphaen.web.processes.tasks.inbox_page.lists import Inbox
+from saanphaen.workflows.plans.data_requests.inputs import members_without_input
+from saanphaen.workflows.plans.editions.lifecycle import includes_planner_group
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
+from saanphaen.workflows.plans.states import DocumentState, PlanLevel
 
 _MAX_PLANS: Final = 10
 

@@ -19,7 +19,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 
-from engine import (
+from saanphaen.engine import (
     COUNT_LIMIT,
     PART_LIMIT,
     CameLate,
@@ -33,16 +33,16 @@ from engine import (
     mended,
     sought_words,
 )
-from web.core.composition import Reading
-from web.core.pagination import CursorPage
-from web.core.permissions.visibility import task_filter
-from web.core.task_panels.registry import Panels, TaskSubject
-from web.core.text.formatting import Urgency, bangkok_date, end_of_week
-from web.core.text.translated_names import translated
-from web.core.users.current_user import SignedIn
-from web.core.users.directory_port import DayCounter
-from web.processes.tasks.assignees import AssigneeLabel
-from web.processes.tasks.inbox_page.ordering import (
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.pagination import CursorPage
+from saanphaen.web.core.permissions.visibility import task_filter
+from saanphaen.web.core.task_panels.registry import Panels, TaskSubject
+from saanphaen.web.core.text.formatting import Urgency, bangkok_date, end_of_week
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.users.current_user import SignedIn
+from saanphaen.web.core.users.directory_port import DayCounter
+from saanphaen.web.processes.tasks.assignees import AssigneeLabel
+from saanphaen.web.processes.tasks.inbox_page.ordering import (
     DueBounds,
     bring_to_first_page,
     due_bounds,
@@ -50,19 +50,19 @@ from web.processes.tasks.inbox_page.ordering import (
     place_in_group,
     tasks_meeting_soon,
 )
-from web.processes.tasks.page_sections.case_numbers import case_numbers_of, subject_of_cited_case
-from web.processes.tasks.page_sections.recorded_decisions import summarize_task_decisions
-from workflows.core.calendar import late_from, read_calendar
-from workflows.core.search.keywords import era_variants
-from workflows.deadlines.due_dates.queries import DEADLINE_STARTS, task_arrival_times
-from workflows.organization.directory.task_search import match_people_and_positions
-from workflows.organization.geography import NATION, areas_or_nation
-from workflows.organization.roles import unit_of
-from workflows.organization.safeguards.excluded_people import has_rounds
-from workflows.organization.structure.abbreviations import expand_abbreviations
-from workflows.participation.meeting_days import meeting_days
-from workflows.plans.rules.steps import STAGES
-from workflows.processes.definitions import stages
+from saanphaen.web.processes.tasks.page_sections.case_numbers import case_numbers_of, subject_of_cited_case
+from saanphaen.web.processes.tasks.page_sections.recorded_decisions import summarize_task_decisions
+from saanphaen.workflows.core.calendar import late_from, read_calendar
+from saanphaen.workflows.core.search.keywords import era_variants
+from saanphaen.workflows.deadlines.due_dates.queries import DEADLINE_STARTS, task_arrival_times
+from saanphaen.workflows.organization.directory.task_search import match_people_and_positions
+from saanphaen.workflows.organization.geography import NATION, areas_or_nation
+from saanphaen.workflows.organization.roles import unit_of
+from saanphaen.workflows.organization.safeguards.excluded_people import has_rounds
+from saanphaen.workflows.organization.structure.abbreviations import expand_abbreviations
+from saanphaen.workflows.participation.meeting_days import meeting_days
+from saanphaen.workflows.plans.rules.steps import STAGES
+from saanphaen.workflows.processes.definitions import stages
 
 _MAX_WORD_SPLITS: Final = 4
 _MIN_STAGE_WORD_LENGTH: Final = 4

@@ -10,12 +10,12 @@ from typing import Final, NamedTuple
 
 from sqlalchemy import select
 
-from web.core.composition import Reading
-from web.core.users.current_user import SignedIn
-from workflows.participation.opinions.listing import answer_progress
-from workflows.plans.editions.lifecycle import includes_planner_group
-from workflows.plans.models import Consultation, Cycle, Document
-from workflows.plans.states import FINAL_STATES, PlanLevel
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.users.current_user import SignedIn
+from saanphaen.workflows.participation.opinions.listing import answer_progress
+from saanphaen.workflows.plans.editions.lifecycle import includes_planner_group
+from saanphaen.workflows.plans.models import Consultation, Cycle, Document
+from saanphaen.workflows.plans.states import FINAL_STATES, PlanLevel
 
 _MAX_ROUNDS: Final = 10
 

@@ -11,12 +11,12 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Final
 
-from engine import AdHocChoice, Instance
-from web.core.composition import Reading, composition
-from web.core.display.instance_labels import instance_title
-from web.core.http.double_submit import latest_history_number
-from web.core.users.current_user import SignedIn
-from workflows.organization.authority import can_be_asked_to_choose, is_asked_to_choose
+from saanphaen.engine import AdHocChoice, Instance
+from saanphaen.web.core.composition import Reading, composition
+from saanphaen.web.core.display.instance_labels import instance_title
+from saanphaen.web.core.http.double_submit import latest_history_number
+from saanphaen.web.core.users.current_user import SignedIn
+from saanphaen.workflows.organization.authority import can_be_asked_to_choose, is_asked_to_choose
 
 INSTANCES_PER_PAGE: Final = 100
 _ID_PATTERN: Final = re.compile(r"[0-9]{1,18}")

@@ -6,11 +6,11 @@ import datetime as dt
 from dataclasses import replace
 from typing import Final, NamedTuple
 
-from engine import InboxFilter, Task, TaskList, TaskPage
-from web.core.composition import Reading
-from web.core.text.formatting import Urgency, bangkok_date
-from workflows.core.calendar import BANGKOK, DaysOff, was_overdue_on_arrival
-from workflows.participation.meeting_days import RECORDING_STEPS, meeting_days
+from saanphaen.engine import InboxFilter, Task, TaskList, TaskPage
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.text.formatting import Urgency, bangkok_date
+from saanphaen.workflows.core.calendar import BANGKOK, DaysOff, was_overdue_on_arrival
+from saanphaen.workflows.participation.meeting_days import RECORDING_STEPS, meeting_days
 
 NORMAL_PRIORITY: Final = 50
 SOON_WORKING_DAYS: Final = 5

@@ -7,13 +7,13 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from engine import Task
-from web.core.composition import Reading
-from web.core.users.current_user import Capacity, SignedIn
-from workflows.organization.approvals.models import ApprovalRequest
-from workflows.organization.approvals.queries import requests_to_confirm
-from workflows.organization.authority import administers
-from workflows.processes.claiming import can_work_on
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.users.current_user import Capacity, SignedIn
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.organization.approvals.queries import requests_to_confirm
+from saanphaen.workflows.organization.authority import administers
+from saanphaen.workflows.processes.claiming import can_work_on
 
 
 def offered_position(user: SignedIn, task: Task) -> Capacity | None:

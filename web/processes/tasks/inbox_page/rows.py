@@ -10,14 +10,14 @@ from typing import Final, NamedTuple
 from flask import get_template_attribute, url_for
 from flask_babel import gettext as _
 
-from engine import TaskList
-from web.core.text.formatting import DueChip, ago, due_chip, near_date
-from web.core.text.template_texts import language
-from web.core.text.translated_names import translated
-from web.core.users.current_user import SignedIn
-from web.processes.tasks.inbox_page.lists import InboxRow
-from web.processes.tasks.inbox_page.ordering import NORMAL_PRIORITY
-from web.processes.tasks.inbox_page.other_positions import offered_position
+from saanphaen.engine import TaskList
+from saanphaen.web.core.text.formatting import DueChip, ago, due_chip, near_date
+from saanphaen.web.core.text.template_texts import language
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.users.current_user import SignedIn
+from saanphaen.web.processes.tasks.inbox_page.lists import InboxRow
+from saanphaen.web.processes.tasks.inbox_page.ordering import NORMAL_PRIORITY
+from saanphaen.web.processes.tasks.inbox_page.other_positions import offered_position
 
 _ID_PLACEHOLDER: Final = "any-task"  # Replaced with the task's ID in URLs.
 

@@ -8,19 +8,19 @@ from typing import Final, NamedTuple
 
 from sqlalchemy import bindparam, select
 
-from web.core.composition import Reading, directory
-from web.core.permissions.installation_scope import own_unit
-from web.core.permissions.visibility import visibility_of_user
-from web.core.text.dispatch import dispatch_instruction
-from web.core.users.current_user import SignedIn
-from workflows.organization.approvals.queries import latest_request_about
-from workflows.plans.editions.lifecycle import get_document, includes_planner_group
-from workflows.plans.models import Cycle, Document
-from workflows.plans.paper_records.dispatch import signature_to_dispatch
-from workflows.plans.paper_records.recording import task_request_subject
-from workflows.plans.queries import PlanPage
-from workflows.plans.rules.paper_source import RECORD_LETTER
-from workflows.plans.states import DocumentState
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.permissions.installation_scope import own_unit
+from saanphaen.web.core.permissions.visibility import visibility_of_user
+from saanphaen.web.core.text.dispatch import dispatch_instruction
+from saanphaen.web.core.users.current_user import SignedIn
+from saanphaen.workflows.organization.approvals.queries import latest_request_about
+from saanphaen.workflows.plans.editions.lifecycle import get_document, includes_planner_group
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.paper_records.dispatch import signature_to_dispatch
+from saanphaen.workflows.plans.paper_records.recording import task_request_subject
+from saanphaen.workflows.plans.queries import PlanPage
+from saanphaen.workflows.plans.rules.paper_source import RECORD_LETTER
+from saanphaen.workflows.plans.states import DocumentState
 
 _MAX_PLANS: Final = 10
 _NO_DEADLINE: Final = dt.datetime.max.replace(tzinfo=dt.UTC)

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from web.core.task_forms import BoundForm, told
-from web.core.task_forms.descriptions import describe_answer
+from saanphaen.web.core.task_forms import BoundForm, told
+from saanphaen.web.core.task_forms.descriptions import describe_answer
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,9 +7,9 @@ from collections.abc import Sequence
 from contextlib import suppress
 from typing import Final
 
-from engine import InstanceNotFound, Task
-from web.core.composition import Reading
-from workflows.organization.custom_cases import is_custom_case, parse_case_key
+from saanphaen.engine import InstanceNotFound, Task
+from saanphaen.web.core.composition import Reading
+from saanphaen.workflows.organization.custom_cases import is_custom_case, parse_case_key
 
 _CASE_NUMBER_PATTERN: Final = re.compile(r"(?:เรื่อง(?:เลข)?ที่|case|matter)\s*(\d{1,15})", re.IGNORECASE)
 

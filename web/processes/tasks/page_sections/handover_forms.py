@@ -12,21 +12,21 @@ from dataclasses import replace
 
 from flask_babel import gettext as _
 
-from engine import Task
-from web.core.composition import Reading
-from web.core.task_forms.schema import Field, FieldType, FormSchema
-from web.core.text import labels
-from web.core.text.dispatch import dispatch_instruction
-from web.processes.tasks.page_sections.missing_minutes import minutes_advice
-from web.processes.tasks.page_sections.substance_question import SUBSTANCE
-from web.processes.tasks.submission import TaskSubmission
-from workflows.organization.bodies import DecisionOutcome
-from workflows.organization.geography import NATION
-from workflows.organization.structure.installation_scope import served_unit_code
-from workflows.plans.editions.lifecycle import find_document, find_edition, last_edition
-from workflows.plans.editions.required_files import AMEND_DRAFT_STEP, COMMITTEE_STEP, SIGNING_STEP_IDS
-from workflows.plans.handover.omitted_files import BEFORE_SIGNATURE, OMISSION_REASON, files_to_explain
-from workflows.plans.handover.seal_on_send import last_submitted_number
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.task_forms.schema import Field, FieldType, FormSchema
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.dispatch import dispatch_instruction
+from saanphaen.web.processes.tasks.page_sections.missing_minutes import minutes_advice
+from saanphaen.web.processes.tasks.page_sections.substance_question import SUBSTANCE
+from saanphaen.web.processes.tasks.submission import TaskSubmission
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
+from saanphaen.workflows.plans.editions.lifecycle import find_document, find_edition, last_edition
+from saanphaen.workflows.plans.editions.required_files import AMEND_DRAFT_STEP, COMMITTEE_STEP, SIGNING_STEP_IDS
+from saanphaen.workflows.plans.handover.omitted_files import BEFORE_SIGNATURE, OMISSION_REASON, files_to_explain
+from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_number
 
 
 def adapt_handover_form(read: Reading, task: Task, schema: FormSchema, *, for_page: bool) -> FormSchema:

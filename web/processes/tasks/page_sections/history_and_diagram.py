@@ -19,30 +19,30 @@ from flask import url_for
 from flask_babel import gettext as _
 from sqlalchemy import select
 
-from engine import SYSTEM, HistoryEntry, Task
-from web.core.composition import Reading, directory, present_user
-from web.core.display.diagrams import find_instance_position, steps_of
-from web.core.display.instance_history import iter_history_entries
-from web.core.display.provenance import describe_provenance_for_staff
-from web.core.display.skipped_tasks import label_skipped_entries, skipped_outcome_label
-from web.core.permissions.partner_masking import is_anothers_opinion, partner_mask_for
-from web.core.permissions.visibility import is_waiting_agency
-from web.core.task_panels.slots import Contribution
-from web.core.text import labels
-from web.core.text.translated_names import translated
-from web.core.users.former_names import HistoricalNames
-from web.processes.tasks.assignees import MAX_NAMED, abbreviate_positions
-from workflows.core.form_values import mapping, text
-from workflows.core.process_ids import SHIPPED
-from workflows.organization.bodies import DecisionOutcome
-from workflows.organization.positions.capacities import split_capacity
-from workflows.plans.access.partner_masking import PartnerMask
-from workflows.plans.editions.task_edition import editions_for_task
-from workflows.plans.models import Decision, Document
-from workflows.plans.queries.provenance import paper_record_ids_by_task
-from workflows.plans.review.agendas import AGENDAS_MERGED_AUDIT_KIND, MERGE_REASON
-from workflows.plans.states import NATIONAL_BODIES
-from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
+from saanphaen.engine import SYSTEM, HistoryEntry, Task
+from saanphaen.web.core.composition import Reading, directory, present_user
+from saanphaen.web.core.display.diagrams import find_instance_position, steps_of
+from saanphaen.web.core.display.instance_history import iter_history_entries
+from saanphaen.web.core.display.provenance import describe_provenance_for_staff
+from saanphaen.web.core.display.skipped_tasks import label_skipped_entries, skipped_outcome_label
+from saanphaen.web.core.permissions.partner_masking import is_anothers_opinion, partner_mask_for
+from saanphaen.web.core.permissions.visibility import is_waiting_agency
+from saanphaen.web.core.task_panels.slots import Contribution
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.users.former_names import HistoricalNames
+from saanphaen.web.processes.tasks.assignees import MAX_NAMED, abbreviate_positions
+from saanphaen.workflows.core.form_values import mapping, text
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.organization.positions.capacities import split_capacity
+from saanphaen.workflows.plans.access.partner_masking import PartnerMask
+from saanphaen.workflows.plans.editions.task_edition import editions_for_task
+from saanphaen.workflows.plans.models import Decision, Document
+from saanphaen.workflows.plans.queries.provenance import paper_record_ids_by_task
+from saanphaen.workflows.plans.review.agendas import AGENDAS_MERGED_AUDIT_KIND, MERGE_REASON
+from saanphaen.workflows.plans.states import NATIONAL_BODIES
+from saanphaen.workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 
 MAX_ENTRIES: Final = 300
 _MESSAGE: Final = "message_received"

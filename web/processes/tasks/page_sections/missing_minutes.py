@@ -6,11 +6,11 @@ from collections.abc import Collection
 
 from flask_babel import gettext as _
 
-from web.core.composition import current_or_new_reading
-from web.core.text.formatting import long_date
-from workflows.plans.editions.generated_minutes import CommitteeMeeting, generated_minutes
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.states import FileRole
+from saanphaen.web.core.composition import current_or_new_reading
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.workflows.plans.editions.generated_minutes import CommitteeMeeting, generated_minutes
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.states import FileRole
 
 
 def minutes_advice(missing: Collection[FileRole], plan_key: str, edition: int | None = None) -> str:

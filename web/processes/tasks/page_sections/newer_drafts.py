@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from flask_babel import gettext as _
 
-from web.core.text import labels
-from workflows.plans.handover.newer_drafts import NewerDraft, NewerDraftNotShown
+from saanphaen.web.core.text import labels
+from saanphaen.workflows.plans.handover.newer_drafts import NewerDraft, NewerDraftNotShown
 
 
 def describe_newer_draft(draft: NewerDraft) -> str:

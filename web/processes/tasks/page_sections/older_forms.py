@@ -11,10 +11,10 @@ from dataclasses import replace
 from functools import lru_cache
 from typing import Final
 
-from web.core.task_forms import FieldType, parse_form
-from web.core.task_forms.date_limits import NOT_PAST
-from web.core.task_forms.schema import Field, FormSchema
-from workflows.processes import definitions
+from saanphaen.web.core.task_forms import FieldType, parse_form
+from saanphaen.web.core.task_forms.date_limits import NOT_PAST
+from saanphaen.web.core.task_forms.schema import Field, FormSchema
+from saanphaen.workflows.processes import definitions
 
 _MINUTES_FORM_ID: Final = "consultation-record"
 _PREFILLED_FIELDS: Final = frozenset({("held_on", "=meeting.date"), ("began_at", "=meeting.time")})

@@ -12,15 +12,15 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from engine import Actor, Task, TaskAlreadyClaimed
-from web.core.composition import Reading, directory
-from web.core.display.acting_orders import other_signer_hint
-from web.core.users.current_user import SignedIn
-from workflows.organization.authority import OwnWork, appointing_positions
-from workflows.organization.delegation.absences import substitutes_of_absent
-from workflows.organization.positions.capacities import holders_of_any
-from workflows.organization.roles import split_group
-from workflows.organization.safeguards.barred_signers import find_barred_signers, includes_signer
+from saanphaen.engine import Actor, Task, TaskAlreadyClaimed
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.display.acting_orders import other_signer_hint
+from saanphaen.web.core.users.current_user import SignedIn
+from saanphaen.workflows.organization.authority import OwnWork, appointing_positions
+from saanphaen.workflows.organization.delegation.absences import substitutes_of_absent
+from saanphaen.workflows.organization.positions.capacities import holders_of_any
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.safeguards.barred_signers import find_barred_signers, includes_signer
 
 _MAX_NAMED: Final = 5
 

@@ -9,17 +9,17 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from engine import HistoryEntry, Process, Task
-from web.core.composition import Reading
-from web.core.task_forms import TaskForm
-from web.processes.tasks.form_drafts.renamed_answers import answers_in_version
-from workflows.core.database.read_cache import once_per_reading
-from workflows.core.process_ids import SHIPPED
-from workflows.organization.assignees import PLANNING_PROCESSES
-from workflows.processes import definitions
-from workflows.processes.decision_tasks import SHIPPED_DECISIONS
-from workflows.processes.deploy_rules.lost_results import answers_in
-from workflows.processes.rounds import is_decision, runs_side_by_side
+from saanphaen.engine import HistoryEntry, Process, Task
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.task_forms import TaskForm
+from saanphaen.web.processes.tasks.form_drafts.renamed_answers import answers_in_version
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.organization.assignees import PLANNING_PROCESSES
+from saanphaen.workflows.processes import definitions
+from saanphaen.workflows.processes.decision_tasks import SHIPPED_DECISIONS
+from saanphaen.workflows.processes.deploy_rules.lost_results import answers_in
+from saanphaen.workflows.processes.rounds import is_decision, runs_side_by_side
 
 _MAX_ENTRIES_READ: Final = 200
 _COMMENT: Final = "comment"

@@ -11,18 +11,18 @@ from dataclasses import dataclass
 
 from flask_babel import gettext as _
 
-from engine import Task, TaskState
-from web.core.composition import Reading, directory
-from web.core.text import labels
-from web.core.text.formatting import short_date
-from web.core.text.translated_names import translated
-from web.core.users.current_user import SignedIn
-from web.core.users.former_names import HistoricalNames
-from workflows.organization.authority import CORRECT_ACTION
-from workflows.plans.queries.registers import DecisionView, decision_views
-from workflows.plans.queries.review.meetings import decided_in_tasks
-from workflows.plans.review.delivery import DeliveryProgress, delivery_progress
-from workflows.plans.review.recorded_decisions import decisions_recorded_in_task
+from saanphaen.engine import Task, TaskState
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.text import labels
+from saanphaen.web.core.text.formatting import short_date
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.users.current_user import SignedIn
+from saanphaen.web.core.users.former_names import HistoricalNames
+from saanphaen.workflows.organization.authority import CORRECT_ACTION
+from saanphaen.workflows.plans.queries.registers import DecisionView, decision_views
+from saanphaen.workflows.plans.queries.review.meetings import decided_in_tasks
+from saanphaen.workflows.plans.review.delivery import DeliveryProgress, delivery_progress
+from saanphaen.workflows.plans.review.recorded_decisions import decisions_recorded_in_task
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,21 +12,21 @@ from dataclasses import dataclass
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from engine import Task
-from web.core.composition import Reading
-from web.core.task_forms import BoundForm
-from web.core.task_forms.bound_form import Control
-from web.core.task_panels.briefing import Concern, Severity
-from web.core.text import labels
-from web.processes.tasks.page_sections.missing_minutes import minutes_advice
-from web.processes.tasks.page_sections.newer_drafts import describe_newer_draft
-from web.processes.tasks.page_sections.substance_question import SUBSTANCE
-from workflows.core.errors import DomainError
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.consultation.unamended_drafts import find_unamended_editions
-from workflows.plans.editions.duplicate_files import duplicate_file_names, multiple_book_names
-from workflows.plans.editions.lifecycle import files_of, find_document, find_edition, last_edition
-from workflows.plans.editions.required_files import (
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.task_forms import BoundForm
+from saanphaen.web.core.task_forms.bound_form import Control
+from saanphaen.web.core.task_panels.briefing import Concern, Severity
+from saanphaen.web.core.text import labels
+from saanphaen.web.processes.tasks.page_sections.missing_minutes import minutes_advice
+from saanphaen.web.processes.tasks.page_sections.newer_drafts import describe_newer_draft
+from saanphaen.web.processes.tasks.page_sections.substance_question import SUBSTANCE
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.consultation.unamended_drafts import find_unamended_editions
+from saanphaen.workflows.plans.editions.duplicate_files import duplicate_file_names, multiple_book_names
+from saanphaen.workflows.plans.editions.lifecycle import files_of, find_document, find_edition, last_edition
+from saanphaen.workflows.plans.editions.required_files import (
     ACTION_PLAN_RESOLUTION_STEP,
     AMEND_DRAFT_STEP,
     COMMITTEE_STEP,
@@ -38,13 +38,13 @@ from workflows.plans.editions.required_files import (
     missing_files_at_step,
     missing_files_for_signing,
 )
-from workflows.plans.editions.submission_package import PLAN_LEVEL_ROLES
-from workflows.plans.editions.task_edition import editions_for_task
-from workflows.plans.handover.newer_drafts import find_newer_draft
-from workflows.plans.handover.omitted_files import previous_omission_reason
-from workflows.plans.handover.seal_on_send import reason_required_error, stays_in_consultation
-from workflows.plans.models import Document, Edition
-from workflows.plans.states import EditionState, FileRole
+from saanphaen.workflows.plans.editions.submission_package import PLAN_LEVEL_ROLES
+from saanphaen.workflows.plans.editions.task_edition import editions_for_task
+from saanphaen.workflows.plans.handover.newer_drafts import find_newer_draft
+from saanphaen.workflows.plans.handover.omitted_files import previous_omission_reason
+from saanphaen.workflows.plans.handover.seal_on_send import reason_required_error, stays_in_consultation
+from saanphaen.workflows.plans.models import Document, Edition
+from saanphaen.workflows.plans.states import EditionState, FileRole
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,11 +6,11 @@ from typing import Final, NamedTuple
 
 from flask_babel import gettext as _
 
-from engine import Task, TaskState
-from web.core.composition import Reading, directory
-from web.core.text.translated_names import translated
-from workflows.core.form_values import mapping, text
-from workflows.organization.safeguards.excluded_people import round_task_ids
+from saanphaen.engine import Task, TaskState
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.core.form_values import mapping, text
+from saanphaen.workflows.organization.safeguards.excluded_people import round_task_ids
 
 _MAX_ENTRIES: Final = 200
 

@@ -10,7 +10,7 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.task_forms.schema import Field, FieldType, FormSchema, Option
+from saanphaen.web.core.task_forms.schema import Field, FieldType, FormSchema, Option
 
 SUBSTANCE: Final = "substance_changed"
 

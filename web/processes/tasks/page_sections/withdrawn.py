@@ -11,17 +11,17 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import SYSTEM, EventKind, HistoryEntry, HistoryFilter, Task, TaskState
-from web.core.composition import Reading, directory
-from web.core.display.instance_history import iter_history_entries
-from web.core.permissions.partner_masking import hidden_office_label, hides_entry_author
-from web.core.text.labels import shown_reason
-from web.core.text.translated_names import translated
-from web.processes.tasks.assignees import MAX_NAMED, describe_candidate_positions
-from workflows.organization.assignees import PART_OF_A_PLAN
-from workflows.organization.instance_trees import WITHDRAWN_AUDIT_KIND
-from workflows.plans.editions.task_edition import editions_for_task
-from workflows.plans.queries.skipped_decisions import skips_for_keys
+from saanphaen.engine import SYSTEM, EventKind, HistoryEntry, HistoryFilter, Task, TaskState
+from saanphaen.web.core.composition import Reading, directory
+from saanphaen.web.core.display.instance_history import iter_history_entries
+from saanphaen.web.core.permissions.partner_masking import hidden_office_label, hides_entry_author
+from saanphaen.web.core.text.labels import shown_reason
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.tasks.assignees import MAX_NAMED, describe_candidate_positions
+from saanphaen.workflows.organization.assignees import PART_OF_A_PLAN
+from saanphaen.workflows.organization.instance_trees import WITHDRAWN_AUDIT_KIND
+from saanphaen.workflows.plans.editions.task_edition import editions_for_task
+from saanphaen.workflows.plans.queries.skipped_decisions import skips_for_keys
 
 _WITHDRAWN: Final = "task_cancelled"
 _INSTANCE_CANCELLED: Final = "instance_cancelled"

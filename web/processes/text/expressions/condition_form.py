@@ -17,15 +17,15 @@ from typing import Any, Final
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import ElementKind, Step, Way, walk_from
-from web.core.composition import Reading
-from web.core.record_forms import Checkbox, Choice, Day, FormField, Group, Number, Text
-from web.core.task_forms import BoundForm
-from web.core.task_forms.numbers import with_commas
-from web.core.text.formatting import bangkok_date, long_date
-from web.core.text.translated_names import translated
-from web.processes.text.editor_forms import Fields, editor_form, grouped, refuse_setting
-from web.processes.text.expressions.conditions import (
+from saanphaen.engine import ElementKind, Step, Way, walk_from
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.record_forms import Checkbox, Choice, Day, FormField, Group, Number, Text
+from saanphaen.web.core.task_forms import BoundForm
+from saanphaen.web.core.task_forms.numbers import with_commas
+from saanphaen.web.core.text.formatting import bangkok_date, long_date
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.text.editor_forms import Fields, editor_form, grouped, refuse_setting
+from saanphaen.web.processes.text.expressions.conditions import (
     AND,
     COMPARISONS,
     COMPARISONS_BY_KIND,
@@ -38,13 +38,13 @@ from web.processes.text.expressions.conditions import (
     read_condition,
     write_condition,
 )
-from web.processes.text.expressions.known_values import ANY, KnownValue, KnownValuesByName
-from web.processes.text.word_lists import any_of
-from workflows.core.numbers import without_exponent
-from workflows.core.typed_values.dates import read_date
-from workflows.core.typed_values.numbers import BAHT
-from workflows.processes.step_conditions import Condition as StepCondition
-from workflows.processes.step_conditions import read_conditions
+from saanphaen.web.processes.text.expressions.known_values import ANY, KnownValue, KnownValuesByName
+from saanphaen.web.processes.text.word_lists import any_of
+from saanphaen.workflows.core.numbers import without_exponent
+from saanphaen.workflows.core.typed_values.dates import read_date
+from saanphaen.workflows.core.typed_values.numbers import BAHT
+from saanphaen.workflows.processes.step_conditions import Condition as StepCondition
+from saanphaen.workflows.processes.step_conditions import read_conditions
 
 ALWAYS: Final = "always"
 OTHERWISE: Final = "default"

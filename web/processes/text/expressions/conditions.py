@@ -7,7 +7,7 @@ import re
 from dataclasses import dataclass
 from typing import Final
 
-from engine import ONE_WORD
+from saanphaen.engine import ONE_WORD
 
 AND: Final = "and"
 OR: Final = "or"

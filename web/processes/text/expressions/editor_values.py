@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TypedDict
 
-from web.processes.text.choices import PickerOption
+from saanphaen.web.processes.text.choices import PickerOption
 
 
 class EditorValue(TypedDict):

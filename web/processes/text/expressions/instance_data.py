@@ -10,14 +10,14 @@ from decimal import Decimal
 from flask import url_for
 from flask_babel import gettext as _
 
-from engine import Bundle, Instance
-from web.core.task_forms.process_variables import Excerpt, Variable, describe_variables, feel_text
-from web.core.text.formatting import date_time, long_date
-from web.processes.text.expressions.known_values import KnownValue, KnownValues
-from workflows.core.numbers import format_number, format_plain
-from workflows.deadlines.conversation.form_files import is_file_answer
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.access.masked_variables import masked_variables
+from saanphaen.engine import Bundle, Instance
+from saanphaen.web.core.task_forms.process_variables import Excerpt, Variable, describe_variables, feel_text
+from saanphaen.web.core.text.formatting import date_time, long_date
+from saanphaen.web.processes.text.expressions.known_values import KnownValue, KnownValues
+from saanphaen.workflows.core.numbers import format_number, format_plain
+from saanphaen.workflows.deadlines.conversation.form_files import is_file_answer
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.access.masked_variables import masked_variables
 
 # Numbers up to this may be years, so they get no thousands separator.
 _MAX_YEAR = 9999

@@ -18,33 +18,33 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import ONE_WORD, Element, ElementKind, EventKind, Process, form_ids
-from web.core.composition import Reading
-from web.core.task_forms import parse_form
-from web.core.task_forms.numbers import unit_from_label
-from web.core.task_forms.schema import Field, FieldType, FormSchemaError
-from web.core.text.areas import area_choices
-from web.core.text.labels import OUTCOMES
-from web.core.text.translated_names import translated
-from web.processes.text.choices import SERVICE_TASK_LABELS, PickerOption
-from web.processes.text.decisions import decisions_in
-from web.processes.text.expressions.editor_values import EditorValue, EditorValues
-from web.processes.text.expressions.service_results import RESULTS
-from web.processes.text.step_order import StepOrder, steps_before, walk_back
-from workflows.core.job_types import PLAN_FACTS, PLAN_FACTS_PROCESSES, PLAN_TOTAL
-from workflows.core.process_ids import SHIPPED
-from workflows.core.typed_values.numbers import BAHT
-from workflows.organization.assignees import (
+from saanphaen.engine import ONE_WORD, Element, ElementKind, EventKind, Process, form_ids
+from saanphaen.web.core.composition import Reading
+from saanphaen.web.core.task_forms import parse_form
+from saanphaen.web.core.task_forms.numbers import unit_from_label
+from saanphaen.web.core.task_forms.schema import Field, FieldType, FormSchemaError
+from saanphaen.web.core.text.areas import area_choices
+from saanphaen.web.core.text.labels import OUTCOMES
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.text.choices import SERVICE_TASK_LABELS, PickerOption
+from saanphaen.web.processes.text.decisions import decisions_in
+from saanphaen.web.processes.text.expressions.editor_values import EditorValue, EditorValues
+from saanphaen.web.processes.text.expressions.service_results import RESULTS
+from saanphaen.web.processes.text.step_order import StepOrder, steps_before, walk_back
+from saanphaen.workflows.core.job_types import PLAN_FACTS, PLAN_FACTS_PROCESSES, PLAN_TOTAL
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.core.typed_values.numbers import BAHT
+from saanphaen.workflows.organization.assignees import (
     ACTION_PLAN,
     CYCLE_PROCESSES,
     PROCESSES_FOR_BOTH_LEVELS,
     UNIT_VARIABLE,
     unit_kinds_of,
 )
-from workflows.organization.roles import UnitKind
-from workflows.plans.states import CycleKind, PlanLevel
-from workflows.processes.decision_tables.contracts import CONTRACTS, Contract, contracts_of
-from workflows.processes.deploy_rules.outcomes import Stance, stance_of
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.plans.states import CycleKind, PlanLevel
+from saanphaen.workflows.processes.decision_tables.contracts import CONTRACTS, Contract, contracts_of
+from saanphaen.workflows.processes.deploy_rules.outcomes import Stance, stance_of
 
 ANY: Final = "any"
 _SUBJECT: Final = "matter"
@@ -369,7 +369,7 @@ def contract_values(contract: Contract) -> Iterator[KnownValue]:
 
 def unit_value(process: Process) -> KnownValue:
     """Return the unit that a case belongs to, with the units by name. It has no choices if the process has no unit."""
-    from workflows.processes.step_edits import unit_choices
+    from saanphaen.workflows.processes.step_edits import unit_choices
 
     labels: dict[UnitKind | None, str] = {
         UnitKind.PROVINCE: _("The province"),

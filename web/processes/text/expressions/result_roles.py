@@ -13,10 +13,10 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.text.escalation import current_role_names
-from web.processes.text.expressions.diagram_values import default_unit_of_role, read_assignee, write_assignee
-from web.processes.text.expressions.known_values import KnownValue
-from workflows.organization.roles import find_role
+from saanphaen.web.core.text.escalation import current_role_names
+from saanphaen.web.processes.text.expressions.diagram_values import default_unit_of_role, read_assignee, write_assignee
+from saanphaen.web.processes.text.expressions.known_values import KnownValue
+from saanphaen.workflows.organization.roles import find_role
 
 RESULT_PREFIX: Final = "result:"
 """The prefix that marks a value's name among the roles of a picker."""

@@ -24,14 +24,14 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import FeelError, Grid, GridColumn, compile_unary_tests
-from web.core.task_forms.numbers import unit_from_label, with_commas
-from web.core.text.formatting import long_date
-from web.core.text.translated_names import translated
-from web.processes.text.expressions.conditions import COMPARISONS
-from web.processes.text.expressions.known_values import KnownValue, KnownValuesByName
-from web.processes.text.tables.cells import DATE, NUMBER, TEXT, YES_NO, column_heading, format_cell
-from workflows.core.typed_values.numbers import BAHT
+from saanphaen.engine import FeelError, Grid, GridColumn, compile_unary_tests
+from saanphaen.web.core.task_forms.numbers import unit_from_label, with_commas
+from saanphaen.web.core.text.formatting import long_date
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.text.expressions.conditions import COMPARISONS
+from saanphaen.web.processes.text.expressions.known_values import KnownValue, KnownValuesByName
+from saanphaen.web.processes.text.tables.cells import DATE, NUMBER, TEXT, YES_NO, column_heading, format_cell
+from saanphaen.workflows.core.typed_values.numbers import BAHT
 
 _MAX_CHECKS: Final = 30_000
 _MAX_GAPS_LISTED: Final = 5

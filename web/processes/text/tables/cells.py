@@ -17,14 +17,14 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import GridColumn
-from web.core.task_forms.numbers import normalize_numbers, unit_from_label, with_commas
-from web.core.task_forms.values import plain_digits
-from web.core.text.translated_names import translated
-from web.core.text.years import reader_year
-from web.processes.text.expressions.known_values import KnownValuesByName
-from workflows.core.typed_values.dates import read_date
-from workflows.core.typed_values.numbers import BAHT
+from saanphaen.engine import GridColumn
+from saanphaen.web.core.task_forms.numbers import normalize_numbers, unit_from_label, with_commas
+from saanphaen.web.core.task_forms.values import plain_digits
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.core.text.years import reader_year
+from saanphaen.web.processes.text.expressions.known_values import KnownValuesByName
+from saanphaen.workflows.core.typed_values.dates import read_date
+from saanphaen.workflows.core.typed_values.numbers import BAHT
 
 ChoiceLabels = Mapping[str, str]
 """The labels of the values that can be chosen, by value."""
@@ -188,7 +188,7 @@ def _format_range(opens: str, low: str, high: str, closes: str) -> str:
 
 def _bounds_to_feel(typed: str, kind: str, unit: str) -> str:
     """Convert limits written as a phrase or with a dash to FEEL, or return "" if they cannot be parsed."""
-    from web.processes.text.tables.ranges import parse_bounds
+    from saanphaen.web.processes.text.tables.ranges import parse_bounds
 
     bounds = parse_bounds(" ".join(plain_digits(typed).split()))
     values = _normalize_to_feel("–".join(value for _operator, value in bounds), kind, unit)

@@ -6,13 +6,13 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 
-from engine import DecisionGrids, DeploymentRejected, Grid, Process, WrittenDecision
-from web.core.text.translated_names import translated
-from web.processes.text.decisions import decisions_in
-from web.processes.text.expressions.known_values import KnownValues, KnownValuesByName
-from web.processes.text.tables.analysis import Remark, analyse_table, describe_default_result
-from web.processes.text.tables.cells import describe_cells
-from web.processes.text.tables.legend import Legend, legend_of
+from saanphaen.engine import DecisionGrids, DeploymentRejected, Grid, Process, WrittenDecision
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.processes.text.decisions import decisions_in
+from saanphaen.web.processes.text.expressions.known_values import KnownValues, KnownValuesByName
+from saanphaen.web.processes.text.tables.analysis import Remark, analyse_table, describe_default_result
+from saanphaen.web.processes.text.tables.cells import describe_cells
+from saanphaen.web.processes.text.tables.legend import Legend, legend_of
 
 
 @dataclass(frozen=True, slots=True)

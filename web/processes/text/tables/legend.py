@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from engine import Grid
-from web.core.text.translated_names import translated
-from workflows.processes.decision_tables.contracts import CONTRACTS
+from saanphaen.engine import Grid
+from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.processes.decision_tables.contracts import CONTRACTS
 
 Legend = list[tuple[str, dict[str, str]]]
 """Column headings, each with the meanings of its codes."""

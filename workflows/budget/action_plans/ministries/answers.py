@@ -15,20 +15,20 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from workflows.budget.action_plans.ministries.errors import EntryMissing, InvalidFunding
-from workflows.budget.action_plans.ministries.models import MinistryAnswer
-from workflows.budget.action_plans.screening.submission import get_submission
-from workflows.core.money import MAX_SATANG
-from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
-from workflows.organization.approvals.models import ApprovalRequest
-from workflows.plans.content.annual.ranked_list import RankedProject, ranked_list
-from workflows.plans.editions.lifecycle import planner_group_of
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Cycle, Document
-from workflows.plans.paper_records.recording import ensure_date, ensure_position
+from saanphaen.workflows.budget.action_plans.ministries.errors import EntryMissing, InvalidFunding
+from saanphaen.workflows.budget.action_plans.ministries.models import MinistryAnswer
+from saanphaen.workflows.budget.action_plans.screening.submission import get_submission
+from saanphaen.workflows.core.money import MAX_SATANG
+from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.plans.content.annual.ranked_list import RankedProject, ranked_list
+from saanphaen.workflows.plans.editions.lifecycle import planner_group_of
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.paper_records.recording import ensure_date, ensure_position
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 ACCEPTED: Final = "accepted"
 DECLINED: Final = "declined"

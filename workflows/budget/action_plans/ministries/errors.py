@@ -8,7 +8,7 @@ An error's `field` names the form field to correct.
 
 from __future__ import annotations
 
-from workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.errors import N_, DomainError
 
 
 class EntryMissing(DomainError):

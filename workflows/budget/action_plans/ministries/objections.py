@@ -15,31 +15,31 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-import engine
-from workflows.budget.action_plans.ministries.errors import EntryMissing, ObjectionOpen
-from workflows.budget.action_plans.ministries.models import AgencyPlan, Objection
-from workflows.core.calendar import day_of
-from workflows.core.database.handler_context import ActorContext
-from workflows.core.form_values import text
-from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
-from workflows.organization.approvals.models import ApprovalRequest
-from workflows.organization.approvals.queries import waiting_request_ids
-from workflows.organization.approvals.requests import expire
-from workflows.organization.assignees import AGENCY_OBJECTION
-from workflows.organization.models import Unit
-from workflows.organization.positions.capacities import filter_filled_positions
-from workflows.organization.roles import UnitKind, group
-from workflows.organization.units import cluster_members_at, get_unit
-from workflows.plans.editions.lifecycle import planner_group_of, signer_of
-from workflows.plans.models import Document
-from workflows.plans.paper_records.errors import DateOutOfOrder, PlanMovedOn
-from workflows.plans.paper_records.recording import ensure_date, ensure_position
-from workflows.processes.bindings.binding import ActionEffects, Binding
-from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
-from workflows.processes.final_steps import Dependent, built_on
+from saanphaen import engine
+from saanphaen.workflows.budget.action_plans.ministries.errors import EntryMissing, ObjectionOpen
+from saanphaen.workflows.budget.action_plans.ministries.models import AgencyPlan, Objection
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.core.form_values import text
+from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.organization.approvals.queries import waiting_request_ids
+from saanphaen.workflows.organization.approvals.requests import expire
+from saanphaen.workflows.organization.assignees import AGENCY_OBJECTION
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.positions.capacities import filter_filled_positions
+from saanphaen.workflows.organization.roles import UnitKind, group
+from saanphaen.workflows.organization.units import cluster_members_at, get_unit
+from saanphaen.workflows.plans.editions.lifecycle import planner_group_of, signer_of
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.paper_records.errors import DateOutOfOrder, PlanMovedOn
+from saanphaen.workflows.plans.paper_records.recording import ensure_date, ensure_position
+from saanphaen.workflows.processes.bindings.binding import ActionEffects, Binding
+from saanphaen.workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
+from saanphaen.workflows.processes.final_steps import Dependent, built_on
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 REPLY: Final = Action("objection.reply", "answer_objection", outcomes=("adjusted", "explained"))
 _REPLY_STEP_REASON: Final = Reason(

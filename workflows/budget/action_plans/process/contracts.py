@@ -7,16 +7,16 @@ from __future__ import annotations
 
 from typing import Final
 
-from workflows.organization import assignees
-from workflows.plans.rules.process_contracts import (
+from saanphaen.workflows.organization import assignees
+from saanphaen.workflows.plans.rules.process_contracts import (
     OPENS_PLAN_RECORD,
     RESOLVE,
     SIGN,
     SUBMISSION_ACTIONS,
     SUBMISSION_REQUIREMENTS,
 )
-from workflows.plans.schedule.contract import CYCLE_ACTIONS, CYCLE_REQUIREMENTS
-from workflows.processes.contracts import Action, Contract, Required
+from saanphaen.workflows.plans.schedule.contract import CYCLE_ACTIONS, CYCLE_REQUIREMENTS
+from saanphaen.workflows.processes.contracts import Action, Contract, Required
 
 OPEN_ACTION_PLAN: Final = Action(name="action.open", step="open")
 # The planner calls on the offices to propose projects.

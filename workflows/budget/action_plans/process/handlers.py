@@ -5,17 +5,23 @@ from __future__ import annotations
 from collections.abc import Mapping
 from functools import partial
 
-from engine import HandlerContext, TaskHandler
-from workflows.budget.ledger.projects_from_plan import open_from_edition
-from workflows.core.database.handler_context import ActorContext
-from workflows.core.form_values import number, text
-from workflows.organization.positions.capacities import filter_filled_positions
-from workflows.organization.roles import group
-from workflows.organization.units import cluster_members_at, units_below
-from workflows.plans.content.ownership.assigned_parts import PROPOSER_ROLES
-from workflows.plans.editions.lifecycle import committee_of, get_document, open_document, planner_group_of, signer_of
-from workflows.plans.models import Document
-from workflows.plans.states import PlanLevel
+from saanphaen.engine import HandlerContext, TaskHandler
+from saanphaen.workflows.budget.ledger.projects_from_plan import open_from_edition
+from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.core.form_values import number, text
+from saanphaen.workflows.organization.positions.capacities import filter_filled_positions
+from saanphaen.workflows.organization.roles import group
+from saanphaen.workflows.organization.units import cluster_members_at, units_below
+from saanphaen.workflows.plans.content.ownership.assigned_parts import PROPOSER_ROLES
+from saanphaen.workflows.plans.editions.lifecycle import (
+    committee_of,
+    get_document,
+    open_document,
+    planner_group_of,
+    signer_of,
+)
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.states import PlanLevel
 
 
 def _open_action_plan(context: HandlerContext) -> Mapping[str, object]:

@@ -5,21 +5,21 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Collection
 
-from engine import UnitOfWork
-from workflows.budget.action_plans.proposals.editing import require_project
-from workflows.budget.action_plans.proposals.initial_content import lock_for_proposals
-from workflows.budget.action_plans.proposals.withdrawal_notes import NOTE_KIND, note_key
-from workflows.core.database.entry_notes.commands import add_note
-from workflows.core.database.entry_notes.models import NoteAction
-from workflows.core.errors import N_, DomainError
-from workflows.organization.roles import split_group
-from workflows.plans.content.assignments.assign_parts import assign, assignable_offices
-from workflows.plans.content.assignments.submit_parts import notify_about_part
-from workflows.plans.content.objects.kinds import Activity
-from workflows.plans.content.projects.lead_offices import project_lead_offices
-from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy
-from workflows.plans.errors import ReasonRequired
-from workflows.plans.models import Document
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.budget.action_plans.proposals.editing import require_project
+from saanphaen.workflows.budget.action_plans.proposals.initial_content import lock_for_proposals
+from saanphaen.workflows.budget.action_plans.proposals.withdrawal_notes import NOTE_KIND, note_key
+from saanphaen.workflows.core.database.entry_notes.commands import add_note
+from saanphaen.workflows.core.database.entry_notes.models import NoteAction
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.plans.content.assignments.assign_parts import assign, assignable_offices
+from saanphaen.workflows.plans.content.assignments.submit_parts import notify_about_part
+from saanphaen.workflows.plans.content.objects.kinds import Activity
+from saanphaen.workflows.plans.content.projects.lead_offices import project_lead_offices
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy
+from saanphaen.workflows.plans.errors import ReasonRequired
+from saanphaen.workflows.plans.models import Document
 
 
 class NobodyToReturnTo(DomainError):

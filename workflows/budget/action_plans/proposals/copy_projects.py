@@ -11,36 +11,40 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Final
 
-from engine import NotAuthorized
-from workflows.budget.action_plans.proposals.draft_access import readable_draft_projects
-from workflows.budget.action_plans.proposals.initial_content import (
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.budget.action_plans.proposals.draft_access import readable_draft_projects
+from saanphaen.workflows.budget.action_plans.proposals.initial_content import (
     add_missing_issues,
     find_source_edition,
     lock_for_proposals,
 )
-from workflows.budget.ledger.owners import is_own_office
-from workflows.plans.content.annual.requests import request_of
-from workflows.plans.content.checks.funding_findings import PartnerRequest, requested_by_partner
-from workflows.plans.content.linking.planned_projects import find_drafted_plan, match_proposals, planned_projects
-from workflows.plans.content.objects.annual_values import Request
-from workflows.plans.content.objects.funders import Funder, funded_amounts, stated_source
-from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
-from workflows.plans.content.objects.project_names import is_administration_name
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Kind, Link, Party, Typed
-from workflows.plans.content.ownership.office_shares import OfficeShare
-from workflows.plans.content.projects.amounts import requested_amounts
-from workflows.plans.content.projects.batches import ProjectBatch
-from workflows.plans.content.projects.lead_offices import project_lead_offices
-from workflows.plans.content.projects.served_provinces import provinces_served
-from workflows.plans.content.similarity.similar_pairs import project_name_key
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.working_copy import WorkingCopy, derive_uid
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Document
+from saanphaen.workflows.budget.ledger.owners import is_own_office
+from saanphaen.workflows.plans.content.annual.requests import request_of
+from saanphaen.workflows.plans.content.checks.funding_findings import PartnerRequest, requested_by_partner
+from saanphaen.workflows.plans.content.linking.planned_projects import (
+    find_drafted_plan,
+    match_proposals,
+    planned_projects,
+)
+from saanphaen.workflows.plans.content.objects.annual_values import Request
+from saanphaen.workflows.plans.content.objects.funders import Funder, funded_amounts, stated_source
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
+from saanphaen.workflows.plans.content.objects.project_names import is_administration_name
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Kind, Link, Party, Typed
+from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
+from saanphaen.workflows.plans.content.projects.amounts import requested_amounts
+from saanphaen.workflows.plans.content.projects.batches import ProjectBatch
+from saanphaen.workflows.plans.content.projects.lead_offices import project_lead_offices
+from saanphaen.workflows.plans.content.projects.served_provinces import provinces_served
+from saanphaen.workflows.plans.content.similarity.similar_pairs import project_name_key
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, derive_uid
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import Document
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _FIELDS_FILLED_FROM_PLAN: Final = (
     "reason",

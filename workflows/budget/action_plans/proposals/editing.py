@@ -14,24 +14,24 @@ from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import func, select
 
-from engine import NotAuthorized
-from workflows.budget.action_plans.proposals.initial_content import lock_for_proposals
-from workflows.budget.action_plans.proposals.withdrawal_notes import note_proposal_withdrawal
-from workflows.core.errors import N_, DomainError
-from workflows.core.files.store import StoredFile
-from workflows.plans.commands import ensure_within_quota
-from workflows.plans.content.annual.requests import request_of
-from workflows.plans.content.errors import ContentRefused
-from workflows.plans.content.models import ContentImage
-from workflows.plans.content.objects.annual_values import Evidence, Request
-from workflows.plans.content.objects.codec import to_json
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.values import Part
-from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy_or_share
-from workflows.plans.errors import PlanNotFound
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.budget.action_plans.proposals.initial_content import lock_for_proposals
+from saanphaen.workflows.budget.action_plans.proposals.withdrawal_notes import note_proposal_withdrawal
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.files.store import StoredFile
+from saanphaen.workflows.plans.commands import ensure_within_quota
+from saanphaen.workflows.plans.content.annual.requests import request_of
+from saanphaen.workflows.plans.content.errors import ContentRefused
+from saanphaen.workflows.plans.content.models import ContentImage
+from saanphaen.workflows.plans.content.objects.annual_values import Evidence, Request
+from saanphaen.workflows.plans.content.objects.codec import to_json
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.values import Part
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy_or_share
+from saanphaen.workflows.plans.errors import PlanNotFound
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 # The editable fields of a `Request`. `part` is 1 for a key project and 2 for any other.
 FIELDS: Final = ("part", "flagship", "ministry", "administration")

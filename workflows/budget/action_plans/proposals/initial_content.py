@@ -11,19 +11,23 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.annual.basis import update_basis
-from workflows.plans.content.annual.requests import basis_of
-from workflows.plans.content.linking.source_editions import SourceEdition, source_for_year
-from workflows.plans.content.objects.kinds import AnnualBasis, Issue, Need, Section
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.working_copy import WorkingCopy, get_writable_plan, get_writable_plan_and_share
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.content.annual.basis import update_basis
+from saanphaen.workflows.plans.content.annual.requests import basis_of
+from saanphaen.workflows.plans.content.linking.source_editions import SourceEdition, source_for_year
+from saanphaen.workflows.plans.content.objects.kinds import AnnualBasis, Issue, Need, Section
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.working_copy import (
+    WorkingCopy,
+    get_writable_plan,
+    get_writable_plan_and_share,
+)
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import Cycle, Document
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def newest_source_edition(session: Session, document: Document) -> SourceEdition | None:

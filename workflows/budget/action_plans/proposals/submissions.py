@@ -7,14 +7,14 @@ from collections.abc import Collection
 from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
-from engine import StateConflict, TaskFilter, TaskState, UnitOfWork
-from workflows.budget.action_plans.proposals.withdrawal_notes import note_proposal_withdrawal
-from workflows.core.database.entry_notes.errors import NothingToWithdraw
-from workflows.core.errors import N_, DomainError
-from workflows.organization.roles import split_group
-from workflows.plans.content.ownership.assigned_parts import PROPOSE
-from workflows.plans.models import Document, PlanStep
-from workflows.plans.states import StepState
+from saanphaen.engine import StateConflict, TaskFilter, TaskState, UnitOfWork
+from saanphaen.workflows.budget.action_plans.proposals.withdrawal_notes import note_proposal_withdrawal
+from saanphaen.workflows.core.database.entry_notes.errors import NothingToWithdraw
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.plans.content.ownership.assigned_parts import PROPOSE
+from saanphaen.workflows.plans.models import Document, PlanStep
+from saanphaen.workflows.plans.states import StepState
 
 
 class CollectionClosed(DomainError):

@@ -11,9 +11,9 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork
-from workflows.core.database.entry_notes.commands import note_withdrawal
-from workflows.core.database.entry_notes.models import EntryNote
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.core.database.entry_notes.models import EntryNote
 
 NOTE_KIND: Final = "proposals"
 

@@ -11,23 +11,23 @@ from dataclasses import replace
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from engine import Actor, TaskFilter
-from workflows.core.errors import N_, DomainError
-from workflows.core.money import SATANG_PER_BAHT
-from workflows.plans.content.annual.ranked_list import RankedList, RankedProject, ranked_list
-from workflows.plans.content.annual.requests import is_requested, request_of
-from workflows.plans.content.history import undo as content_undo
-from workflows.plans.content.objects.kinds import Activity, Body, Project
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import AMOUNTS, Money
-from workflows.plans.content.projects.amounts import apportion, with_stated_total
-from workflows.plans.content.projects.batches import ProjectBatch, SavedStep
-from workflows.plans.content.storage.working_copy import get_writable_plan
-from workflows.plans.editions.lifecycle import latest_edition_status
-from workflows.plans.errors import PlanNotFound
+from saanphaen.engine import Actor, TaskFilter
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.money import SATANG_PER_BAHT
+from saanphaen.workflows.plans.content.annual.ranked_list import RankedList, RankedProject, ranked_list
+from saanphaen.workflows.plans.content.annual.requests import is_requested, request_of
+from saanphaen.workflows.plans.content.history import undo as content_undo
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import AMOUNTS, Money
+from saanphaen.workflows.plans.content.projects.amounts import apportion, with_stated_total
+from saanphaen.workflows.plans.content.projects.batches import ProjectBatch, SavedStep
+from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan
+from saanphaen.workflows.plans.editions.lifecycle import latest_edition_status
+from saanphaen.workflows.plans.errors import PlanNotFound
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 RANKING_STEPS: Final = frozenset({"rank", "correct", "committee_resolution"})
 # The distance between new order keys. It is large so that a move usually writes one project.

@@ -12,10 +12,10 @@ from typing import Any, Final, NamedTuple
 from sqlalchemy import BigInteger, Row, Select, case, cast, func, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.ledger.states import ProjectState, ScreeningOutcome
-from workflows.plans.models import CycleUnit, Document
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.budget.ledger.states import ProjectState, ScreeningOutcome
+from saanphaen.workflows.plans.models import CycleUnit, Document
 
 UNSCREENED: Final = "unscreened"
 _SUMS: Final = [

@@ -13,28 +13,28 @@ from typing import Final
 import orjson
 from sqlalchemy.orm import Session
 
-from engine import Cache
-from workflows.budget.action_plans.rules.results import ProjectCheck, evaluate_project
-from workflows.budget.action_plans.rules.versions import (
+from saanphaen.engine import Cache
+from saanphaen.workflows.budget.action_plans.rules.results import ProjectCheck, evaluate_project
+from saanphaen.workflows.budget.action_plans.rules.versions import (
     RuleTables,
     load_rule_tables,
     pinned_version,
     sealed_rule_results,
 )
-from workflows.core.errors import N_, DomainError
-from workflows.plans.content.checks import blocking_rules
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.models import ContentObject
-from workflows.plans.content.objects.codec import dump_bytes, from_plain, to_plain
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.rows import content_from_file, item_from_row
-from workflows.plans.content.objects.tree import Content, PlanFrame, by_parent
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.storage.sealing import read_content_bytes
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.editions.required_files import SendingStep
-from workflows.plans.models import Document, Edition, PlanFile
-from workflows.processes.decision_tables.contracts import ACTION_PLAN
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.plans.content.checks import blocking_rules
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.models import ContentObject
+from saanphaen.workflows.plans.content.objects.codec import dump_bytes, from_plain, to_plain
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.rows import content_from_file, item_from_row
+from saanphaen.workflows.plans.content.objects.tree import Content, PlanFrame, by_parent
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.storage.sealing import read_content_bytes
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.editions.required_files import SendingStep
+from saanphaen.workflows.plans.models import Document, Edition, PlanFile
+from saanphaen.workflows.processes.decision_tables.contracts import ACTION_PLAN
 
 _STEPS_BEFORE_SEALING: Final = frozenset({"call", "propose", "close_collection", "rank", "correct"})
 _encoded_check_cache: Final = Cache[bytes, bytes](8192)

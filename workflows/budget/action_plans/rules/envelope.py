@@ -12,9 +12,9 @@ from fractions import Fraction
 
 from sqlalchemy.orm import Session
 
-from workflows.budget.action_plans.rules.versions import tables_version
-from workflows.plans.models import Document
-from workflows.processes.decision_tables.evaluation import CompiledDecisionTable, load_decision_table
+from saanphaen.workflows.budget.action_plans.rules.versions import tables_version
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.processes.decision_tables.evaluation import CompiledDecisionTable, load_decision_table
 
 
 @dataclass(frozen=True, slots=True)

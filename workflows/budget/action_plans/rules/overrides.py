@@ -11,25 +11,25 @@ from collections.abc import Collection
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from engine import Actor, NotAuthorized
-from workflows.budget.action_plans.rules.checks import check_projects
-from workflows.budget.action_plans.rules.results import OVERRIDE
-from workflows.budget.action_plans.rules.versions import load_rule_tables, pinned_version
-from workflows.core.calendar import BANGKOK
-from workflows.core.errors import N_, DomainError
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.plans.content.annual.requests import request_of
-from workflows.plans.content.checks.finding_responses import FindingGone
-from workflows.plans.content.errors import ContentRefused
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.rule_facts import FLAGS, Facts
-from workflows.plans.content.objects.values import Answer
-from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy, get_writable_plan
-from workflows.plans.errors import ReasonRequired
-from workflows.plans.models import Document
+from saanphaen.engine import Actor, NotAuthorized
+from saanphaen.workflows.budget.action_plans.rules.checks import check_projects
+from saanphaen.workflows.budget.action_plans.rules.results import OVERRIDE
+from saanphaen.workflows.budget.action_plans.rules.versions import load_rule_tables, pinned_version
+from saanphaen.workflows.core.calendar import BANGKOK
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.plans.content.annual.requests import request_of
+from saanphaen.workflows.plans.content.checks.finding_responses import FindingGone
+from saanphaen.workflows.plans.content.errors import ContentRefused
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.rule_facts import FLAGS, Facts
+from saanphaen.workflows.plans.content.objects.values import Answer
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy, get_writable_plan
+from saanphaen.workflows.plans.errors import ReasonRequired
+from saanphaen.workflows.plans.models import Document
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 class AnswersIncomplete(DomainError):

@@ -13,15 +13,15 @@ from dataclasses import dataclass, replace
 from functools import lru_cache
 from typing import Final
 
-from workflows.budget.action_plans.rules.versions import RuleTables
-from workflows.plans.content.annual.requests import request_of, requested_amount
-from workflows.plans.content.objects.codec import dump_bytes
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.rule_facts import FLAGS
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Answer, Satang
-from workflows.processes.decision_tables.contracts import UNANSWERED
-from workflows.processes.decision_tables.evaluation import CompiledDecisionTable, DecisionTableHit
+from saanphaen.workflows.budget.action_plans.rules.versions import RuleTables
+from saanphaen.workflows.plans.content.annual.requests import request_of, requested_amount
+from saanphaen.workflows.plans.content.objects.codec import dump_bytes
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.rule_facts import FLAGS
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Answer, Satang
+from saanphaen.workflows.processes.decision_tables.contracts import UNANSWERED
+from saanphaen.workflows.processes.decision_tables.evaluation import CompiledDecisionTable, DecisionTableHit
 
 OVERRIDE: Final = "rule"
 """The code of an override among a project's answers."""

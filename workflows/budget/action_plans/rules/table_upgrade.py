@@ -12,26 +12,26 @@ from typing import TYPE_CHECKING
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Actor, NotAuthorized
-from workflows.budget.action_plans.rules.checks import check_projects
-from workflows.budget.action_plans.rules.results import ProjectCheck
-from workflows.budget.action_plans.rules.versions import RuleTables, load_rule_tables, pinned_version
-from workflows.core.errors import N_, DomainError
-from workflows.organization.authority import may_perform
-from workflows.organization.positions.capacities import Directory
-from workflows.plans.content.live.draft_hash import refresh_draft
-from workflows.plans.content.objects.rows import item_from_row, load_content_rows, load_plan_frame
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.storage.sealing import find_content_file
-from workflows.plans.editions.lifecycle import last_edition, lock_edition
-from workflows.plans.models import Cycle, CycleRules, Document, Edition
-from workflows.plans.schedule.cycle_permissions import is_own_cycle
-from workflows.plans.states import FINAL_STATES, EditionState
-from workflows.processes.decision_tables.contracts import ACTION_PLAN
-from workflows.processes.decision_tables.evaluation import latest_version
+from saanphaen.engine import Actor, NotAuthorized
+from saanphaen.workflows.budget.action_plans.rules.checks import check_projects
+from saanphaen.workflows.budget.action_plans.rules.results import ProjectCheck
+from saanphaen.workflows.budget.action_plans.rules.versions import RuleTables, load_rule_tables, pinned_version
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.organization.authority import may_perform
+from saanphaen.workflows.organization.positions.capacities import Directory
+from saanphaen.workflows.plans.content.live.draft_hash import refresh_draft
+from saanphaen.workflows.plans.content.objects.rows import item_from_row, load_content_rows, load_plan_frame
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.storage.sealing import find_content_file
+from saanphaen.workflows.plans.editions.lifecycle import last_edition, lock_edition
+from saanphaen.workflows.plans.models import Cycle, CycleRules, Document, Edition
+from saanphaen.workflows.plans.schedule.cycle_permissions import is_own_cycle
+from saanphaen.workflows.plans.states import FINAL_STATES, EditionState
+from saanphaen.workflows.processes.decision_tables.contracts import ACTION_PLAN
+from saanphaen.workflows.processes.decision_tables.evaluation import latest_version
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 class TablesChanged(DomainError):

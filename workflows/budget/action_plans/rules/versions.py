@@ -14,15 +14,19 @@ import orjson
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Cache
-from workflows.core.database.read_cache import once_per_reading
-from workflows.plans.content.storage.sealing import find_content_file, sealed_bytes
-from workflows.plans.editions.lifecycle import get_edition, last_edition
-from workflows.plans.models import CycleRules, Document
-from workflows.plans.states import EditionState
-from workflows.processes.decision_tables.contracts import ACTION_PLAN
-from workflows.processes.decision_tables.evaluation import CompiledDecisionTable, latest_version, load_decision_table
-from workflows.processes.definitions import TABLES
+from saanphaen.engine import Cache
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.plans.content.storage.sealing import find_content_file, sealed_bytes
+from saanphaen.workflows.plans.editions.lifecycle import get_edition, last_edition
+from saanphaen.workflows.plans.models import CycleRules, Document
+from saanphaen.workflows.plans.states import EditionState
+from saanphaen.workflows.processes.decision_tables.contracts import ACTION_PLAN
+from saanphaen.workflows.processes.decision_tables.evaluation import (
+    CompiledDecisionTable,
+    latest_version,
+    load_decision_table,
+)
+from saanphaen.workflows.processes.definitions import TABLES
 
 _sealed_record_cache: Final = Cache[str, dict[str, Any]](16)
 

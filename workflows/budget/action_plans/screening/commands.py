@@ -10,29 +10,29 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from workflows.budget.action_plans.screening.errors import InvalidResults, ScreeningProblem, SourceMissing
-from workflows.budget.action_plans.screening.models import ScreeningEntry
-from workflows.budget.action_plans.screening.results import (
+from saanphaen.workflows.budget.action_plans.screening.errors import InvalidResults, ScreeningProblem, SourceMissing
+from saanphaen.workflows.budget.action_plans.screening.models import ScreeningEntry
+from saanphaen.workflows.budget.action_plans.screening.results import (
     NO_RESULT,
     ScreeningResult,
     edition_results,
     find_result_problem,
 )
-from workflows.budget.action_plans.screening.submission import get_submission
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.notifications import announcing_screening
-from workflows.budget.ledger.states import ScreeningOutcome
-from workflows.budget.ledger.years import set_screening
-from workflows.core.calendar import day_of
-from workflows.core.province_table import NATION
-from workflows.organization.authority import Authority
-from workflows.organization.positions.capacities import Directory, filter_filled_positions
-from workflows.organization.structure.installation_scope import served_unit_code
-from workflows.plans.editions.lifecycle import planner_group_of
-from workflows.plans.models import Document
+from saanphaen.workflows.budget.action_plans.screening.submission import get_submission
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.ledger.notifications import announcing_screening
+from saanphaen.workflows.budget.ledger.states import ScreeningOutcome
+from saanphaen.workflows.budget.ledger.years import set_screening
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.province_table import NATION
+from saanphaen.workflows.organization.authority import Authority
+from saanphaen.workflows.organization.positions.capacities import Directory, filter_filled_positions
+from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
+from saanphaen.workflows.plans.editions.lifecycle import planner_group_of
+from saanphaen.workflows.plans.models import Document
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 SCREENERS: Final = "central_team@TH"
 MAX_SOURCE_LENGTH: Final = 300

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from enum import StrEnum
 
-from workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.errors import N_, DomainError
 
 
 class ScreeningProblem(StrEnum):

@@ -12,9 +12,13 @@ from typing import TYPE_CHECKING, Final
 
 from typing_extensions import override
 
-from workflows.budget.action_plans.screening.commands import MAX_SOURCE_LENGTH, lock_for_screening, record_results
-from workflows.budget.action_plans.screening.reader import ScreeningLine, read_screening, results_by_activity
-from workflows.budget.action_plans.screening.results import (
+from saanphaen.workflows.budget.action_plans.screening.commands import (
+    MAX_SOURCE_LENGTH,
+    lock_for_screening,
+    record_results,
+)
+from saanphaen.workflows.budget.action_plans.screening.reader import ScreeningLine, read_screening, results_by_activity
+from saanphaen.workflows.budget.action_plans.screening.results import (
     NO_RESULT,
     UNSUPPORTED,
     Y1,
@@ -22,20 +26,20 @@ from workflows.budget.action_plans.screening.results import (
     ScreeningResult,
     screening_revision,
 )
-from workflows.budget.action_plans.screening.submission import SubmittedActionPlan, get_submission
-from workflows.core.money import to_baht
-from workflows.core.spreadsheets import ExportSheet
-from workflows.imports.codec import build, dump, parse
-from workflows.imports.errors import PreviewOutdated
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.readers.findings import ReaderFinding
-from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.sheets import OpenedFile
-from workflows.imports.reading import TableReader
-from workflows.imports.store import ParsedFile, mark_applied
+from saanphaen.workflows.budget.action_plans.screening.submission import SubmittedActionPlan, get_submission
+from saanphaen.workflows.core.money import to_baht
+from saanphaen.workflows.core.spreadsheets import ExportSheet
+from saanphaen.workflows.imports.codec import build, dump, parse
+from saanphaen.workflows.imports.errors import PreviewOutdated
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.readers.findings import ReaderFinding
+from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+from saanphaen.workflows.imports.readers.sheets import OpenedFile
+from saanphaen.workflows.imports.reading import TableReader
+from saanphaen.workflows.imports.store import ParsedFile, mark_applied
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 THAI_OUTCOMES: Final = {Y1: "Y1", Y2: "Y2", UNSUPPORTED: "ไม่สนับสนุน"}
 # Rank, project, activity, requested baht, outcome, supported baht, reason and uid.

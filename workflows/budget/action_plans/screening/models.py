@@ -5,8 +5,8 @@ from __future__ import annotations
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base
-from workflows.core.database.columns import BIG, Key, Moment, Ref, Txt
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import BIG, Key, Moment, Ref, Txt
 
 
 class ScreeningEntry(Base):

@@ -16,8 +16,8 @@ from itertools import groupby
 from statistics import median_low
 from typing import Final, NamedTuple
 
-from workflows.budget.action_plans.screening.errors import ScreeningProblem
-from workflows.budget.action_plans.screening.results import (
+from saanphaen.workflows.budget.action_plans.screening.errors import ScreeningProblem
+from saanphaen.workflows.budget.action_plans.screening.results import (
     UNSUPPORTED,
     Y1,
     Y2,
@@ -25,30 +25,30 @@ from workflows.budget.action_plans.screening.results import (
     find_result_problem,
     result_for_full_request,
 )
-from workflows.budget.action_plans.screening.submission import RequestedActivity, RequestedProject
-from workflows.core.money import SATANG_PER_BAHT, format_fixed_baht, to_baht
-from workflows.core.spreadsheets import unescape
-from workflows.core.thai import canonical, tidy
-from workflows.imports.readers.budget_names import units_named_exactly
-from workflows.imports.readers.errors import no_table
-from workflows.imports.readers.findings import RowLocation
-from workflows.imports.readers.interpretation.choices import (
+from saanphaen.workflows.budget.action_plans.screening.submission import RequestedActivity, RequestedProject
+from saanphaen.workflows.core.money import SATANG_PER_BAHT, format_fixed_baht, to_baht
+from saanphaen.workflows.core.spreadsheets import unescape
+from saanphaen.workflows.core.thai import canonical, tidy
+from saanphaen.workflows.imports.readers.budget_names import units_named_exactly
+from saanphaen.workflows.imports.readers.errors import no_table
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
     CellRef,
     ChoiceOrigin,
     Choices,
     InterpretationChoice,
 )
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
-from workflows.imports.readers.merged_cells import filled_down
-from workflows.imports.readers.non_data_rows import is_note, is_signature
-from workflows.imports.readers.owners.selection import OwnerSelection, with_members
-from workflows.imports.readers.pipeline.driver import Reading, interpret
-from workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
-from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, Value, format_cell_value
-from workflows.imports.readers.tables import SheetColumn, SheetTable, find_tables, plain_heading
-from workflows.imports.readers.values.amounts import (
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
+from saanphaen.workflows.imports.readers.merged_cells import filled_down
+from saanphaen.workflows.imports.readers.non_data_rows import is_note, is_signature
+from saanphaen.workflows.imports.readers.owners.selection import OwnerSelection, with_members
+from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret
+from saanphaen.workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
+from saanphaen.workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, Value, format_cell_value
+from saanphaen.workflows.imports.readers.tables import SheetColumn, SheetTable, find_tables, plain_heading
+from saanphaen.workflows.imports.readers.values.amounts import (
     declared_scale,
     is_blank_cell,
     named_scale,
@@ -56,7 +56,7 @@ from workflows.imports.readers.values.amounts import (
     read_money,
     read_number,
 )
-from workflows.imports.readers.values.scales import MONEY_UNITS
+from saanphaen.workflows.imports.readers.values.scales import MONEY_UNITS
 
 # Matches a bullet, numbering, and the Thai words for "project" and "activity" at the start of a name.
 _PREFIX: Final = re.compile(

@@ -13,17 +13,21 @@ from typing import Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.budget.action_plans.screening.errors import ScreeningProblem
-from workflows.budget.action_plans.screening.models import ScreeningEntry
-from workflows.budget.action_plans.screening.submission import RequestedActivity, SubmittedActionPlan, find_submission
-from workflows.budget.ledger.states import ScreeningOutcome
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.plans.content.annual.requests import requested_by_activity
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.storage.sealing import editions_with_content, read_content_bytes
-from workflows.plans.models import Document, Edition
+from saanphaen.workflows.budget.action_plans.screening.errors import ScreeningProblem
+from saanphaen.workflows.budget.action_plans.screening.models import ScreeningEntry
+from saanphaen.workflows.budget.action_plans.screening.submission import (
+    RequestedActivity,
+    SubmittedActionPlan,
+    find_submission,
+)
+from saanphaen.workflows.budget.ledger.states import ScreeningOutcome
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.plans.content.annual.requests import requested_by_activity
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.storage.sealing import editions_with_content, read_content_bytes
+from saanphaen.workflows.plans.models import Document, Edition
 
 Y1: Final = ScreeningOutcome.Y1.value
 Y2: Final = ScreeningOutcome.Y2.value

@@ -9,14 +9,14 @@ from typing import NamedTuple
 
 from sqlalchemy.orm import Session
 
-from workflows.budget.action_plans.screening.errors import NotSubmitted
-from workflows.plans.access.edition_access import EditionAccessStage, PlanMilestones
-from workflows.plans.content.annual.ranked_list import ranked_list
-from workflows.plans.content.annual.requests import requested_by_activity
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.storage.sealing import editions_with_content, read_content_bytes
-from workflows.plans.models import Document, Edition
+from saanphaen.workflows.budget.action_plans.screening.errors import NotSubmitted
+from saanphaen.workflows.plans.access.edition_access import EditionAccessStage, PlanMilestones
+from saanphaen.workflows.plans.content.annual.ranked_list import ranked_list
+from saanphaen.workflows.plans.content.annual.requests import requested_by_activity
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.storage.sealing import editions_with_content, read_content_bytes
+from saanphaen.workflows.plans.models import Document, Edition
 
 
 class RequestedActivity(NamedTuple):

@@ -13,20 +13,20 @@ from typing import TYPE_CHECKING, ClassVar, NamedTuple
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from workflows.budget.action_plans.screening.commands import lock_for_screening, record_results
-from workflows.budget.action_plans.screening.imports import THAI_OUTCOMES, ScreeningRecord
-from workflows.budget.action_plans.screening.results import NO_RESULT, ScreeningResult, edition_results
-from workflows.budget.action_plans.screening.submission import get_submission
-from workflows.core.money import format_fixed_baht
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
-from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
-from workflows.organization.approvals.undo import UndoImport, load_undo_record
-from workflows.plans.content.objects.rows import load_plan_frame
-from workflows.plans.models import Document
+from saanphaen.workflows.budget.action_plans.screening.commands import lock_for_screening, record_results
+from saanphaen.workflows.budget.action_plans.screening.imports import THAI_OUTCOMES, ScreeningRecord
+from saanphaen.workflows.budget.action_plans.screening.results import NO_RESULT, ScreeningResult, edition_results
+from saanphaen.workflows.budget.action_plans.screening.submission import get_submission
+from saanphaen.workflows.core.money import format_fixed_baht
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
+from saanphaen.workflows.organization.approvals.undo import UndoImport, load_undo_record
+from saanphaen.workflows.plans.content.objects.rows import load_plan_frame
+from saanphaen.workflows.plans.models import Document
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 class _ResultChange(NamedTuple):

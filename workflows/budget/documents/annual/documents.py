@@ -12,28 +12,35 @@ from dataclasses import dataclass, replace
 
 from sqlalchemy.orm import Session
 
-from workflows.budget.documents.annual.facts import AnnualFacts, load_annual_facts, with_replies
-from workflows.budget.documents.annual.project_lists import ADMINISTRATION, AnnualSections
-from workflows.core.money import to_fixed_baht
-from workflows.plans.content.annual.ranked_list import RankedProject
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.documents.annual_editions import AnnualDocument
-from workflows.plans.documents.form_pages import build_brief_sheet
-from workflows.plans.documents.forms import footer_of
-from workflows.plans.documents.plan_book.book_digits import book_in_digits
-from workflows.plans.documents.plan_book.word import as_word_book
-from workflows.plans.documents.rendering.fields import FieldSubject
-from workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, Cell, Forms, Imprint, Sheet
-from workflows.plans.documents.rendering.layout import parse_layout
-from workflows.plans.documents.rendering.passages import Appendix, Book, Passage, heading
-from workflows.plans.documents.rendering.pdf import as_pdf, as_pdf_book
-from workflows.plans.documents.rendering.style import DocumentStyle, MoneyUnit
-from workflows.plans.documents.rendering.word import as_word
-from workflows.plans.documents.rendering.wording import ContentFormatter, join_distinct
-from workflows.plans.documents.reports.layout import PROVISIONAL, passages_of
-from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable, Value
-from workflows.plans.documents.reports.printing import print_report
-from workflows.plans.models import Document, Edition
+from saanphaen.workflows.budget.documents.annual.facts import AnnualFacts, load_annual_facts, with_replies
+from saanphaen.workflows.budget.documents.annual.project_lists import ADMINISTRATION, AnnualSections
+from saanphaen.workflows.core.money import to_fixed_baht
+from saanphaen.workflows.plans.content.annual.ranked_list import RankedProject
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.documents.annual_editions import AnnualDocument
+from saanphaen.workflows.plans.documents.form_pages import build_brief_sheet
+from saanphaen.workflows.plans.documents.forms import footer_of
+from saanphaen.workflows.plans.documents.plan_book.book_digits import book_in_digits
+from saanphaen.workflows.plans.documents.plan_book.word import as_word_book
+from saanphaen.workflows.plans.documents.rendering.fields import FieldSubject
+from saanphaen.workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, Cell, Forms, Imprint, Sheet
+from saanphaen.workflows.plans.documents.rendering.layout import parse_layout
+from saanphaen.workflows.plans.documents.rendering.passages import Appendix, Book, Passage, heading
+from saanphaen.workflows.plans.documents.rendering.pdf import as_pdf, as_pdf_book
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle, MoneyUnit
+from saanphaen.workflows.plans.documents.rendering.word import as_word
+from saanphaen.workflows.plans.documents.rendering.wording import ContentFormatter, join_distinct
+from saanphaen.workflows.plans.documents.reports.layout import PROVISIONAL, passages_of
+from saanphaen.workflows.plans.documents.reports.model import (
+    Block,
+    Heading,
+    PrintableReport,
+    ReportColumn,
+    ReportTable,
+    Value,
+)
+from saanphaen.workflows.plans.documents.reports.printing import print_report
+from saanphaen.workflows.plans.models import Document, Edition
 
 
 class AnnualPrinter:

@@ -8,17 +8,17 @@ from dataclasses import dataclass, field, replace
 
 from sqlalchemy.orm import Session
 
-from workflows.budget.action_plans.ministries.answers import latest_answers
-from workflows.budget.action_plans.ministries.models import MinistryAnswer
-from workflows.budget.action_plans.rules.checks import edition_checks
-from workflows.budget.action_plans.rules.envelope import EnvelopeRange, envelope_range
-from workflows.budget.action_plans.rules.results import ProjectCheck
-from workflows.budget.action_plans.screening.results import ScreeningResult, edition_results
-from workflows.budget.action_plans.screening.submission import find_submission
-from workflows.organization.positions.capacities import names_of_people
-from workflows.plans.content.annual.requests import basis_of
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.models import Document, Edition
+from saanphaen.workflows.budget.action_plans.ministries.answers import latest_answers
+from saanphaen.workflows.budget.action_plans.ministries.models import MinistryAnswer
+from saanphaen.workflows.budget.action_plans.rules.checks import edition_checks
+from saanphaen.workflows.budget.action_plans.rules.envelope import EnvelopeRange, envelope_range
+from saanphaen.workflows.budget.action_plans.rules.results import ProjectCheck
+from saanphaen.workflows.budget.action_plans.screening.results import ScreeningResult, edition_results
+from saanphaen.workflows.budget.action_plans.screening.submission import find_submission
+from saanphaen.workflows.organization.positions.capacities import names_of_people
+from saanphaen.workflows.plans.content.annual.requests import basis_of
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.models import Document, Edition
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,21 +11,26 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from typing import Final
 
-from workflows.budget.action_plans.screening.results import NO_RESULT, UNSUPPORTED, Y1, Y2
-from workflows.budget.documents.annual.facts import AnnualFacts
-from workflows.core.money import format_fixed_baht, to_fixed_baht
-from workflows.core.personal_data.masking import PLAN_TEXT
-from workflows.plans.content.annual.ranked_list import RankedProject, ranked_list
-from workflows.plans.content.annual.requests import basis_of, requested_by_activity
-from workflows.plans.content.linking.issues import with_derived_issues
-from workflows.plans.content.objects.issue_numbers import item_label
-from workflows.plans.content.objects.kinds import Indicator, Issue
-from workflows.plans.content.objects.values import Part
-from workflows.plans.content.projects.project_issues import issues_of
-from workflows.plans.documents.form_pages import unreadable_amount_notes
-from workflows.plans.documents.rendering.fields import FieldSubject
-from workflows.plans.documents.rendering.wording import ContentFormatter, join_distinct, name_of, target_for_year
-from workflows.plans.documents.reports.model import Block, Heading, ReportColumn, ReportTable, Value
+from saanphaen.workflows.budget.action_plans.screening.results import NO_RESULT, UNSUPPORTED, Y1, Y2
+from saanphaen.workflows.budget.documents.annual.facts import AnnualFacts
+from saanphaen.workflows.core.money import format_fixed_baht, to_fixed_baht
+from saanphaen.workflows.core.personal_data.masking import PLAN_TEXT
+from saanphaen.workflows.plans.content.annual.ranked_list import RankedProject, ranked_list
+from saanphaen.workflows.plans.content.annual.requests import basis_of, requested_by_activity
+from saanphaen.workflows.plans.content.linking.issues import with_derived_issues
+from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
+from saanphaen.workflows.plans.content.objects.kinds import Indicator, Issue
+from saanphaen.workflows.plans.content.objects.values import Part
+from saanphaen.workflows.plans.content.projects.project_issues import issues_of
+from saanphaen.workflows.plans.documents.form_pages import unreadable_amount_notes
+from saanphaen.workflows.plans.documents.rendering.fields import FieldSubject
+from saanphaen.workflows.plans.documents.rendering.wording import (
+    ContentFormatter,
+    join_distinct,
+    name_of,
+    target_for_year,
+)
+from saanphaen.workflows.plans.documents.reports.model import Block, Heading, ReportColumn, ReportTable, Value
 
 # "Administration budget". It is listed with the projects, but has no rank.
 ADMINISTRATION: Final = "งบบริหารจัดการ"

@@ -6,10 +6,10 @@ statement (the basis) plus later transfers. An activity id of None means the poo
 have given up.
 """
 
-from workflows.budget.ledger.balances.budgets import TRANSFERS
-from workflows.budget.ledger.balances.loading import load_year_position, load_year_positions
-from workflows.budget.ledger.balances.positions import BudgetPosition, YearPosition, sum_positions
-from workflows.budget.ledger.balances.spending import year_end_amounts
+from saanphaen.workflows.budget.ledger.balances.budgets import TRANSFERS
+from saanphaen.workflows.budget.ledger.balances.loading import load_year_position, load_year_positions
+from saanphaen.workflows.budget.ledger.balances.positions import BudgetPosition, YearPosition, sum_positions
+from saanphaen.workflows.budget.ledger.balances.spending import year_end_amounts
 
 __all__ = [
     "TRANSFERS",

@@ -20,10 +20,10 @@ from typing import Final, NamedTuple
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances.positions import YearPosition
-from workflows.budget.ledger.lines import AssignedLine, assigned_lines, statement_is_valid
-from workflows.budget.ledger.models import BudgetYear, LedgerStatement, Movement, StatementLine
-from workflows.budget.ledger.states import MovementKind, StatementKind
+from saanphaen.workflows.budget.ledger.balances.positions import YearPosition
+from saanphaen.workflows.budget.ledger.lines import AssignedLine, assigned_lines, statement_is_valid
+from saanphaen.workflows.budget.ledger.models import BudgetYear, LedgerStatement, Movement, StatementLine
+from saanphaen.workflows.budget.ledger.states import MovementKind, StatementKind
 
 HAS_SEVERAL_ALLOTMENTS: Final = (
     select(func.count())

@@ -7,9 +7,9 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-from workflows.budget.ledger.balances.positions import YearPosition, add_amount
-from workflows.budget.ledger.models import LedgerStatement, Movement
-from workflows.budget.ledger.states import MovementKind, StatementKind
+from saanphaen.workflows.budget.ledger.balances.positions import YearPosition, add_amount
+from saanphaen.workflows.budget.ledger.models import LedgerStatement, Movement
+from saanphaen.workflows.budget.ledger.states import MovementKind, StatementKind
 
 # The field of `BudgetPosition` that each kind of statement fills.
 STAGES: Final[Mapping[str, str]] = {

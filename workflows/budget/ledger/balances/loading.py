@@ -9,15 +9,15 @@ from functools import cache
 from sqlalchemy import Executable, Select, bindparam, case, func, select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances.allotments import HAS_SEVERAL_ALLOTMENTS, set_recalls
-from workflows.budget.ledger.balances.budgets import TRANSFERS, apply_movement, derive_budgets
-from workflows.budget.ledger.balances.positions import BudgetPosition, YearPosition
-from workflows.budget.ledger.balances.spending import derive_spending
-from workflows.budget.ledger.contracts.committed import ActivitySpending
-from workflows.budget.ledger.contracts.loading import HAS_CONTRACTS, load_contracts
-from workflows.budget.ledger.lapses import CarryException, YearEndDecision
-from workflows.budget.ledger.lines import assigned_lines, statements_in_force
-from workflows.budget.ledger.models import (
+from saanphaen.workflows.budget.ledger.balances.allotments import HAS_SEVERAL_ALLOTMENTS, set_recalls
+from saanphaen.workflows.budget.ledger.balances.budgets import TRANSFERS, apply_movement, derive_budgets
+from saanphaen.workflows.budget.ledger.balances.positions import BudgetPosition, YearPosition
+from saanphaen.workflows.budget.ledger.balances.spending import derive_spending
+from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending
+from saanphaen.workflows.budget.ledger.contracts.loading import HAS_CONTRACTS, load_contracts
+from saanphaen.workflows.budget.ledger.lapses import CarryException, YearEndDecision
+from saanphaen.workflows.budget.ledger.lines import assigned_lines, statements_in_force
+from saanphaen.workflows.budget.ledger.models import (
     BudgetYear,
     LedgerStatement,
     Movement,
@@ -27,10 +27,15 @@ from workflows.budget.ledger.models import (
     YearActivity,
     YearEnd,
 )
-from workflows.budget.ledger.reconciliation import SpendingFigure, SpendingSheet, counted_lines, imported_figures
-from workflows.budget.ledger.states import ProjectState, ScreeningOutcome, StatementKind
-from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import fiscal_year_end
+from saanphaen.workflows.budget.ledger.reconciliation import (
+    SpendingFigure,
+    SpendingSheet,
+    counted_lines,
+    imported_figures,
+)
+from saanphaen.workflows.budget.ledger.states import ProjectState, ScreeningOutcome, StatementKind
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.fiscal_years import fiscal_year_end
 
 
 def load_year_position(session: Session, year_id: int) -> YearPosition:

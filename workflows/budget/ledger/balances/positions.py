@@ -8,12 +8,12 @@ from dataclasses import dataclass, field, fields
 from operator import attrgetter
 from typing import Any, Final
 
-from workflows.budget.ledger.contracts.committed import ActivitySpending, Disagreement, in_order
-from workflows.budget.ledger.contracts.values import YearContracts
-from workflows.budget.ledger.lapses import YearEndDecision
-from workflows.budget.ledger.lines import AssignedLine
-from workflows.budget.ledger.models import LedgerStatement, Movement
-from workflows.budget.ledger.reconciliation import (
+from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending, Disagreement, in_order
+from saanphaen.workflows.budget.ledger.contracts.values import YearContracts
+from saanphaen.workflows.budget.ledger.lapses import YearEndDecision
+from saanphaen.workflows.budget.ledger.lines import AssignedLine
+from saanphaen.workflows.budget.ledger.models import LedgerStatement, Movement
+from saanphaen.workflows.budget.ledger.reconciliation import (
     SpendingFigure,
     SpendingSheet,
     UnattributedSpending,

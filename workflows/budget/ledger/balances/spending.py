@@ -7,16 +7,16 @@ from collections import Counter
 from collections.abc import Sequence
 from itertools import accumulate
 
-from workflows.budget.ledger.balances.positions import YearPosition, add_amount, sum_positions
-from workflows.budget.ledger.contracts.committed import ActivitySpending
-from workflows.budget.ledger.lapses import YearEndAmounts, YearEndDecision, YearEndRule
-from workflows.budget.ledger.reconciliation import (
+from saanphaen.workflows.budget.ledger.balances.positions import YearPosition, add_amount, sum_positions
+from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpending
+from saanphaen.workflows.budget.ledger.lapses import YearEndAmounts, YearEndDecision, YearEndRule
+from saanphaen.workflows.budget.ledger.reconciliation import (
     SpendingFigure,
     UnattributedSpending,
     deduct_overlap,
     is_report_outdated,
 )
-from workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.budget.ledger.states import StatementKind
 
 
 def derive_spending(year: YearPosition) -> None:

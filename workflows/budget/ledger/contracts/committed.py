@@ -25,9 +25,9 @@ from enum import StrEnum
 from itertools import pairwise
 from typing import NamedTuple
 
-from workflows.budget.ledger.contracts.values import Contract, PlacedShare, ShareKey, Terms, Version
-from workflows.budget.ledger.reconciliation import SpendingFigure
-from workflows.core.fiscal_years import fiscal_year_start
+from saanphaen.workflows.budget.ledger.contracts.values import Contract, PlacedShare, ShareKey, Terms, Version
+from saanphaen.workflows.budget.ledger.reconciliation import SpendingFigure
+from saanphaen.workflows.core.fiscal_years import fiscal_year_start
 
 
 class Source(StrEnum):

@@ -11,7 +11,7 @@ from typing import Final
 from sqlalchemy import Executable, bindparam, func, select
 from sqlalchemy.orm import Session, aliased
 
-from workflows.budget.ledger.contracts.values import (
+from saanphaen.workflows.budget.ledger.contracts.values import (
     Contract,
     MovedShare,
     PlacedShare,
@@ -20,8 +20,14 @@ from workflows.budget.ledger.contracts.values import (
     Version,
     YearContracts,
 )
-from workflows.budget.ledger.models import BudgetYear, ContractShare, ContractVersion, YearActivity, YearProject
-from workflows.budget.ledger.spans import load_spans
+from saanphaen.workflows.budget.ledger.models import (
+    BudgetYear,
+    ContractShare,
+    ContractVersion,
+    YearActivity,
+    YearProject,
+)
+from saanphaen.workflows.budget.ledger.spans import load_spans
 
 _HOME: Final = BudgetYear.__table__.alias("contract_year")
 _CONTRACT_IDS: Final = (

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from workflows.core.letter_numbers import letter_number_key
+from saanphaen.workflows.core.letter_numbers import letter_number_key
 
 
 class ShareKey(NamedTuple):

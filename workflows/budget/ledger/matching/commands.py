@@ -6,21 +6,21 @@ from collections.abc import Collection, Mapping
 
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork
-from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.command_support import checked_text, writable_year
-from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound
-from workflows.budget.ledger.lines import AssignedLine, load_statement_lines
-from workflows.budget.ledger.matching.division import divide_lines
-from workflows.budget.ledger.matching.suggestions import load_match_targets
-from workflows.budget.ledger.models import LedgerStatement, StatementLine, YearProject
-from workflows.budget.ledger.shares import confirm_shares
-from workflows.budget.ledger.statements import get_ledger_statement
-from workflows.budget.ledger.states import StatementKind
-from workflows.budget.ledger.years import ProjectRow, activities_of, amend_project
-from workflows.core.database.ids import is_valid_id
-from workflows.imports.readers.values.areas import DISTRICT, AreaLookup
-from workflows.organization.geography import provinces_overlapping
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.command_support import checked_text, writable_year
+from saanphaen.workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound
+from saanphaen.workflows.budget.ledger.lines import AssignedLine, load_statement_lines
+from saanphaen.workflows.budget.ledger.matching.division import divide_lines
+from saanphaen.workflows.budget.ledger.matching.suggestions import load_match_targets
+from saanphaen.workflows.budget.ledger.models import LedgerStatement, StatementLine, YearProject
+from saanphaen.workflows.budget.ledger.shares import confirm_shares
+from saanphaen.workflows.budget.ledger.statements import get_ledger_statement
+from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.budget.ledger.years import ProjectRow, activities_of, amend_project
+from saanphaen.workflows.core.database.ids import is_valid_id
+from saanphaen.workflows.imports.readers.values.areas import DISTRICT, AreaLookup
+from saanphaen.workflows.organization.geography import provinces_overlapping
 
 
 def statement_containing_line(

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from workflows.budget.ledger.matching.suggestions import MatchTarget
-from workflows.budget.ledger.models import StatementLine
-from workflows.core.money import SATANG_PER_BAHT
+from saanphaen.workflows.budget.ledger.matching.suggestions import MatchTarget
+from saanphaen.workflows.budget.ledger.models import StatementLine
+from saanphaen.workflows.core.money import SATANG_PER_BAHT
 
 
 def divide_lines(lines: Sequence[StatementLine], targets: Sequence[MatchTarget]) -> dict[int, dict[int, int]]:

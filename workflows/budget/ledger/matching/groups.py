@@ -14,17 +14,17 @@ from dataclasses import dataclass, field
 from itertools import chain, combinations, islice
 from typing import Final
 
-from workflows.budget.ledger.lines import AssignedLine
-from workflows.budget.ledger.matching.division import divide_lines
-from workflows.budget.ledger.matching.similarity import ComparableName
-from workflows.budget.ledger.matching.suggestions import (
+from saanphaen.workflows.budget.ledger.lines import AssignedLine
+from saanphaen.workflows.budget.ledger.matching.division import divide_lines
+from saanphaen.workflows.budget.ledger.matching.similarity import ComparableName
+from saanphaen.workflows.budget.ledger.matching.suggestions import (
     ActivityMatcher,
     LineKind,
     MatchTarget,
     classify_line,
     price_limit,
 )
-from workflows.budget.ledger.models import StatementLine
+from saanphaen.workflows.budget.ledger.models import StatementLine
 
 # Words for construction and purchases. They look misspelled because they match text that `folded` has normalised.
 _WORKS: Final = re.compile("กอสราง|ปรับปรุง|ขุด|ซอม|ติดตัง|ครุภัณฑ|จัดซิอ|บุรณะ|ถนน|เสริมผิว|ขยายเขต")

@@ -13,10 +13,10 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Final
 
-from workflows.budget.ledger.matching.similarity import ComparableName, TermIndex
-from workflows.budget.ledger.models import StatementLine
-from workflows.budget.ledger.statements import NewLine
-from workflows.imports.readers.budget_names import folded
+from saanphaen.workflows.budget.ledger.matching.similarity import ComparableName, TermIndex
+from saanphaen.workflows.budget.ledger.models import StatementLine
+from saanphaen.workflows.budget.ledger.statements import NewLine
+from saanphaen.workflows.imports.readers.budget_names import folded
 
 AnyLine = StatementLine | NewLine
 _MIN_TEXT_SIMILARITY: Final = 95  # per cent

@@ -11,8 +11,8 @@ from collections.abc import Sequence
 from functools import cached_property
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.imports.readers.budget_names import folded
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.budget_names import folded
 
 _NUMBERS: Final = {
     "village": re.compile(r"(?:หมู่?(?:ที่?)?|(?<![ก-๙.])ม\.) ?(\d+)"),

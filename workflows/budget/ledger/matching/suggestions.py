@@ -17,13 +17,13 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.lines import AssignedLine
-from workflows.budget.ledger.matching.similarity import ComparableName, TermIndex
-from workflows.budget.ledger.models import StatementLine, YearActivity, YearProject
-from workflows.budget.ledger.states import Expense, ProjectState, ScreeningOutcome
-from workflows.core.money import MILLION_BAHT
-from workflows.imports.readers.budget_names import folded
-from workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.budget.ledger.lines import AssignedLine
+from saanphaen.workflows.budget.ledger.matching.similarity import ComparableName, TermIndex
+from saanphaen.workflows.budget.ledger.models import StatementLine, YearActivity, YearProject
+from saanphaen.workflows.budget.ledger.states import Expense, ProjectState, ScreeningOutcome
+from saanphaen.workflows.core.money import MILLION_BAHT
+from saanphaen.workflows.imports.readers.budget_names import folded
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 
 # These patterns match "unit price below N million", types of operating cost, and the administration budget. Their words
 # look misspelled because they match text that `folded` has normalised.

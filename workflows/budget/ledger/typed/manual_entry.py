@@ -13,10 +13,10 @@ from dataclasses import dataclass, replace
 
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork
-from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.command_support import writable_year
-from workflows.budget.ledger.errors import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.command_support import writable_year
+from saanphaen.workflows.budget.ledger.errors import (
     AlreadyRecorded,
     BudgetChanged,
     DatedInFuture,
@@ -24,18 +24,18 @@ from workflows.budget.ledger.errors import (
     NoLines,
     TotalMismatch,
 )
-from workflows.budget.ledger.follow_up import DOCUMENTS, lock_year_process
-from workflows.budget.ledger.lines import AssignedLine
-from workflows.budget.ledger.models import LedgerStatement
-from workflows.budget.ledger.statements import NewLine, NewStatement, RecordedStatement, record_statement
-from workflows.budget.ledger.states import Expense, ProjectState, ScreeningOutcome, StatementKind
-from workflows.budget.ledger.typed.repeated_letters import repeats_counted_letter
-from workflows.budget.ledger.years import activities_of
-from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
-from workflows.core.fiscal_years import fiscal_year_end, fiscal_year_start
-from workflows.core.letter_numbers import letter_number_key
-from workflows.core.money import is_implausible
+from saanphaen.workflows.budget.ledger.follow_up import DOCUMENTS, lock_year_process
+from saanphaen.workflows.budget.ledger.lines import AssignedLine
+from saanphaen.workflows.budget.ledger.models import LedgerStatement
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, RecordedStatement, record_statement
+from saanphaen.workflows.budget.ledger.states import Expense, ProjectState, ScreeningOutcome, StatementKind
+from saanphaen.workflows.budget.ledger.typed.repeated_letters import repeats_counted_letter
+from saanphaen.workflows.budget.ledger.years import activities_of
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.fiscal_years import fiscal_year_end, fiscal_year_start
+from saanphaen.workflows.core.letter_numbers import letter_number_key
+from saanphaen.workflows.core.money import is_implausible
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,10 +15,10 @@ from dataclasses import dataclass, field
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.models import BudgetYear, LedgerStatement, StatementLine, Withdrawal
-from workflows.budget.ledger.statements import NewLine, NewStatement
-from workflows.budget.ledger.states import StatementKind
-from workflows.core.letter_numbers import is_same_letter_number, letter_number_key
+from saanphaen.workflows.budget.ledger.models import BudgetYear, LedgerStatement, StatementLine, Withdrawal
+from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement
+from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.core.letter_numbers import is_same_letter_number, letter_number_key
 
 Amounts = Mapping[str, int]
 """Satang by budget line, without the lines whose amount is zero."""

@@ -16,26 +16,26 @@ from typing import Final
 
 from sqlalchemy import select
 
-from engine import NotAuthorized
-from workflows.budget.ledger.command_support import checked_text
-from workflows.budget.ledger.errors import InvalidEntry
-from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
-from workflows.budget.monitoring.national.figures import (
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.budget.ledger.command_support import checked_text
+from saanphaen.workflows.budget.ledger.errors import InvalidEntry
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
+from saanphaen.workflows.budget.monitoring.national.figures import (
     EXPENSES,
     MEASURES,
     NEWEST_FIRST,
     SpendingFigures,
     reports_visible_to,
 )
-from workflows.budget.monitoring.national.models import SpendingReport, TargetEntry, UnitSpending
-from workflows.budget.monitoring.national.targets import MONTHS, TargetSlot, load_spending_targets
-from workflows.core.calendar import day_of
-from workflows.core.database.command_context import Context
-from workflows.core.errors import N_, DomainError
-from workflows.core.fiscal_years import fiscal_month_end
-from workflows.organization.geography import NATION
-from workflows.organization.models import Unit
-from workflows.organization.roles import group
+from saanphaen.workflows.budget.monitoring.national.models import SpendingReport, TargetEntry, UnitSpending
+from saanphaen.workflows.budget.monitoring.national.targets import MONTHS, TargetSlot, load_spending_targets
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.fiscal_years import fiscal_month_end
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.roles import group
 
 NATIONAL_ROLES: Final = frozenset({"nesdc", "central_team"})
 _MAX_PERCENT: Final = 100

@@ -18,10 +18,10 @@ from typing import Final, NamedTuple
 from sqlalchemy import ColumnElement, func, select
 from sqlalchemy.orm import Session
 
-from engine import Cache
-from workflows.budget.ledger.breakdown import BudgetBreakdown
-from workflows.budget.monitoring.national.models import SpendingReport, UnitSpending
-from workflows.organization.geography import NATION, clusters
+from saanphaen.engine import Cache
+from saanphaen.workflows.budget.ledger.breakdown import BudgetBreakdown
+from saanphaen.workflows.budget.monitoring.national.models import SpendingReport, UnitSpending
+from saanphaen.workflows.organization.geography import NATION, clusters
 
 EXPENSES: Final = ("all", "current", "capital")
 MEASURES: Final = ("paid", "used")  # "used" is paid plus committed (การใช้จ่าย)

@@ -9,17 +9,17 @@ import datetime as dt
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from engine import UnitOfWork
-from workflows.budget.monitoring.national.commands import is_possible_date, record_report
-from workflows.budget.monitoring.national.figures import NationalReport, SpendingFigures
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.imports.codec import build, dump, parse
-from workflows.imports.models import StoredImport
-from workflows.imports.store import ParsedFile, mark_applied, require_ready
-from workflows.organization.geography import NATION
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.budget.monitoring.national.commands import is_possible_date, record_report
+from saanphaen.workflows.budget.monitoring.national.figures import NationalReport, SpendingFigures
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.imports.codec import build, dump, parse
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.imports.store import ParsedFile, mark_applied, require_ready
+from saanphaen.workflows.organization.geography import NATION
 
 if TYPE_CHECKING:
-    from workflows.budget.readers.spending.reader import SpendingFile
+    from saanphaen.workflows.budget.readers.spending.reader import SpendingFile
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,7 +40,7 @@ def read_report(
     with_hidden: bool = False,
 ) -> ParsedFile:
     """Read an upload. Raise `FileUnreadable` unless it has a possible date and includes the importing unit."""
-    from workflows.budget.readers.spending.reader import invalid_report_error, read_spending
+    from saanphaen.workflows.budget.readers.spending.reader import invalid_report_error, read_spending
 
     file = read_spending(content, sheet_name=sheet_name, money_unit=money_unit, as_of=as_of, with_hidden=with_hidden)
     if file.as_of is None or file.fiscal_year is None:
@@ -55,7 +55,7 @@ def read_report(
 
 def load_report_preview(stored: StoredImport) -> tuple[SpendingFile, int, NationalReport]:
     """Return an import's file, its fiscal year (B.E.) and the report that it would add."""
-    from workflows.budget.readers.spending.reader import SpendingFile
+    from saanphaen.workflows.budget.readers.spending.reader import SpendingFile
 
     file = build(parse(stored.content), SpendingFile)
     assert file.as_of is not None

@@ -10,10 +10,10 @@ from decimal import Decimal
 from sqlalchemy import JSON, ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base
-from workflows.budget.ledger.models import Amount
-from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
-from workflows.data.models import ExactDecimal
+from saanphaen.engine import Base
+from saanphaen.workflows.budget.ledger.models import Amount
+from saanphaen.workflows.core.database.columns import Day, Key, Moment, Ref, Txt
+from saanphaen.workflows.data.models import ExactDecimal
 
 
 class SpendingReport(Base):

@@ -14,10 +14,10 @@ from typing import Final, NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.monitoring.national.figures import MEASURES, reports_visible_to
-from workflows.budget.monitoring.national.models import SpendingReport, TargetEntry
-from workflows.core.fiscal_years import fiscal_month_end
-from workflows.organization.geography import NATION
+from saanphaen.workflows.budget.monitoring.national.figures import MEASURES, reports_visible_to
+from saanphaen.workflows.budget.monitoring.national.models import SpendingReport, TargetEntry
+from saanphaen.workflows.core.fiscal_years import fiscal_month_end
+from saanphaen.workflows.organization.geography import NATION
 
 MONTHS: Final = range(1, 13)
 
@@ -112,5 +112,5 @@ def load_spending_targets(session: Session, scope: str, fiscal_year: int) -> Spe
 
 @cache
 def _shipped_targets() -> list[dict[str, str]]:
-    text = files("workflows.budget.monitoring.national").joinpath("targets.csv").read_text("utf-8")
+    text = files("saanphaen.workflows.budget.monitoring.national").joinpath("targets.csv").read_text("utf-8")
     return list(csv.DictReader(text.splitlines()))

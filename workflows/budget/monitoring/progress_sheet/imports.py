@@ -18,38 +18,53 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import UnitOfWork
-from workflows.budget.ledger.command_support import lock_year
-from workflows.budget.ledger.errors import DatedBeforeYear, DatedInFuture
-from workflows.budget.ledger.follow_up import lock_year_process
-from workflows.budget.ledger.imports import mask_except_codes
-from workflows.budget.ledger.lines import AssignedLine, Portion
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.permissions import budget_access_of
-from workflows.budget.ledger.reconciliation import line_without_activities
-from workflows.budget.ledger.statements import NewLine, NewStatement, find_duplicate_statement, record_statement
-from workflows.budget.ledger.states import Expense, ScreeningOutcome, StatementKind
-from workflows.budget.ledger.years import find_year, load_project_row, open_year, set_screening
-from workflows.budget.monitoring.progress_sheet.matching import RowTarget, RowTargets
-from workflows.budget.monitoring.progress_sheet.preview import PreviewAnswers, SheetPreview, SheetRow, received_budget
-from workflows.budget.monitoring.reports.models import ProgressReport
-from workflows.budget.monitoring.reports.recording import NewReport, record_reports
-from workflows.budget.monitoring.reports.sheet_progress import Progress, combine_progress, make_progress, report_fields
-from workflows.budget.monitoring.reports.status import reports_in_force
-from workflows.budget.readers.progress.records import ProgressLine
-from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
-from workflows.core.fiscal_years import fiscal_year_start, to_common_year
-from workflows.imports.codec import build, dump, parse
-from workflows.imports.errors import PreviewOutdated
-from workflows.imports.models import StoredImport
-from workflows.imports.readers.findings import ReaderFinding
-from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.sheets import OpenedFile
-from workflows.imports.reading import TableReader
-from workflows.imports.store import ParsedFile, mark_applied, require_ready
-from workflows.organization.geography import provinces_overlapping
-from workflows.organization.models import Unit
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.budget.ledger.command_support import lock_year
+from saanphaen.workflows.budget.ledger.errors import DatedBeforeYear, DatedInFuture
+from saanphaen.workflows.budget.ledger.follow_up import lock_year_process
+from saanphaen.workflows.budget.ledger.imports import mask_except_codes
+from saanphaen.workflows.budget.ledger.lines import AssignedLine, Portion
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.ledger.permissions import budget_access_of
+from saanphaen.workflows.budget.ledger.reconciliation import line_without_activities
+from saanphaen.workflows.budget.ledger.statements import (
+    NewLine,
+    NewStatement,
+    find_duplicate_statement,
+    record_statement,
+)
+from saanphaen.workflows.budget.ledger.states import Expense, ScreeningOutcome, StatementKind
+from saanphaen.workflows.budget.ledger.years import find_year, load_project_row, open_year, set_screening
+from saanphaen.workflows.budget.monitoring.progress_sheet.matching import RowTarget, RowTargets
+from saanphaen.workflows.budget.monitoring.progress_sheet.preview import (
+    PreviewAnswers,
+    SheetPreview,
+    SheetRow,
+    received_budget,
+)
+from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
+from saanphaen.workflows.budget.monitoring.reports.recording import NewReport, record_reports
+from saanphaen.workflows.budget.monitoring.reports.sheet_progress import (
+    Progress,
+    combine_progress,
+    make_progress,
+    report_fields,
+)
+from saanphaen.workflows.budget.monitoring.reports.status import reports_in_force
+from saanphaen.workflows.budget.readers.progress.records import ProgressLine
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.fiscal_years import fiscal_year_start, to_common_year
+from saanphaen.workflows.imports.codec import build, dump, parse
+from saanphaen.workflows.imports.errors import PreviewOutdated
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.imports.readers.findings import ReaderFinding
+from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+from saanphaen.workflows.imports.readers.sheets import OpenedFile
+from saanphaen.workflows.imports.reading import TableReader
+from saanphaen.workflows.imports.store import ParsedFile, mark_applied, require_ready
+from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.organization.models import Unit
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,7 +95,7 @@ class ProgressSheetReader(TableReader):
 
     @override
     def read(self, opened: OpenedFile, kind: str, choices: Choices, /) -> ParsedFile:
-        from workflows.budget.readers.progress.reader import read_progress, read_year_list
+        from saanphaen.workflows.budget.readers.progress.reader import read_progress, read_year_list
 
         unit = self._unit
         year = self._year
@@ -95,7 +110,7 @@ class ProgressSheetReader(TableReader):
 
     @override
     def mask(self, opened: OpenedFile, _choices: Choices, /) -> OpenedFile:
-        from workflows.budget.readers.progress.headings import TABLE_KIND
+        from saanphaen.workflows.budget.readers.progress.headings import TABLE_KIND
 
         return mask_except_codes(opened, TABLE_KIND)
 

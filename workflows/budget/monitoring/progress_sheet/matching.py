@@ -14,13 +14,13 @@ from dataclasses import dataclass
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import YearPosition, load_year_position
-from workflows.budget.ledger.models import YearActivity, YearProject
-from workflows.budget.ledger.states import ProjectState
-from workflows.budget.ledger.years import activities_of
-from workflows.budget.readers.progress.records import ProgressLine
-from workflows.imports.readers.tables import plain_heading
-from workflows.plans.content.objects.name_matching import matching_key
+from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position
+from saanphaen.workflows.budget.ledger.models import YearActivity, YearProject
+from saanphaen.workflows.budget.ledger.states import ProjectState
+from saanphaen.workflows.budget.ledger.years import activities_of
+from saanphaen.workflows.budget.readers.progress.records import ProgressLine
+from saanphaen.workflows.imports.readers.tables import plain_heading
+from saanphaen.workflows.plans.content.objects.name_matching import matching_key
 
 
 @dataclass(frozen=True, slots=True, eq=False)

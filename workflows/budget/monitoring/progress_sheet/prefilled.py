@@ -7,12 +7,12 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.states import ProjectState
-from workflows.budget.monitoring.progress_sheet.matching import RowTargets
-from workflows.budget.monitoring.reports.status import reported_statuses
-from workflows.core.money import to_baht
-from workflows.core.spreadsheets import ExportSheet
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.ledger.states import ProjectState
+from saanphaen.workflows.budget.monitoring.progress_sheet.matching import RowTargets
+from saanphaen.workflows.budget.monitoring.reports.status import reported_statuses
+from saanphaen.workflows.core.money import to_baht
+from saanphaen.workflows.core.spreadsheets import ExportSheet
 
 # Code, project, activity, office, budget, committed, paid, per cent done, expected end, obstacles and matching key.
 _HEADINGS: Final = (

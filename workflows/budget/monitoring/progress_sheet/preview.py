@@ -16,17 +16,27 @@ from typing import Final, NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import BudgetPosition, sum_positions
-from workflows.budget.ledger.lines import AssignedLine, Portion
-from workflows.budget.ledger.models import LedgerStatement, Movement, StatementLine
-from workflows.budget.ledger.owners import is_own_office
-from workflows.budget.ledger.reconciliation import SpendingSheet, counted_lines
-from workflows.budget.ledger.states import ScreeningOutcome, StatementKind
-from workflows.budget.ledger.years import ProjectRow, find_year
-from workflows.budget.monitoring.progress_sheet.matching import RowTarget, RowTargets, digest, index_rows_by_key
-from workflows.budget.monitoring.progress_sheet.projects import new_projects
-from workflows.budget.readers.progress.records import ProgressLine, earlier_periods, latest_lines, sum_known_amounts
-from workflows.core.fiscal_years import to_common_year
+from saanphaen.workflows.budget.ledger.balances import BudgetPosition, sum_positions
+from saanphaen.workflows.budget.ledger.lines import AssignedLine, Portion
+from saanphaen.workflows.budget.ledger.models import LedgerStatement, Movement, StatementLine
+from saanphaen.workflows.budget.ledger.owners import is_own_office
+from saanphaen.workflows.budget.ledger.reconciliation import SpendingSheet, counted_lines
+from saanphaen.workflows.budget.ledger.states import ScreeningOutcome, StatementKind
+from saanphaen.workflows.budget.ledger.years import ProjectRow, find_year
+from saanphaen.workflows.budget.monitoring.progress_sheet.matching import (
+    RowTarget,
+    RowTargets,
+    digest,
+    index_rows_by_key,
+)
+from saanphaen.workflows.budget.monitoring.progress_sheet.projects import new_projects
+from saanphaen.workflows.budget.readers.progress.records import (
+    ProgressLine,
+    earlier_periods,
+    latest_lines,
+    sum_known_amounts,
+)
+from saanphaen.workflows.core.fiscal_years import to_common_year
 
 # The actions for an unmatched row: add it as a project, ignore it, or count it only in the year's total.
 NEW = "new"

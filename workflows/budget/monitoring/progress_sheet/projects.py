@@ -13,14 +13,14 @@ from functools import cache
 
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.projects_from_plan import project_row
-from workflows.budget.ledger.years import ActivityRow, ProjectRow
-from workflows.budget.readers.progress.records import ProgressLine
-from workflows.imports.readers.values.areas import DISTRICT
-from workflows.plans.content.linking.source_editions import source_for_year
-from workflows.plans.content.objects.issue_numbers import item_label
-from workflows.plans.content.objects.kinds import Issue, Project
-from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher, matching_key
+from saanphaen.workflows.budget.ledger.projects_from_plan import project_row
+from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow
+from saanphaen.workflows.budget.readers.progress.records import ProgressLine
+from saanphaen.workflows.imports.readers.values.areas import DISTRICT
+from saanphaen.workflows.plans.content.linking.source_editions import source_for_year
+from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
+from saanphaen.workflows.plans.content.objects.kinds import Issue, Project
+from saanphaen.workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher, matching_key
 
 SHEET_UID_PREFIX = "sheet-"
 """The uid prefix of a project that is not known to be in the development plan."""

@@ -4,21 +4,21 @@ from __future__ import annotations
 
 import orjson
 
-from engine import NotAuthorized
-from workflows.budget.ledger.balances import YearPosition, load_year_position
-from workflows.budget.ledger.command_support import audit_columns, log_year_event, writable_year
-from workflows.budget.ledger.errors import BudgetChanged, ImpossibleFigures
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
-from workflows.budget.ledger.states import LedgerAction
-from workflows.budget.monitoring.releases.models import DeliveryRelease
-from workflows.budget.monitoring.releases.preview import build_snapshot
-from workflows.budget.monitoring.releases.queries import current_release, load_release_snapshot
-from workflows.budget.monitoring.releases.snapshot import ReleaseSnapshot
-from workflows.core.calendar import day_of
-from workflows.core.database.command_context import Context
-from workflows.core.database.entry_notes.commands import note_withdrawal
-from workflows.core.errors import DomainError
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position
+from saanphaen.workflows.budget.ledger.command_support import audit_columns, log_year_event, writable_year
+from saanphaen.workflows.budget.ledger.errors import BudgetChanged, ImpossibleFigures
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
+from saanphaen.workflows.budget.ledger.states import LedgerAction
+from saanphaen.workflows.budget.monitoring.releases.models import DeliveryRelease
+from saanphaen.workflows.budget.monitoring.releases.preview import build_snapshot
+from saanphaen.workflows.budget.monitoring.releases.queries import current_release, load_release_snapshot
+from saanphaen.workflows.budget.monitoring.releases.snapshot import ReleaseSnapshot
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.core.errors import DomainError
 
 
 def why_not_publish(

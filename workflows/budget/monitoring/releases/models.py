@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from sqlalchemy.orm import Mapped, mapped_column
 
-from workflows.budget.ledger.models import LedgerRecord
-from workflows.core.database.columns import Moment, Txt
+from saanphaen.workflows.budget.ledger.models import LedgerRecord
+from saanphaen.workflows.core.database.columns import Moment, Txt
 
 
 class DeliveryRelease(LedgerRecord):

@@ -6,14 +6,14 @@ from collections.abc import Collection
 
 from sqlalchemy import select
 
-from workflows.budget.ledger.models import BudgetYear, LedgerStatement, Withdrawal
-from workflows.budget.monitoring.releases.queries import current_release
-from workflows.budget.monitoring.reports.models import ProgressReport
-from workflows.core.database.command_context import Context
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.organization.positions.capacities import holders_of_any
-from workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.budget.ledger.models import BudgetYear, LedgerStatement, Withdrawal
+from saanphaen.workflows.budget.monitoring.releases.queries import current_release
+from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.organization.positions.capacities import holders_of_any
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
 
 
 def notify_of_outdated_release(uow: Context, year_id: int, report_ids: Collection[int] = ()) -> None:

@@ -13,14 +13,14 @@ import orjson
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.breakdown import BudgetBreakdown, sum_breakdowns
-from workflows.budget.ledger.models import BudgetYear, Movement, YearActivity
-from workflows.budget.ledger.states import MovementKind, ProjectState
-from workflows.budget.monitoring.project_status import decide_status
-from workflows.budget.monitoring.releases.models import DeliveryRelease
-from workflows.budget.monitoring.reports.status import ReportedStatus
-from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import fiscal_year_end
+from saanphaen.workflows.budget.ledger.breakdown import BudgetBreakdown, sum_breakdowns
+from saanphaen.workflows.budget.ledger.models import BudgetYear, Movement, YearActivity
+from saanphaen.workflows.budget.ledger.states import MovementKind, ProjectState
+from saanphaen.workflows.budget.monitoring.project_status import decide_status
+from saanphaen.workflows.budget.monitoring.releases.models import DeliveryRelease
+from saanphaen.workflows.budget.monitoring.reports.status import ReportedStatus
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.fiscal_years import fiscal_year_end
 
 
 def current_content(session: Session, release: DeliveryRelease) -> str:

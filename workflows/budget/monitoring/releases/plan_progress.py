@@ -10,14 +10,14 @@ from dataclasses import dataclass, field
 
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.origins import match_projects
-from workflows.budget.monitoring.project_status import ProjectStatus
-from workflows.budget.monitoring.releases import snapshot
-from workflows.budget.monitoring.releases.queries import find_published_year, released_years
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.models import Document
+from saanphaen.workflows.budget.ledger.origins import match_projects
+from saanphaen.workflows.budget.monitoring.project_status import ProjectStatus
+from saanphaen.workflows.budget.monitoring.releases import snapshot
+from saanphaen.workflows.budget.monitoring.releases.queries import find_published_year, released_years
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.models import Document
 
 
 @dataclass(slots=True)

@@ -10,15 +10,15 @@ from dataclasses import replace
 from sqlalchemy import select
 from sqlalchemy.orm import Session, undefer
 
-from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.breakdown import budget_breakdown, sum_breakdowns
-from workflows.budget.ledger.contracts.values import Contract
-from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
-from workflows.budget.ledger.projects_from_plan import load_project_brief
-from workflows.budget.ledger.spans import Span, load_spans
-from workflows.budget.ledger.states import ProjectState
-from workflows.budget.monitoring.project_status import ProjectStatus, determine_project_status
-from workflows.budget.monitoring.releases.snapshot import (
+from saanphaen.workflows.budget.ledger.balances import load_year_position
+from saanphaen.workflows.budget.ledger.breakdown import budget_breakdown, sum_breakdowns
+from saanphaen.workflows.budget.ledger.contracts.values import Contract
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
+from saanphaen.workflows.budget.ledger.projects_from_plan import load_project_brief
+from saanphaen.workflows.budget.ledger.spans import Span, load_spans
+from saanphaen.workflows.budget.ledger.states import ProjectState
+from saanphaen.workflows.budget.monitoring.project_status import ProjectStatus, determine_project_status
+from saanphaen.workflows.budget.monitoring.releases.snapshot import (
     SHARED,
     ReleasedActivity,
     ReleasedContract,
@@ -27,11 +27,11 @@ from workflows.budget.monitoring.releases.snapshot import (
     ReleaseSnapshot,
     holds_money,
 )
-from workflows.budget.monitoring.reports.status import ReportedStatus, reported_statuses
-from workflows.core.personal_data.masking import PUBLIC_ANSWER
-from workflows.imports.readers.values.areas import DISTRICT, AreaLookup
-from workflows.plans.content.objects import kinds
-from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
+from saanphaen.workflows.budget.monitoring.reports.status import ReportedStatus, reported_statuses
+from saanphaen.workflows.core.personal_data.masking import PUBLIC_ANSWER
+from saanphaen.workflows.imports.readers.values.areas import DISTRICT, AreaLookup
+from saanphaen.workflows.plans.content.objects import kinds
+from saanphaen.workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
 
 
 def build_snapshot(session: Session, year: BudgetYear, today: dt.date) -> ReleaseSnapshot:

@@ -13,12 +13,12 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session, undefer
 
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.monitoring.public_commitments import promises_of_group
-from workflows.budget.monitoring.releases.models import DeliveryRelease
-from workflows.budget.monitoring.releases.older_snapshots import current_content
-from workflows.budget.monitoring.releases.snapshot import ReleasedProject, ReleaseSnapshot, read_snapshot
-from workflows.core.calendar import day_of
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.monitoring.public_commitments import promises_of_group
+from saanphaen.workflows.budget.monitoring.releases.models import DeliveryRelease
+from saanphaen.workflows.budget.monitoring.releases.older_snapshots import current_content
+from saanphaen.workflows.budget.monitoring.releases.snapshot import ReleasedProject, ReleaseSnapshot, read_snapshot
+from saanphaen.workflows.core.calendar import day_of
 
 _CURRENT: Final = DeliveryRelease.ended_at.is_(None)
 

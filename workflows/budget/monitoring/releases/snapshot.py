@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING, Final
 
 import orjson
 
-from workflows.budget.ledger.breakdown import BudgetBreakdown, sum_breakdowns
-from workflows.budget.monitoring.project_status import ProjectStatus
+from saanphaen.workflows.budget.ledger.breakdown import BudgetBreakdown, sum_breakdowns
+from saanphaen.workflows.budget.monitoring.project_status import ProjectStatus
 
 if TYPE_CHECKING:
     from cattrs import Converter

@@ -12,24 +12,24 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Final
 
-from workflows.budget.ledger.projects_from_plan import load_project_brief
-from workflows.budget.monitoring.reports.money_input import (
+from saanphaen.workflows.budget.ledger.projects_from_plan import load_project_brief
+from saanphaen.workflows.budget.monitoring.reports.money_input import (
     input_name,
     money_inputs,
     read_money,
     repeated_spending,
 )
-from workflows.budget.monitoring.reports.periods import next_month
-from workflows.budget.monitoring.reports.queries import ProjectProgress
-from workflows.budget.monitoring.reports.recording import NewReport
-from workflows.budget.monitoring.reports.states import Milestone, ReportSource
-from workflows.budget.monitoring.reports.status import COMPLETE, HALFWAY, ReportedStatus
-from workflows.core.fiscal_years import fiscal_year
-from workflows.core.form_values import mapping, text
-from workflows.core.typed_values.dates import read_date
-from workflows.core.typed_values.numbers import parse_percent
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.rule_facts import Works
+from saanphaen.workflows.budget.monitoring.reports.periods import next_month
+from saanphaen.workflows.budget.monitoring.reports.queries import ProjectProgress
+from saanphaen.workflows.budget.monitoring.reports.recording import NewReport
+from saanphaen.workflows.budget.monitoring.reports.states import Milestone, ReportSource
+from saanphaen.workflows.budget.monitoring.reports.status import COMPLETE, HALFWAY, ReportedStatus
+from saanphaen.workflows.core.fiscal_years import fiscal_year
+from saanphaen.workflows.core.form_values import mapping, text
+from saanphaen.workflows.core.typed_values.dates import read_date
+from saanphaen.workflows.core.typed_values.numbers import parse_percent
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.rule_facts import Works
 
 SAME = "same"
 CHANGED = "changed"

@@ -7,11 +7,11 @@ import json
 from sqlalchemy import ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
-from engine import Base
-from workflows.budget.ledger.models import BudgetYear, LedgerRecord, ReportedSpending, YearProject
-from workflows.budget.monitoring.reports.sheet_progress import combine_progress
-from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
-from workflows.organization.models import Unit
+from saanphaen.engine import Base
+from saanphaen.workflows.budget.ledger.models import BudgetYear, LedgerRecord, ReportedSpending, YearProject
+from saanphaen.workflows.budget.monitoring.reports.sheet_progress import combine_progress
+from saanphaen.workflows.core.database.columns import Day, Key, Moment, Ref, Txt
+from saanphaen.workflows.organization.models import Unit
 
 
 class ProgressReport(LedgerRecord):

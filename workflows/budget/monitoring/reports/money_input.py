@@ -10,11 +10,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
-from workflows.budget.monitoring.reports.queries import FundedActivity
-from workflows.budget.monitoring.reports.recording import Spending
-from workflows.budget.monitoring.reports.states import BEFORE_CONTRACT
-from workflows.core.money import format_baht, is_implausible
-from workflows.core.typed_values.numbers import parse_baht
+from saanphaen.workflows.budget.monitoring.reports.queries import FundedActivity
+from saanphaen.workflows.budget.monitoring.reports.recording import Spending
+from saanphaen.workflows.budget.monitoring.reports.states import BEFORE_CONTRACT
+from saanphaen.workflows.core.money import format_baht, is_implausible
+from saanphaen.workflows.core.typed_values.numbers import parse_baht
 
 _TINY_SHARE: Final = 10_000  # An amount this many times below the budget was probably typed in millions.
 

@@ -8,14 +8,14 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import HandlerContext, UnitOfWork
-from workflows.budget.ledger.command_support import writable_year
-from workflows.budget.ledger.follow_up import first_day
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.monitoring.reports.models import ReportSchedule, ReportSetting
-from workflows.budget.monitoring.reports.queries import current_report_period_end, funded_project_progress
-from workflows.core.calendar.local_time import day_of, moment_of
-from workflows.core.fiscal_years import fiscal_year
+from saanphaen.engine import HandlerContext, UnitOfWork
+from saanphaen.workflows.budget.ledger.command_support import writable_year
+from saanphaen.workflows.budget.ledger.follow_up import first_day
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.monitoring.reports.models import ReportSchedule, ReportSetting
+from saanphaen.workflows.budget.monitoring.reports.queries import current_report_period_end, funded_project_progress
+from saanphaen.workflows.core.calendar.local_time import day_of, moment_of
+from saanphaen.workflows.core.fiscal_years import fiscal_year
 
 # The name under which the process's service task calls `request_reports`.
 REQUEST_REPORTS_HANDLER: Final = "progress.request"

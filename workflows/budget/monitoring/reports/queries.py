@@ -10,21 +10,21 @@ from typing import NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session, undefer
 
-from workflows.budget.ledger.balances import BudgetPosition, YearPosition, load_year_positions
-from workflows.budget.ledger.models import YearActivity, YearProject
-from workflows.budget.ledger.reconciliation import SpendingFigure
-from workflows.budget.ledger.spans import Spans, load_spans
-from workflows.budget.ledger.states import ProjectState
-from workflows.budget.monitoring.reports.models import ReportRequest, ReportSchedule
-from workflows.budget.monitoring.reports.status import (
+from saanphaen.workflows.budget.ledger.balances import BudgetPosition, YearPosition, load_year_positions
+from saanphaen.workflows.budget.ledger.models import YearActivity, YearProject
+from saanphaen.workflows.budget.ledger.reconciliation import SpendingFigure
+from saanphaen.workflows.budget.ledger.spans import Spans, load_spans
+from saanphaen.workflows.budget.ledger.states import ProjectState
+from saanphaen.workflows.budget.monitoring.reports.models import ReportRequest, ReportSchedule
+from saanphaen.workflows.budget.monitoring.reports.status import (
     ReportedStatus,
     accepts_reports,
     has_budget_left,
     is_progress_monitored,
     reported_statuses,
 )
-from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import fiscal_year_start
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.fiscal_years import fiscal_year_start
 
 
 class FundedActivity(NamedTuple):

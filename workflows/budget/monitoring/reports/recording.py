@@ -14,9 +14,9 @@ from typing import NamedTuple
 from sqlalchemy import select, update
 from sqlalchemy.orm import selectinload
 
-from engine import UnitOfWork
-from workflows.budget.ledger.balances import YearPosition, load_year_position
-from workflows.budget.ledger.command_support import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position
+from saanphaen.workflows.budget.ledger.command_support import (
     audit_columns,
     check_amount,
     checked_text,
@@ -24,18 +24,18 @@ from workflows.budget.ledger.command_support import (
     reschedule_checks,
     writable_year,
 )
-from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry
-from workflows.budget.ledger.models import BudgetYear, ReportedSpending, YearActivity, YearProject
-from workflows.budget.ledger.notifications import announcing_late_figures
-from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
-from workflows.budget.ledger.spans import load_spans
-from workflows.budget.monitoring.reports.models import ProgressReport, ReportSchedule
-from workflows.budget.monitoring.reports.queries import all_progress, open_requests
-from workflows.budget.monitoring.reports.states import Milestone, ReportSource
-from workflows.budget.monitoring.reports.status import COMPLETE, FIELDS, reports_in_force
-from workflows.core.calendar.local_time import day_of
-from workflows.core.database.command_context import Context
-from workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry
+from saanphaen.workflows.budget.ledger.models import BudgetYear, ReportedSpending, YearActivity, YearProject
+from saanphaen.workflows.budget.ledger.notifications import announcing_late_figures
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
+from saanphaen.workflows.budget.ledger.spans import load_spans
+from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport, ReportSchedule
+from saanphaen.workflows.budget.monitoring.reports.queries import all_progress, open_requests
+from saanphaen.workflows.budget.monitoring.reports.states import Milestone, ReportSource
+from saanphaen.workflows.budget.monitoring.reports.status import COMPLETE, FIELDS, reports_in_force
+from saanphaen.workflows.core.calendar.local_time import day_of
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
 
 
 class Spending(NamedTuple):

@@ -14,14 +14,14 @@ from typing import Final
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import BudgetPosition
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.ledger.spans import Span, Spans, load_spans
-from workflows.budget.ledger.states import ProjectState
-from workflows.budget.monitoring.reports.models import ProgressReport
-from workflows.budget.monitoring.reports.sheet_progress import with_omitted_activities
-from workflows.budget.monitoring.reports.states import Milestone, ReportSource
-from workflows.core.fiscal_years import fiscal_year_end
+from saanphaen.workflows.budget.ledger.balances import BudgetPosition
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.budget.ledger.spans import Span, Spans, load_spans
+from saanphaen.workflows.budget.ledger.states import ProjectState
+from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
+from saanphaen.workflows.budget.monitoring.reports.sheet_progress import with_omitted_activities
+from saanphaen.workflows.budget.monitoring.reports.states import Milestone, ReportSource
+from saanphaen.workflows.core.fiscal_years import fiscal_year_end
 
 COMPLETE: Final = 100
 HALFWAY: Final = 50

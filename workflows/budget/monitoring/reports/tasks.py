@@ -14,28 +14,28 @@ from typing import Any, Final
 
 from sqlalchemy import CompoundSelect, func, select, union_all
 
-import engine
-from engine import Prepared, UnitOfWork
-from workflows.budget.ledger.command_support import lock_year
-from workflows.budget.ledger.models import BudgetYear, YearEvent
-from workflows.budget.monitoring.reports.form_input import read_report_form
-from workflows.budget.monitoring.reports.models import ReportRequest, ReportSchedule
-from workflows.budget.monitoring.reports.queries import ReportScope, all_progress, request_scope
-from workflows.budget.monitoring.reports.recording import NewReport, append_reports
-from workflows.core.calendar.local_time import day_of
-from workflows.core.database.handler_context import ActorContext
-from workflows.core.errors import N_, DomainError
-from workflows.core.fiscal_years import buddhist_year
-from workflows.core.form_values import mapping
-from workflows.core.jobs.scheduled import TimedDuty
-from workflows.organization.assignees import PROGRESS_REPORT
-from workflows.organization.models import Unit
-from workflows.organization.permissions import OWNER_ROLES
-from workflows.organization.positions.capacities import filter_filled_positions
-from workflows.organization.roles import group
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.processes.bindings.binding import ActionEffects, Binding
-from workflows.processes.contracts import Action, Ground, Reason, single_task_contract
+from saanphaen import engine
+from saanphaen.engine import Prepared, UnitOfWork
+from saanphaen.workflows.budget.ledger.command_support import lock_year
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearEvent
+from saanphaen.workflows.budget.monitoring.reports.form_input import read_report_form
+from saanphaen.workflows.budget.monitoring.reports.models import ReportRequest, ReportSchedule
+from saanphaen.workflows.budget.monitoring.reports.queries import ReportScope, all_progress, request_scope
+from saanphaen.workflows.budget.monitoring.reports.recording import NewReport, append_reports
+from saanphaen.workflows.core.calendar.local_time import day_of
+from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.fiscal_years import buddhist_year
+from saanphaen.workflows.core.form_values import mapping
+from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.organization.assignees import PROGRESS_REPORT
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.permissions import OWNER_ROLES
+from saanphaen.workflows.organization.positions.capacities import filter_filled_positions
+from saanphaen.workflows.organization.roles import group
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.processes.bindings.binding import ActionEffects, Binding
+from saanphaen.workflows.processes.contracts import Action, Ground, Reason, single_task_contract
 
 RECORD: Final = Action("report.record", "report_progress")
 _REPORT_STEP_REASON: Final = Reason(

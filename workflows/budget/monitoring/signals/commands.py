@@ -18,33 +18,33 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-import engine
-from engine import NotAuthorized, UnitOfWork
-from workflows.budget.ledger.command_support import checked_text, lock_year
-from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of, readable_year
-from workflows.budget.monitoring.reports.queries import ReportScope, all_progress
-from workflows.budget.monitoring.reports.recording import append_reports
-from workflows.budget.monitoring.reports.status import is_progress_monitored
-from workflows.budget.monitoring.reports.tasks import answered_reports
-from workflows.budget.monitoring.signals.models import Signal, SignalDecision, SignalItem
-from workflows.budget.monitoring.signals.queries import get_year_signal, lock_year_signals
-from workflows.budget.monitoring.signals.states import ANSWERED_BY_REPORT, UNIT, SignalState, WarningRule
-from workflows.budget.monitoring.signals.summary import item_states, summarize_signal
-from workflows.core.calendar.local_time import day_of
-from workflows.core.database.command_context import Context
-from workflows.core.database.entry_notes.commands import note_withdrawal
-from workflows.core.database.handler_context import ActorContext
-from workflows.core.errors import N_, DomainError
-from workflows.organization.assignees import WARNING_ACTION
-from workflows.organization.models import Unit
-from workflows.organization.permissions import OWNER_ROLES
-from workflows.organization.positions.capacities import filter_filled_positions
-from workflows.organization.roles import group, split_group
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.processes.bindings.binding import ActionEffects, Binding
-from workflows.processes.contracts import Action, Ground, Reason, single_task_contract
+from saanphaen import engine
+from saanphaen.engine import NotAuthorized, UnitOfWork
+from saanphaen.workflows.budget.ledger.command_support import checked_text, lock_year
+from saanphaen.workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, budget_access_of, readable_year
+from saanphaen.workflows.budget.monitoring.reports.queries import ReportScope, all_progress
+from saanphaen.workflows.budget.monitoring.reports.recording import append_reports
+from saanphaen.workflows.budget.monitoring.reports.status import is_progress_monitored
+from saanphaen.workflows.budget.monitoring.reports.tasks import answered_reports
+from saanphaen.workflows.budget.monitoring.signals.models import Signal, SignalDecision, SignalItem
+from saanphaen.workflows.budget.monitoring.signals.queries import get_year_signal, lock_year_signals
+from saanphaen.workflows.budget.monitoring.signals.states import ANSWERED_BY_REPORT, UNIT, SignalState, WarningRule
+from saanphaen.workflows.budget.monitoring.signals.summary import item_states, summarize_signal
+from saanphaen.workflows.core.calendar.local_time import day_of
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.organization.assignees import WARNING_ACTION
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.permissions import OWNER_ROLES
+from saanphaen.workflows.organization.positions.capacities import filter_filled_positions
+from saanphaen.workflows.organization.roles import group, split_group
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.processes.bindings.binding import ActionEffects, Binding
+from saanphaen.workflows.processes.contracts import Action, Ground, Reason, single_task_contract
 
 ACT_ON_WARNING: Final = Action("warning.act", "act_on_warning")
 _WARNING_STEP_REASON: Final = Reason(

@@ -13,27 +13,31 @@ from typing import Final, NamedTuple
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session, aliased
 
-from workflows.budget.ledger.balances import BudgetPosition, YearPosition, load_year_positions
-from workflows.budget.ledger.lines import statement_is_valid
-from workflows.budget.ledger.models import BudgetYear, LedgerStatement, YearProject
-from workflows.budget.ledger.states import StatementKind
-from workflows.budget.monitoring.indicators import IndicatorStatus, indicators_of_plans, plans_in_force
-from workflows.budget.monitoring.national import figures
-from workflows.budget.monitoring.national.models import SpendingReport
-from workflows.budget.monitoring.national.targets import SpendingTargets, spending_targets_by_scope
-from workflows.budget.monitoring.project_status import ProjectStatus, determine_project_status
-from workflows.budget.monitoring.reports.models import ProgressReport
-from workflows.budget.monitoring.reports.status import ReportedStatus, is_progress_monitored, reported_statuses
-from workflows.budget.monitoring.signals.models import Signal, SignalItem
-from workflows.budget.monitoring.signals.states import WarningRule
-from workflows.budget.project_changes.queries import standby_projects
-from workflows.core.calendar.local_time import day_of, end_of
-from workflows.core.fiscal_years import fiscal_month_end, fiscal_year
-from workflows.plans.content.objects.kinds import Activity, ProjectSet
-from workflows.plans.content.objects.kinds import Project as PlanProject
-from workflows.plans.content.publication.editions import find_public_content
-from workflows.plans.models import IS_ADMITTED, Consultation, Document, Effect, Opinion, OpinionGroup
-from workflows.plans.states import Disposition, EffectKind
+from saanphaen.workflows.budget.ledger.balances import BudgetPosition, YearPosition, load_year_positions
+from saanphaen.workflows.budget.ledger.lines import statement_is_valid
+from saanphaen.workflows.budget.ledger.models import BudgetYear, LedgerStatement, YearProject
+from saanphaen.workflows.budget.ledger.states import StatementKind
+from saanphaen.workflows.budget.monitoring.indicators import IndicatorStatus, indicators_of_plans, plans_in_force
+from saanphaen.workflows.budget.monitoring.national import figures
+from saanphaen.workflows.budget.monitoring.national.models import SpendingReport
+from saanphaen.workflows.budget.monitoring.national.targets import SpendingTargets, spending_targets_by_scope
+from saanphaen.workflows.budget.monitoring.project_status import ProjectStatus, determine_project_status
+from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
+from saanphaen.workflows.budget.monitoring.reports.status import (
+    ReportedStatus,
+    is_progress_monitored,
+    reported_statuses,
+)
+from saanphaen.workflows.budget.monitoring.signals.models import Signal, SignalItem
+from saanphaen.workflows.budget.monitoring.signals.states import WarningRule
+from saanphaen.workflows.budget.project_changes.queries import standby_projects
+from saanphaen.workflows.core.calendar.local_time import day_of, end_of
+from saanphaen.workflows.core.fiscal_years import fiscal_month_end, fiscal_year
+from saanphaen.workflows.plans.content.objects.kinds import Activity, ProjectSet
+from saanphaen.workflows.plans.content.objects.kinds import Project as PlanProject
+from saanphaen.workflows.plans.content.publication.editions import find_public_content
+from saanphaen.workflows.plans.models import IS_ADMITTED, Consultation, Document, Effect, Opinion, OpinionGroup
+from saanphaen.workflows.plans.states import Disposition, EffectKind
 
 MIN_OPINIONS: Final = 20
 _MAX_AGE: Final = dt.timedelta(days=730)

@@ -7,10 +7,10 @@ from typing import Any
 from sqlalchemy import JSON, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
-from engine import Base
-from workflows.budget.ledger.models import Amount, BudgetYear, YearProject
-from workflows.budget.monitoring.signals.states import OPPORTUNITIES, UNIT, SignalState
-from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
+from saanphaen.engine import Base
+from saanphaen.workflows.budget.ledger.models import Amount, BudgetYear, YearProject
+from saanphaen.workflows.budget.monitoring.signals.states import OPPORTUNITIES, UNIT, SignalState
+from saanphaen.workflows.core.database.columns import Day, Key, Moment, Ref, Txt
 
 
 class SignalCheck(Base):

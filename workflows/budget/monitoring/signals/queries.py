@@ -9,12 +9,12 @@ from typing import NamedTuple
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session, selectinload
 
-from workflows.budget.ledger.errors import BudgetNotFound
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.monitoring.signals.models import Signal, SignalCheck, SignalItem
-from workflows.budget.monitoring.signals.states import ACTIVE, SignalState, WarningRule
-from workflows.budget.monitoring.signals.summary import item_states
-from workflows.core.database.ids import is_valid_id
+from saanphaen.workflows.budget.ledger.errors import BudgetNotFound
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.monitoring.signals.models import Signal, SignalCheck, SignalItem
+from saanphaen.workflows.budget.monitoring.signals.states import ACTIVE, SignalState, WarningRule
+from saanphaen.workflows.budget.monitoring.signals.summary import item_states
+from saanphaen.workflows.core.database.ids import is_valid_id
 
 
 class RuleScore(NamedTuple):

@@ -17,27 +17,33 @@ from typing import Any, Final
 from sqlalchemy import ScalarSelect, func, select, type_coerce, union_all
 from sqlalchemy.orm import selectinload
 
-from engine import Prepared, UnitOfWork
-from workflows.budget.ledger.command_support import lock_year
-from workflows.budget.ledger.models import BudgetYear, YearEvent
-from workflows.budget.ledger.owners import link_projects
-from workflows.budget.ledger.spans import load_spans
-from workflows.budget.monitoring import indicators
-from workflows.budget.monitoring.national.models import SpendingReport, TargetEntry
-from workflows.budget.monitoring.reports.models import ProgressReport
-from workflows.budget.monitoring.signals.commands import close_needless_tasks, lock_open_assignments
-from workflows.budget.monitoring.signals.facts import ProjectFacts, YearFacts, gather_year_facts
-from workflows.budget.monitoring.signals.models import Signal, SignalCheck, SignalItem
-from workflows.budget.monitoring.signals.queries import lock_year_signals
-from workflows.budget.monitoring.signals.rules import RULES, Results, UnflaggedReason, WarningFinding, evaluate_rules
-from workflows.budget.monitoring.signals.states import UNIT, WarningRule
-from workflows.budget.monitoring.signals.summary import summarize_signal
-from workflows.core.calendar.local_time import day_of, moment_of
-from workflows.core.fiscal_years import fiscal_month_end, fiscal_year
-from workflows.core.jobs.scheduled import TimedDuty
-from workflows.data.models import Batch
-from workflows.organization.geography import NATION
-from workflows.organization.models import Unit
+from saanphaen.engine import Prepared, UnitOfWork
+from saanphaen.workflows.budget.ledger.command_support import lock_year
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearEvent
+from saanphaen.workflows.budget.ledger.owners import link_projects
+from saanphaen.workflows.budget.ledger.spans import load_spans
+from saanphaen.workflows.budget.monitoring import indicators
+from saanphaen.workflows.budget.monitoring.national.models import SpendingReport, TargetEntry
+from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport
+from saanphaen.workflows.budget.monitoring.signals.commands import close_needless_tasks, lock_open_assignments
+from saanphaen.workflows.budget.monitoring.signals.facts import ProjectFacts, YearFacts, gather_year_facts
+from saanphaen.workflows.budget.monitoring.signals.models import Signal, SignalCheck, SignalItem
+from saanphaen.workflows.budget.monitoring.signals.queries import lock_year_signals
+from saanphaen.workflows.budget.monitoring.signals.rules import (
+    RULES,
+    Results,
+    UnflaggedReason,
+    WarningFinding,
+    evaluate_rules,
+)
+from saanphaen.workflows.budget.monitoring.signals.states import UNIT, WarningRule
+from saanphaen.workflows.budget.monitoring.signals.summary import summarize_signal
+from saanphaen.workflows.core.calendar.local_time import day_of, moment_of
+from saanphaen.workflows.core.fiscal_years import fiscal_month_end, fiscal_year
+from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.data.models import Batch
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.models import Unit
 
 _FINAL_GAP: Final = 5  # percentage points; the units are closer together at the end of the year
 _LAST_WEEK: Final = dt.timedelta(days=7)

@@ -15,13 +15,13 @@ from decimal import Decimal
 from enum import Enum
 from typing import Any, Final, NamedTuple, TypeGuard
 
-from workflows.budget.ledger.balances import BudgetPosition
-from workflows.budget.monitoring import indicators
-from workflows.budget.monitoring.national.figures import SpendingFigures
-from workflows.budget.monitoring.reports.states import BEFORE_CONTRACT, Milestone
-from workflows.budget.monitoring.reports.status import ReportedStatus
-from workflows.budget.monitoring.signals.facts import ProjectFacts, YearFacts
-from workflows.budget.monitoring.signals.states import UNIT, WarningRule
+from saanphaen.workflows.budget.ledger.balances import BudgetPosition
+from saanphaen.workflows.budget.monitoring import indicators
+from saanphaen.workflows.budget.monitoring.national.figures import SpendingFigures
+from saanphaen.workflows.budget.monitoring.reports.states import BEFORE_CONTRACT, Milestone
+from saanphaen.workflows.budget.monitoring.reports.status import ReportedStatus
+from saanphaen.workflows.budget.monitoring.signals.facts import ProjectFacts, YearFacts
+from saanphaen.workflows.budget.monitoring.signals.states import UNIT, WarningRule
 
 # One million baht. Smaller amounts raise no warning.
 MIN_SATANG: Final = 1_000_000_00

@@ -5,8 +5,8 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Sequence
 
-from workflows.budget.monitoring.signals.models import Signal, SignalItem
-from workflows.budget.monitoring.signals.states import ACTIVE, UNIT, SignalState
+from saanphaen.workflows.budget.monitoring.signals.models import Signal, SignalItem
+from saanphaen.workflows.budget.monitoring.signals.states import ACTIVE, UNIT, SignalState
 
 
 def item_states(signal: Signal, today: dt.date) -> dict[SignalItem, str]:

@@ -4,18 +4,22 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from engine import NotAuthorized, Task, UnitOfWork
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
-from workflows.budget.monitoring.signals.commands import WARNING, is_planner_or_leader, lock_signal_for_decision
-from workflows.budget.monitoring.signals.models import Signal, SignalDecision
-from workflows.budget.monitoring.signals.states import SignalState
-from workflows.budget.monitoring.signals.summary import summarize_signal
-from workflows.core.calendar.local_time import day_of
-from workflows.core.database.entry_notes.commands import note_withdrawal
-from workflows.core.database.entry_notes.errors import NothingToWithdraw
-from workflows.core.errors import N_, DomainError
-from workflows.organization.positions.capacities import split_capacity
+from saanphaen.engine import NotAuthorized, Task, UnitOfWork
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
+from saanphaen.workflows.budget.monitoring.signals.commands import (
+    WARNING,
+    is_planner_or_leader,
+    lock_signal_for_decision,
+)
+from saanphaen.workflows.budget.monitoring.signals.models import Signal, SignalDecision
+from saanphaen.workflows.budget.monitoring.signals.states import SignalState
+from saanphaen.workflows.budget.monitoring.signals.summary import summarize_signal
+from saanphaen.workflows.core.calendar.local_time import day_of
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.core.database.entry_notes.errors import NothingToWithdraw
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.organization.positions.capacities import split_capacity
 
 
 class AssignmentStarted(DomainError):

@@ -17,11 +17,11 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.states import ProjectState
-from workflows.budget.monitoring.reports.status import ReportedStatus, reported_statuses
-from workflows.budget.monitoring.visits.models import Visit
-from workflows.budget.monitoring.visits.states import UsageVerdict
+from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.ledger.states import ProjectState
+from saanphaen.workflows.budget.monitoring.reports.status import ReportedStatus, reported_statuses
+from saanphaen.workflows.budget.monitoring.visits.models import Visit
+from saanphaen.workflows.budget.monitoring.visits.states import UsageVerdict
 
 YEARS: Final = (1, 3)
 _EARLY_VISIT_WINDOW: Final = dt.timedelta(days=90)

@@ -13,25 +13,30 @@ from typing import NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import NotAuthorized, UnitOfWork
-from workflows.budget.ledger.command_support import audit_columns, checked_text, lock_year, reschedule_checks
-from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of, readable_project, readable_year
-from workflows.budget.monitoring.reports.recording import may_report
-from workflows.budget.monitoring.reports.tasks import staffed_positions
-from workflows.budget.monitoring.signals.commands import is_planner_or_leader, require_date_within_next_year
-from workflows.budget.monitoring.visits.checks import project_checks
-from workflows.budget.monitoring.visits.errors import CheckNotOpen
-from workflows.budget.monitoring.visits.models import Visit
-from workflows.budget.monitoring.visits.states import UsageVerdict
-from workflows.budget.monitoring.visits.tasks import VISIT
-from workflows.core.calendar.local_time import day_of
-from workflows.core.database.entry_notes.commands import note_withdrawal
-from workflows.core.database.ids import is_valid_id
-from workflows.core.files.erasure import erase_files
-from workflows.organization.positions.capacities import split_capacity
-from workflows.organization.structure.installation_scope import planner_of
+from saanphaen.engine import NotAuthorized, UnitOfWork
+from saanphaen.workflows.budget.ledger.command_support import audit_columns, checked_text, lock_year, reschedule_checks
+from saanphaen.workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.budget.ledger.permissions import (
+    BudgetAccess,
+    budget_access_of,
+    readable_project,
+    readable_year,
+)
+from saanphaen.workflows.budget.monitoring.reports.recording import may_report
+from saanphaen.workflows.budget.monitoring.reports.tasks import staffed_positions
+from saanphaen.workflows.budget.monitoring.signals.commands import is_planner_or_leader, require_date_within_next_year
+from saanphaen.workflows.budget.monitoring.visits.checks import project_checks
+from saanphaen.workflows.budget.monitoring.visits.errors import CheckNotOpen
+from saanphaen.workflows.budget.monitoring.visits.models import Visit
+from saanphaen.workflows.budget.monitoring.visits.states import UsageVerdict
+from saanphaen.workflows.budget.monitoring.visits.tasks import VISIT
+from saanphaen.workflows.core.calendar.local_time import day_of
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.core.database.ids import is_valid_id
+from saanphaen.workflows.core.files.erasure import erase_files
+from saanphaen.workflows.organization.positions.capacities import split_capacity
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,9 +5,9 @@ from __future__ import annotations
 from sqlalchemy import JSON, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
-from engine import Base
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
+from saanphaen.engine import Base
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.core.database.columns import Day, Key, Moment, Ref, Txt
 
 
 class Visit(Base):

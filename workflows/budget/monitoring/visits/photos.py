@@ -8,24 +8,24 @@ from typing import Final
 
 from sqlalchemy import select
 
-from engine import UnitOfWork
-from workflows.budget.ledger.command_support import audit_columns, checked_text, lock_year
-from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry
-from workflows.budget.ledger.permissions import budget_access_of
-from workflows.budget.ledger.projects_from_plan import load_project_brief
-from workflows.budget.monitoring.visits.commands import Site, editable_visit, load_project_site
-from workflows.budget.monitoring.visits.models import Photo, Visit
-from workflows.budget.monitoring.visits.states import Location
-from workflows.core.calendar import day_of
-from workflows.core.charts.geometry import is_in_province
-from workflows.core.files.erasure import erase_files
-from workflows.core.files.errors import ImageRefused
-from workflows.core.files.kinds import PHOTOGRAPHS, chosen_kinds
-from workflows.core.files.photographs import Coordinates, Photograph
-from workflows.core.files.store import FileStore
-from workflows.organization.geography import provinces_overlapping
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.projects.summaries import summary_of
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.budget.ledger.command_support import audit_columns, checked_text, lock_year
+from saanphaen.workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry
+from saanphaen.workflows.budget.ledger.permissions import budget_access_of
+from saanphaen.workflows.budget.ledger.projects_from_plan import load_project_brief
+from saanphaen.workflows.budget.monitoring.visits.commands import Site, editable_visit, load_project_site
+from saanphaen.workflows.budget.monitoring.visits.models import Photo, Visit
+from saanphaen.workflows.budget.monitoring.visits.states import Location
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.charts.geometry import is_in_province
+from saanphaen.workflows.core.files.erasure import erase_files
+from saanphaen.workflows.core.files.errors import ImageRefused
+from saanphaen.workflows.core.files.kinds import PHOTOGRAPHS, chosen_kinds
+from saanphaen.workflows.core.files.photographs import Coordinates, Photograph
+from saanphaen.workflows.core.files.store import FileStore
+from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.projects.summaries import summary_of
 
 MAX_PHOTOS: Final = 20
 MAX_CAPTION: Final = 200

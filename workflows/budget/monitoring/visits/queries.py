@@ -9,9 +9,9 @@ from typing import Final, NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.monitoring.visits.models import Photo, Visit
-from workflows.core.database.ids import is_valid_id
-from workflows.core.personal_data.masking import PUBLIC_ANSWER
+from saanphaen.workflows.budget.monitoring.visits.models import Photo, Visit
+from saanphaen.workflows.core.database.ids import is_valid_id
+from saanphaen.workflows.core.personal_data.masking import PUBLIC_ANSWER
 
 
 class PublicPhoto(NamedTuple):

@@ -16,28 +16,34 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-import engine
-from engine import Prepared, UnitOfWork
-from workflows.budget.ledger import follow_up
-from workflows.budget.ledger.command_support import MAX_TEXT, audit_columns, checked_text, lock_year, reschedule_checks
-from workflows.budget.ledger.models import BudgetYear, CheckSchedule
-from workflows.budget.monitoring.releases.notifications import notify_of_outdated_release
-from workflows.budget.monitoring.reports.tasks import staffed_positions
-from workflows.budget.monitoring.visits.checks import CompletionCheck, load_completion_checks, years_after
-from workflows.budget.monitoring.visits.errors import IncompleteCheck
-from workflows.budget.monitoring.visits.models import CheckRequest, Visit
-from workflows.budget.monitoring.visits.states import UsageVerdict
-from workflows.budget.monitoring.year_end.review import update_review_task
-from workflows.core.calendar.local_time import day_of, moment_of
-from workflows.core.database.handler_context import ActorContext
-from workflows.core.form_values import mapping, text
-from workflows.core.jobs.scheduled import TimedDuty
-from workflows.organization.assignees import COMPLETION_CHECK, VISIT_FOLLOW_UP
-from workflows.organization.structure.calendar_areas import proposed_due_day
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.processes.bindings.binding import ActionEffects, Binding
-from workflows.processes.contracts import Action, Ground, Reason, single_task_contract
-from workflows.processes.final_steps import Dependent, built_on
+from saanphaen import engine
+from saanphaen.engine import Prepared, UnitOfWork
+from saanphaen.workflows.budget.ledger import follow_up
+from saanphaen.workflows.budget.ledger.command_support import (
+    MAX_TEXT,
+    audit_columns,
+    checked_text,
+    lock_year,
+    reschedule_checks,
+)
+from saanphaen.workflows.budget.ledger.models import BudgetYear, CheckSchedule
+from saanphaen.workflows.budget.monitoring.releases.notifications import notify_of_outdated_release
+from saanphaen.workflows.budget.monitoring.reports.tasks import staffed_positions
+from saanphaen.workflows.budget.monitoring.visits.checks import CompletionCheck, load_completion_checks, years_after
+from saanphaen.workflows.budget.monitoring.visits.errors import IncompleteCheck
+from saanphaen.workflows.budget.monitoring.visits.models import CheckRequest, Visit
+from saanphaen.workflows.budget.monitoring.visits.states import UsageVerdict
+from saanphaen.workflows.budget.monitoring.year_end.review import update_review_task
+from saanphaen.workflows.core.calendar.local_time import day_of, moment_of
+from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.core.form_values import mapping, text
+from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.organization.assignees import COMPLETION_CHECK, VISIT_FOLLOW_UP
+from saanphaen.workflows.organization.structure.calendar_areas import proposed_due_day
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.processes.bindings.binding import ActionEffects, Binding
+from saanphaen.workflows.processes.contracts import Action, Ground, Reason, single_task_contract
+from saanphaen.workflows.processes.final_steps import Dependent, built_on
 
 CHECK: Final = Action("check.record", "check_completed")
 FOLLOW_UP: Final = Action("visit.follow_up", "follow_up_visit")

@@ -13,10 +13,10 @@ from contextlib import contextmanager
 
 from sqlalchemy.orm import Session
 
-from engine import NotAuthorized, UnitOfWork
-from workflows.budget.ledger import follow_up
-from workflows.budget.ledger.balances import BudgetPosition, YearPosition, load_year_position
-from workflows.budget.ledger.command_support import (
+from saanphaen.engine import NotAuthorized, UnitOfWork
+from saanphaen.workflows.budget.ledger import follow_up
+from saanphaen.workflows.budget.ledger.balances import BudgetPosition, YearPosition, load_year_position
+from saanphaen.workflows.budget.ledger.command_support import (
     activity_name,
     audit_columns,
     check_amount,
@@ -25,13 +25,13 @@ from workflows.budget.ledger.command_support import (
     log_year_event,
     writable_year,
 )
-from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, FundsInUse, InvalidEntry
-from workflows.budget.ledger.funds import Move, append_moves, move_funds
-from workflows.budget.ledger.models import BudgetYear, YearActivity, YearEnd, YearProject
-from workflows.budget.ledger.notifications import announce_year_end
-from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
-from workflows.budget.ledger.states import LedgerAction, MovementKind
-from workflows.budget.monitoring.year_end.errors import (
+from saanphaen.workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, FundsInUse, InvalidEntry
+from saanphaen.workflows.budget.ledger.funds import Move, append_moves, move_funds
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearActivity, YearEnd, YearProject
+from saanphaen.workflows.budget.ledger.notifications import announce_year_end
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
+from saanphaen.workflows.budget.ledger.states import LedgerAction, MovementKind
+from saanphaen.workflows.budget.monitoring.year_end.errors import (
     AlreadyCompensated,
     FiguresDisagree,
     NoBudget,
@@ -40,13 +40,13 @@ from workflows.budget.monitoring.year_end.errors import (
     SpendingUnknown,
     YearNotEnded,
 )
-from workflows.budget.monitoring.year_end.leftover import LeftoverRules, has_started, missing_money
-from workflows.budget.monitoring.year_end.review import excess_compensations, update_review_task
-from workflows.budget.monitoring.year_end.settlement import Settlement, SettlementDecision
-from workflows.core.calendar import day_of
-from workflows.core.database.entry_notes.commands import note_withdrawal
-from workflows.core.database.entry_notes.errors import NothingToWithdraw
-from workflows.core.errors import DomainError
+from saanphaen.workflows.budget.monitoring.year_end.leftover import LeftoverRules, has_started, missing_money
+from saanphaen.workflows.budget.monitoring.year_end.review import excess_compensations, update_review_task
+from saanphaen.workflows.budget.monitoring.year_end.settlement import Settlement, SettlementDecision
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.core.database.entry_notes.errors import NothingToWithdraw
+from saanphaen.workflows.core.errors import DomainError
 
 
 def why_not_settle_year(

@@ -6,21 +6,21 @@ from functools import cached_property
 
 from sqlalchemy.orm import Session
 
-from engine import NotAuthorized
-from workflows.budget.ledger.balances import BudgetPosition, YearPosition
-from workflows.budget.ledger.errors import FundsInUse
-from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.monitoring.year_end.errors import (
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.budget.ledger.balances import BudgetPosition, YearPosition
+from saanphaen.workflows.budget.ledger.errors import FundsInUse
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
+from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
+from saanphaen.workflows.budget.monitoring.year_end.errors import (
     BudgetUsedUp,
     FiguresDisagree,
     ProjectHasNoLeftover,
     ProjectIsShort,
     YearEndRecorded,
 )
-from workflows.budget.project_changes.queries import pending_changes, why_not_change_project
-from workflows.core.database.entry_notes.errors import NothingToWithdraw
-from workflows.core.errors import DomainError
+from saanphaen.workflows.budget.project_changes.queries import pending_changes, why_not_change_project
+from saanphaen.workflows.core.database.entry_notes.errors import NothingToWithdraw
+from saanphaen.workflows.core.errors import DomainError
 
 
 class LeftoverRules:

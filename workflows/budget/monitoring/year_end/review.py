@@ -7,12 +7,12 @@ import datetime as dt
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork
-from workflows.budget.ledger import follow_up
-from workflows.budget.ledger.balances import YearPosition, load_year_position
-from workflows.budget.ledger.models import BudgetYear, YearActivity
-from workflows.budget.project_changes.compensation import compensations
-from workflows.budget.project_changes.values import ChangeState
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.budget.ledger import follow_up
+from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position
+from saanphaen.workflows.budget.ledger.models import BudgetYear, YearActivity
+from saanphaen.workflows.budget.project_changes.compensation import compensations
+from saanphaen.workflows.budget.project_changes.values import ChangeState
 
 
 def has_last_quarter_begun(year: BudgetYear, today: dt.date) -> bool:

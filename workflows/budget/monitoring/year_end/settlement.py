@@ -16,13 +16,13 @@ from typing import NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import BudgetPosition, load_year_position, year_end_amounts
-from workflows.budget.ledger.command_support import check_amount
-from workflows.budget.ledger.follow_up import carry_over_limits, is_closed, last_day
-from workflows.budget.ledger.lapses import CarryException, YearEndAmounts, YearEndDecision
-from workflows.budget.ledger.models import BudgetYear, Movement
-from workflows.budget.ledger.states import MovementKind
-from workflows.budget.monitoring.year_end.errors import (
+from saanphaen.workflows.budget.ledger.balances import BudgetPosition, load_year_position, year_end_amounts
+from saanphaen.workflows.budget.ledger.command_support import check_amount
+from saanphaen.workflows.budget.ledger.follow_up import carry_over_limits, is_closed, last_day
+from saanphaen.workflows.budget.ledger.lapses import CarryException, YearEndAmounts, YearEndDecision
+from saanphaen.workflows.budget.ledger.models import BudgetYear, Movement
+from saanphaen.workflows.budget.ledger.states import MovementKind
+from saanphaen.workflows.budget.monitoring.year_end.errors import (
     AmountTooHigh,
     BelowRecall,
     CarryOverExpired,

@@ -14,14 +14,14 @@ from enum import IntEnum
 from itertools import accumulate
 from typing import Final
 
-from workflows.core.money import to_baht
-from workflows.imports.readers.budget_names import category_of, folded, units_named
-from workflows.imports.readers.figures import RowCells
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef
-from workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
-from workflows.imports.readers.pipeline.flat_tables import are_mostly_sums
-from workflows.imports.readers.subtotals.model import AmountRow, Divider
-from workflows.plans.content.project_reader.suggested_choices import TableGuesses
+from saanphaen.workflows.core.money import to_baht
+from saanphaen.workflows.imports.readers.budget_names import category_of, folded, units_named
+from saanphaen.workflows.imports.readers.figures import RowCells
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
+from saanphaen.workflows.imports.readers.pipeline.flat_tables import are_mostly_sums
+from saanphaen.workflows.imports.readers.subtotals.model import AmountRow, Divider
+from saanphaen.workflows.plans.content.project_reader.suggested_choices import TableGuesses
 
 
 class BudgetRowLevel(IntEnum):

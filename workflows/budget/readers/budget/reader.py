@@ -12,38 +12,38 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
-from workflows.core.money import to_baht
-from workflows.core.thai import canonical
-from workflows.imports.readers.budget_names import category_of, unit_name, units_in_title, units_named
-from workflows.imports.readers.context import titles_of
-from workflows.imports.readers.errors import FileUnreadable, UnreadableReason, no_table
-from workflows.imports.readers.figures import OF_PROVINCE, unused_row
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.interpretation.choices import (
+from saanphaen.workflows.core.money import to_baht
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.budget_names import category_of, unit_name, units_in_title, units_named
+from saanphaen.workflows.imports.readers.context import titles_of
+from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason, no_table
+from saanphaen.workflows.imports.readers.figures import OF_PROVINCE, unused_row
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
     CellRef,
     ChoiceOrigin,
     Choices,
     InterpretationChoice,
 )
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import RowRole
-from workflows.imports.readers.owners.names import OwnerName
-from workflows.imports.readers.owners.selection import OwnedRow, OwnerSelection, with_members
-from workflows.imports.readers.pipeline.driver import Reading, interpret
-from workflows.imports.readers.pipeline.layouts import sheet_tables
-from workflows.imports.readers.pipeline.repeated_sheets import (
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import RowRole
+from saanphaen.workflows.imports.readers.owners.names import OwnerName
+from saanphaen.workflows.imports.readers.owners.selection import OwnedRow, OwnerSelection, with_members
+from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret
+from saanphaen.workflows.imports.readers.pipeline.layouts import sheet_tables
+from saanphaen.workflows.imports.readers.pipeline.repeated_sheets import (
     SUMMARY_SHEET_NAME,
     repeated_sheets,
     unless_included,
     without_sheets,
 )
-from workflows.imports.readers.sheets import OpenedFile, join_truncated
-from workflows.imports.readers.vocabulary.budget_headings import CODE, OFFICE, TABLE_KIND
+from saanphaen.workflows.imports.readers.sheets import OpenedFile, join_truncated
+from saanphaen.workflows.imports.readers.vocabulary.budget_headings import CODE, OFFICE, TABLE_KIND
 
 if TYPE_CHECKING:
-    from workflows.budget.readers.budget.outline import OutlineEntry
-    from workflows.budget.readers.budget.rows import TableRows
+    from saanphaen.workflows.budget.readers.budget.outline import OutlineEntry
+    from saanphaen.workflows.budget.readers.budget.rows import TableRows
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -89,7 +89,7 @@ class _BudgetReader:
         self._satang = 0
 
     def read(self, opened: OpenedFile) -> Reading[BudgetLine]:
-        from workflows.budget.readers.budget.rows import TableRows
+        from saanphaen.workflows.budget.readers.budget.rows import TableRows
 
         interpreter = self._interpreter
         for sheet in opened.sheets:
@@ -151,8 +151,8 @@ class _BudgetReader:
         return self._interpreter.ask(choice, reason, text=name).value
 
     def _read_table(self, rows: TableRows) -> None:
-        from workflows.budget.readers.budget.outline import assign_roles, subtotal_checks
-        from workflows.budget.readers.unit_codes import rows_of_other_units
+        from saanphaen.workflows.budget.readers.budget.outline import assign_roles, subtotal_checks
+        from saanphaen.workflows.budget.readers.unit_codes import rows_of_other_units
 
         entries = rows.entries()
         assign_roles(entries, rows.guesses, rows.scale)
@@ -196,7 +196,7 @@ class _BudgetReader:
         The title names the unit of a table whose rows name none. A cluster's provinces have budgets of their own, so
         their rows match only below the cluster's title.
         """
-        from workflows.budget.readers.budget.outline import BudgetRowLevel
+        from saanphaen.workflows.budget.readers.budget.outline import BudgetRowLevel
 
         records = []
         headings = {}
@@ -226,7 +226,7 @@ def _lines_of(rows: TableRows, entry: OutlineEntry) -> Iterator[BudgetLine]:
 
     A row that only names a category takes its text from its parent row.
     """
-    from workflows.budget.readers.budget.outline import BudgetRowLevel
+    from saanphaen.workflows.budget.readers.budget.outline import BudgetRowLevel
 
     text_entry = entry.parent if entry.level is BudgetRowLevel.CATEGORY and entry.parent else entry
     columns = [column for column in rows.money if entry.amounts.get(column.at)] or rows.money[:1]

@@ -11,26 +11,26 @@ from collections import Counter
 from collections.abc import Sequence
 from typing import Final
 
-from workflows.budget.readers.budget.outline import OutlineEntry, budget_row_level
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.money import SATANG_PER_BAHT
-from workflows.core.thai import canonical
-from workflows.imports.readers.budget_names import folded, units_named
-from workflows.imports.readers.context import titles_of
-from workflows.imports.readers.figures import OF_PROVINCE, ROW_NUMBER, YEAR, RowCells, RowReader
-from workflows.imports.readers.findings import Code, ReaderFinding
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef
-from workflows.imports.readers.interpretation.clues import Clue
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import RowRole
-from workflows.imports.readers.owners.names import column_of_provinces
-from workflows.imports.readers.sheets import format_cell_value
-from workflows.imports.readers.tables import SheetColumn, SheetTable
-from workflows.imports.readers.values.amounts import is_blank_cell, read_amount, read_number
-from workflows.imports.readers.values.years import short_year_of_sheet, split_years
-from workflows.imports.readers.vocabulary import budget_headings
-from workflows.plans.content.project_reader.suggested_choices import TableGuesses
-from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, decide_scales, unit_clues
+from saanphaen.workflows.budget.readers.budget.outline import OutlineEntry, budget_row_level
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.money import SATANG_PER_BAHT
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.budget_names import folded, units_named
+from saanphaen.workflows.imports.readers.context import titles_of
+from saanphaen.workflows.imports.readers.figures import OF_PROVINCE, ROW_NUMBER, YEAR, RowCells, RowReader
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from saanphaen.workflows.imports.readers.interpretation.clues import Clue
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import RowRole
+from saanphaen.workflows.imports.readers.owners.names import column_of_provinces
+from saanphaen.workflows.imports.readers.sheets import format_cell_value
+from saanphaen.workflows.imports.readers.tables import SheetColumn, SheetTable
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_amount, read_number
+from saanphaen.workflows.imports.readers.values.years import short_year_of_sheet, split_years
+from saanphaen.workflows.imports.readers.vocabulary import budget_headings
+from saanphaen.workflows.plans.content.project_reader.suggested_choices import TableGuesses
+from saanphaen.workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, decide_scales, unit_clues
 
 BULLET: Final = re.compile(r"(\(?\d{1,3}(?:\.\d{1,3})*\)|\d{1,3}(?:\.\d{1,3})+\.?(?= )|\d{1,3}\.(?!\d)|[-•–]) ?(?=\S)")
 # Matches the Thai and English labels of total rows, in text that `folded` has normalised.

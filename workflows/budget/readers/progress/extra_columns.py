@@ -9,12 +9,12 @@ from __future__ import annotations
 import re
 from typing import Final, TypedDict
 
-from workflows.budget.readers.progress.headings import MARKS
-from workflows.core.thai import canonical
-from workflows.imports.readers.context import titles_of
-from workflows.imports.readers.sheets import format_cell_value
-from workflows.imports.readers.tables import SheetTable, plain_heading
-from workflows.imports.readers.values.amounts import is_blank_cell
+from saanphaen.workflows.budget.readers.progress.headings import MARKS
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.context import titles_of
+from saanphaen.workflows.imports.readers.sheets import format_cell_value
+from saanphaen.workflows.imports.readers.tables import SheetTable, plain_heading
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 
 _RESULTS: Final = {
     "Y1": re.compile(r"(?<![a-z])y1|ภายในกรอบ"),

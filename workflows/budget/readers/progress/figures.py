@@ -15,7 +15,7 @@ import re
 from collections.abc import Sequence
 from typing import Final
 
-from workflows.budget.readers.progress.headings import (
+from saanphaen.workflows.budget.readers.progress.headings import (
     ALLOTTED,
     COMMITTED,
     MONEY,
@@ -26,23 +26,23 @@ from workflows.budget.readers.progress.headings import (
     PROGRESS,
     STANDBY,
 )
-from workflows.budget.readers.progress.periods import in_time_order
-from workflows.budget.readers.progress.records import sum_known_amounts
-from workflows.core.money import SATANG_PER_BAHT
-from workflows.imports.readers.context import Title, titles_of
-from workflows.imports.readers.figures import RowCells
-from workflows.imports.readers.findings import Code, ReaderFinding
-from workflows.imports.readers.interpretation.choices import Aspect
-from workflows.imports.readers.personal_numbers import find_personal_number
-from workflows.imports.readers.tables import SheetColumn, plain_heading
-from workflows.imports.readers.values.amounts import (
+from saanphaen.workflows.budget.readers.progress.periods import in_time_order
+from saanphaen.workflows.budget.readers.progress.records import sum_known_amounts
+from saanphaen.workflows.core.money import SATANG_PER_BAHT
+from saanphaen.workflows.imports.readers.context import Title, titles_of
+from saanphaen.workflows.imports.readers.figures import RowCells
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
+from saanphaen.workflows.imports.readers.personal_numbers import find_personal_number
+from saanphaen.workflows.imports.readers.tables import SheetColumn, plain_heading
+from saanphaen.workflows.imports.readers.values.amounts import (
     MIN_PROJECT_SATANG,
     is_blank_cell,
     read_amount,
     read_number,
 )
-from workflows.plans.content.project_reader.suggested_choices import TableGuesses
-from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, decide_scales, unit_clues
+from saanphaen.workflows.plans.content.project_reader.suggested_choices import TableGuesses
+from saanphaen.workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, decide_scales, unit_clues
 
 COMPLETE: Final = 100
 _TOTAL: Final = "(?<!ไม่)รวม|ทั้งสิ้น|ทั้งหมด|total"

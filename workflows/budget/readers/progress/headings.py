@@ -11,10 +11,18 @@ from collections.abc import Collection
 from dataclasses import replace
 from typing import Final
 
-from workflows.imports.readers.figures import OF_DISTRICT, OF_PROVINCE, PLACE, REMARK, ROW_NUMBER, YEAR, field_finder
-from workflows.imports.readers.pipeline.layouts import TableKind
-from workflows.imports.readers.sheets import Sheet, format_cell_value
-from workflows.imports.readers.tables import (
+from saanphaen.workflows.imports.readers.figures import (
+    OF_DISTRICT,
+    OF_PROVINCE,
+    PLACE,
+    REMARK,
+    ROW_NUMBER,
+    YEAR,
+    field_finder,
+)
+from saanphaen.workflows.imports.readers.pipeline.layouts import TableKind
+from saanphaen.workflows.imports.readers.sheets import Sheet, format_cell_value
+from saanphaen.workflows.imports.readers.tables import (
     YEAR_FIELD_PREFIX,
     SheetColumn,
     SheetTable,
@@ -22,8 +30,8 @@ from workflows.imports.readers.tables import (
     plain_heading,
     table_below,
 )
-from workflows.imports.readers.vocabulary.budget_headings import is_budget_row
-from workflows.plans.content.project_reader import headings as projects
+from saanphaen.workflows.imports.readers.vocabulary.budget_headings import is_budget_row
+from saanphaen.workflows.plans.content.project_reader import headings as projects
 
 ALLOTTED = "allotted"
 PAID = "paid"

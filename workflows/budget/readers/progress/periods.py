@@ -12,23 +12,23 @@ import re
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
-from workflows.core.fiscal_years import (
+from saanphaen.workflows.core.fiscal_years import (
     FIRST_FISCAL_MONTH,
     calendar_year_of_month,
     common_fiscal_year,
     fiscal_quarter,
     to_buddhist_year,
 )
-from workflows.core.thai import canonical
-from workflows.core.typed_values.dates import PartialDate, month_number
-from workflows.imports.readers.context import Title, titles_of
-from workflows.imports.readers.figures import YEAR
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef
-from workflows.imports.readers.interpretation.clues import Clue
-from workflows.imports.readers.tables import SheetColumn
-from workflows.imports.readers.values.dates import read_date_cell
-from workflows.imports.readers.values.years import read_year, short_year_of_sheet
-from workflows.plans.content.project_reader.suggested_choices import TableGuesses
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.core.typed_values.dates import PartialDate, month_number
+from saanphaen.workflows.imports.readers.context import Title, titles_of
+from saanphaen.workflows.imports.readers.figures import YEAR
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from saanphaen.workflows.imports.readers.interpretation.clues import Clue
+from saanphaen.workflows.imports.readers.tables import SheetColumn
+from saanphaen.workflows.imports.readers.values.dates import read_date_cell
+from saanphaen.workflows.imports.readers.values.years import read_year, short_year_of_sheet
+from saanphaen.workflows.plans.content.project_reader.suggested_choices import TableGuesses
 
 # Words for a project, a contract or an allotment, which has a date of its own.
 _OTHER_SUBJECT: Final = r"โครงการ|สัญญา|จัดสรร|อนุมัติ"

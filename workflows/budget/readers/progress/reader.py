@@ -11,29 +11,38 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
-from workflows.budget.readers.progress.extra_columns import Marks, mark_columns, read_optional_columns
-from workflows.budget.readers.progress.figures import COMPLETE
-from workflows.budget.readers.progress.headings import MARKS, TABLE_KIND, field_of
-from workflows.budget.readers.progress.records import ProgressLine, latest_lines
-from workflows.budget.readers.progress.rows import TableRows, is_summary
-from workflows.core.money import to_baht
-from workflows.imports.readers.budget_names import units_in_title
-from workflows.imports.readers.columns import IGNORE
-from workflows.imports.readers.errors import no_table
-from workflows.imports.readers.figures import unused_row
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, Choices, InterpretationChoice
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import Interpretation, RowRole
-from workflows.imports.readers.owners.selection import with_members
-from workflows.imports.readers.pipeline.driver import Reading, interpret
-from workflows.imports.readers.pipeline.layouts import sheet_tables
-from workflows.imports.readers.pipeline.repeated_sheets import repeated_sheets, unless_included, without_sheets
-from workflows.imports.readers.sheets import OpenedFile, column_to_letters
-from workflows.imports.readers.tables import table_below
-from workflows.imports.readers.values.areas import AreaLookup, thai_area_name
-from workflows.plans.content.objects.funders import is_area_money
-from workflows.plans.content.project_reader.reader import ProjectLine, read_projects
+from saanphaen.workflows.budget.readers.progress.extra_columns import Marks, mark_columns, read_optional_columns
+from saanphaen.workflows.budget.readers.progress.figures import COMPLETE
+from saanphaen.workflows.budget.readers.progress.headings import MARKS, TABLE_KIND, field_of
+from saanphaen.workflows.budget.readers.progress.records import ProgressLine, latest_lines
+from saanphaen.workflows.budget.readers.progress.rows import TableRows, is_summary
+from saanphaen.workflows.core.money import to_baht
+from saanphaen.workflows.imports.readers.budget_names import units_in_title
+from saanphaen.workflows.imports.readers.columns import IGNORE
+from saanphaen.workflows.imports.readers.errors import no_table
+from saanphaen.workflows.imports.readers.figures import unused_row
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    ChoiceOrigin,
+    Choices,
+    InterpretationChoice,
+)
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, RowRole
+from saanphaen.workflows.imports.readers.owners.selection import with_members
+from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret
+from saanphaen.workflows.imports.readers.pipeline.layouts import sheet_tables
+from saanphaen.workflows.imports.readers.pipeline.repeated_sheets import (
+    repeated_sheets,
+    unless_included,
+    without_sheets,
+)
+from saanphaen.workflows.imports.readers.sheets import OpenedFile, column_to_letters
+from saanphaen.workflows.imports.readers.tables import table_below
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup, thai_area_name
+from saanphaen.workflows.plans.content.objects.funders import is_area_money
+from saanphaen.workflows.plans.content.project_reader.reader import ProjectLine, read_projects
 
 _SAMPLED_PLACES: Final = 200
 

@@ -6,10 +6,10 @@ import datetime as dt
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
-from workflows.core.fiscal_years import fiscal_quarter
-from workflows.core.typed_values.dates import PartialDate
-from workflows.imports.readers.findings import RowLocation
-from workflows.imports.readers.tables import plain_heading
+from saanphaen.workflows.core.fiscal_years import fiscal_quarter
+from saanphaen.workflows.core.typed_values.dates import PartialDate
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.tables import plain_heading
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

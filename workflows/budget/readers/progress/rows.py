@@ -14,26 +14,26 @@ from dataclasses import replace
 from itertools import pairwise
 from typing import Final
 
-from workflows.budget.readers.budget.outline import (
+from saanphaen.workflows.budget.readers.budget.outline import (
     BudgetRowLevel,
     OutlineEntry,
     assign_roles,
     budget_row_level,
     subtotal_checks,
 )
-from workflows.budget.readers.budget.rows import BULLET, is_total
-from workflows.budget.readers.progress import headings, periods, split_rows
-from workflows.budget.readers.progress.extra_columns import read_optional_columns
-from workflows.budget.readers.progress.figures import Figures
-from workflows.budget.readers.progress.records import ProgressLine, sum_known_amounts
-from workflows.budget.readers.unit_codes import rows_of_other_units
-from workflows.core.fiscal_years import FIRST_FISCAL_MONTH
-from workflows.core.money import SATANG_PER_BAHT
-from workflows.core.thai import canonical
-from workflows.core.typed_values.dates import PartialDate, month_number
-from workflows.imports.readers.budget_names import category_of
-from workflows.imports.readers.context import NO_CONTEXT, Title
-from workflows.imports.readers.figures import (
+from saanphaen.workflows.budget.readers.budget.rows import BULLET, is_total
+from saanphaen.workflows.budget.readers.progress import headings, periods, split_rows
+from saanphaen.workflows.budget.readers.progress.extra_columns import read_optional_columns
+from saanphaen.workflows.budget.readers.progress.figures import Figures
+from saanphaen.workflows.budget.readers.progress.records import ProgressLine, sum_known_amounts
+from saanphaen.workflows.budget.readers.unit_codes import rows_of_other_units
+from saanphaen.workflows.core.fiscal_years import FIRST_FISCAL_MONTH
+from saanphaen.workflows.core.money import SATANG_PER_BAHT
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.core.typed_values.dates import PartialDate, month_number
+from saanphaen.workflows.imports.readers.budget_names import category_of
+from saanphaen.workflows.imports.readers.context import NO_CONTEXT, Title
+from saanphaen.workflows.imports.readers.figures import (
     OF_DISTRICT,
     OF_PROVINCE,
     PLACE,
@@ -43,22 +43,22 @@ from workflows.imports.readers.figures import (
     RowReader,
     unused_row,
 )
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef
-from workflows.imports.readers.interpretation.clues import Clue
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import RowRole
-from workflows.imports.readers.owners.names import column_of_budget_units, column_of_provinces, owner_headings
-from workflows.imports.readers.owners.selection import OwnedRow, OwnerSelection, with_members
-from workflows.imports.readers.tables import SheetTable
-from workflows.imports.readers.values.amounts import is_blank_cell
-from workflows.imports.readers.values.date_order import month_first_columns
-from workflows.imports.readers.values.dates import read_date_cell
-from workflows.imports.readers.values.office_headings import office_in_title
-from workflows.imports.readers.values.years import read_year
-from workflows.plans.content.project_reader.headings import parse_group_heading
-from workflows.plans.content.project_reader.offices import office_clues, office_in, office_within
-from workflows.plans.content.project_reader.suggested_choices import TableGuesses
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from saanphaen.workflows.imports.readers.interpretation.clues import Clue
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import RowRole
+from saanphaen.workflows.imports.readers.owners.names import column_of_budget_units, column_of_provinces, owner_headings
+from saanphaen.workflows.imports.readers.owners.selection import OwnedRow, OwnerSelection, with_members
+from saanphaen.workflows.imports.readers.tables import SheetTable
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
+from saanphaen.workflows.imports.readers.values.date_order import month_first_columns
+from saanphaen.workflows.imports.readers.values.dates import read_date_cell
+from saanphaen.workflows.imports.readers.values.office_headings import office_in_title
+from saanphaen.workflows.imports.readers.values.years import read_year
+from saanphaen.workflows.plans.content.project_reader.headings import parse_group_heading
+from saanphaen.workflows.plans.content.project_reader.offices import office_clues, office_in, office_within
+from saanphaen.workflows.plans.content.project_reader.suggested_choices import TableGuesses
 
 _FIGURES: Final = (*headings.MONEY, headings.PROGRESS)
 _IDENTIFYING: Final = (

@@ -10,12 +10,12 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from decimal import Decimal
 from typing import Final
 
-from workflows.budget.readers.budget.rows import is_total
-from workflows.core.money import SATANG_PER_BAHT, format_fixed_baht
-from workflows.core.numbers import format_plain
-from workflows.imports.readers.figures import RowCells
-from workflows.imports.readers.tables import plain_heading
-from workflows.imports.readers.values.amounts import is_blank_cell, read_number
+from saanphaen.workflows.budget.readers.budget.rows import is_total
+from saanphaen.workflows.core.money import SATANG_PER_BAHT, format_fixed_baht
+from saanphaen.workflows.core.numbers import format_plain
+from saanphaen.workflows.imports.readers.figures import RowCells
+from saanphaen.workflows.imports.readers.tables import plain_heading
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_number
 
 _PLAN: Final = re.compile("แผน(?:การ)?(?:เบิกจ่าย|ใช้จ่าย)?|เป้าหมาย|planned|plan", re.IGNORECASE)
 _ACTUAL: Final = re.compile("ผล(?:การ)?(?:เบิกจ่าย|ใช้จ่าย)?|(?:ผล|จ่าย)?จริง|actual", re.IGNORECASE)

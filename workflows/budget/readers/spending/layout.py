@@ -17,15 +17,15 @@ from functools import cache
 from importlib.resources import files
 from typing import Final
 
-from workflows.core.fiscal_years import common_fiscal_year, fiscal_month, fiscal_year_of_month, to_common_year
-from workflows.core.numbers import format_trimmed
-from workflows.core.thai import canonical
-from workflows.core.typed_values.dates import month_number, read_date
-from workflows.imports.readers.budget_names import units_named
-from workflows.imports.readers.interpretation.choices import CellRef
-from workflows.imports.readers.sheets import Sheet, SheetRow, Value, format_cell_value
-from workflows.imports.readers.tables import plain_heading
-from workflows.imports.readers.values.amounts import named_scale
+from saanphaen.workflows.core.fiscal_years import common_fiscal_year, fiscal_month, fiscal_year_of_month, to_common_year
+from saanphaen.workflows.core.numbers import format_trimmed
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.core.typed_values.dates import month_number, read_date
+from saanphaen.workflows.imports.readers.budget_names import units_named
+from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
+from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, Value, format_cell_value
+from saanphaen.workflows.imports.readers.tables import plain_heading
+from saanphaen.workflows.imports.readers.values.amounts import named_scale
 
 AMOUNTS: Final = ("budget", "committed", "paid")
 # The number of rows at the top and bottom of a sheet that are searched for titles, headings and footnotes.
@@ -240,7 +240,7 @@ def _text(rows: Sequence[SheetRow]) -> str:
 @cache
 def gfmis_codes() -> dict[str, str]:
     """Return the province or cluster of each five-digit GFMIS code."""
-    text = files("workflows.budget.readers.spending").joinpath("gfmis_codes.csv").read_text("utf-8")
+    text = files("saanphaen.workflows.budget.readers.spending").joinpath("gfmis_codes.csv").read_text("utf-8")
     return {row["gfmis_code"]: row["unit"] for row in csv.DictReader(text.splitlines())}
 
 

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 from decimal import ROUND_HALF_UP
 from typing import Final
 
-from workflows.budget.readers.spending.layout import (
+from saanphaen.workflows.budget.readers.spending.layout import (
     AMOUNTS,
     SpendingTable,
     all_units,
@@ -20,18 +20,24 @@ from workflows.budget.readers.spending.layout import (
     is_central,
     stated_targets,
 )
-from workflows.core.money import MAX_SATANG, SATANG_PER_BAHT, format_whole_baht
-from workflows.core.thai import canonical
-from workflows.core.typed_values.dates import read_date
-from workflows.imports.readers.cells.preparation import prepare_cells
-from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
-from workflows.imports.readers.findings import RowLocation
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.pipeline.odd_numbers import odd_rows
-from workflows.imports.readers.sheets import OpenedFile, SheetRow, column_to_letters, format_cell_value, join_truncated
-from workflows.imports.readers.values.amounts import has_unclear_point, read_number
-from workflows.imports.readers.values.scales import MONEY_UNITS, in_unit
+from saanphaen.workflows.core.money import MAX_SATANG, SATANG_PER_BAHT, format_whole_baht
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.core.typed_values.dates import read_date
+from saanphaen.workflows.imports.readers.cells.preparation import prepare_cells
+from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.pipeline.odd_numbers import odd_rows
+from saanphaen.workflows.imports.readers.sheets import (
+    OpenedFile,
+    SheetRow,
+    column_to_letters,
+    format_cell_value,
+    join_truncated,
+)
+from saanphaen.workflows.imports.readers.values.amounts import has_unclear_point, read_number
+from saanphaen.workflows.imports.readers.values.scales import MONEY_UNITS, in_unit
 
 _MILLION: Final = 1_000_000
 _TOTAL: Final = re.compile(r"(?:ยอด|ผล)?รวม|(?:grand |sub)?total", re.IGNORECASE)

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from workflows.core.database.command_context import Context
-from workflows.core.database.entry_notes.models import EntryNote, NoteAction
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.core.database.entry_notes.models import EntryNote, NoteAction
 
 
 def add_note(uow: Context, kind: str, key: object, action: NoteAction, reason: str, *, value: str = "") -> EntryNote:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.errors import N_, DomainError
 
 
 class NothingToWithdraw(DomainError):

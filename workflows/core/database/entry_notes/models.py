@@ -7,8 +7,8 @@ from enum import StrEnum
 from sqlalchemy import Index
 from sqlalchemy.orm import Mapped
 
-from engine import Base
-from workflows.core.database.columns import Key, Moment, Txt
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import Key, Moment, Txt
 
 
 class NoteAction(StrEnum):

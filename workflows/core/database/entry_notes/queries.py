@@ -8,7 +8,7 @@ from typing import TypeVar
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.database.entry_notes.models import EntryNote
+from saanphaen.workflows.core.database.entry_notes.models import EntryNote
 
 EntryKey = TypeVar("EntryKey")
 

@@ -8,8 +8,8 @@ from importlib import import_module
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from workflows.data.imports.reader.reader import IndicatorList, read_indicators
-    from workflows.data.imports.reader.series import IndicatorLine
+    from saanphaen.workflows.data.imports.reader.reader import IndicatorList, read_indicators
+    from saanphaen.workflows.data.imports.reader.series import IndicatorLine
 
 __all__ = ["IndicatorLine", "IndicatorList", "read_indicators"]
 

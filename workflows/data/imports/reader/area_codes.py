@@ -13,8 +13,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.data.imports.reader.locations import (
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.data.imports.reader.locations import (
     Location,
     LocationLevel,
     locate,
@@ -23,9 +23,9 @@ from workflows.data.imports.reader.locations import (
     members_of,
     province_in_office_name,
 )
-from workflows.imports.readers.sheets import Value, format_cell_value
-from workflows.imports.readers.values.amounts import is_blank_cell
-from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON
+from saanphaen.workflows.imports.readers.sheets import Value, format_cell_value
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
+from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON
 
 _CODE_LENGTH_BY_LEVEL: Final = {
     LocationLevel.PROVINCE: PROVINCE,

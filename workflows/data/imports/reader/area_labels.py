@@ -6,7 +6,7 @@ from collections import Counter, defaultdict
 from collections.abc import Collection
 from typing import Final
 
-from workflows.data.imports.reader.locations import Location
+from saanphaen.workflows.data.imports.reader.locations import Location
 
 _MIN_AGREEMENT: Final = 0.9  # Some tables list Bangkok both as a region and as a province.
 

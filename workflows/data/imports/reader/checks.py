@@ -19,17 +19,17 @@ from functools import lru_cache
 from itertools import accumulate, chain, takewhile
 from typing import Final
 
-from workflows.core.numbers import format_trimmed
-from workflows.core.province_table import NATION
-from workflows.data.imports.reader.locations import Location, LocationLevel
-from workflows.data.imports.reader.periods import Frequency
-from workflows.data.imports.reader.series import IndicatorLine, ValueCell
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.interpretation.choices import CellRef
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import Check, CheckKind
-from workflows.imports.readers.non_data_rows import TOTAL
-from workflows.imports.readers.values.outliers import find_outliers
+from saanphaen.workflows.core.numbers import format_trimmed
+from saanphaen.workflows.core.province_table import NATION
+from saanphaen.workflows.data.imports.reader.locations import Location, LocationLevel
+from saanphaen.workflows.data.imports.reader.periods import Frequency
+from saanphaen.workflows.data.imports.reader.series import IndicatorLine, ValueCell
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
+from saanphaen.workflows.imports.readers.values.outliers import find_outliers
 
 # Thai and English words for rates, means and ranks, which cannot be added.
 _RATE: Final = re.compile(

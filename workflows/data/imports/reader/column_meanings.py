@@ -22,10 +22,10 @@ from functools import cached_property
 from itertools import pairwise
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.data.imports.reader.area_codes import CodeEvidence, code_evidence
-from workflows.data.imports.reader.area_labels import LabelledAreas, labels_follow_levels, labels_group_areas
-from workflows.data.imports.reader.headings import (
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.data.imports.reader.area_codes import CodeEvidence, code_evidence
+from saanphaen.workflows.data.imports.reader.area_labels import LabelledAreas, labels_follow_levels, labels_group_areas
+from saanphaen.workflows.data.imports.reader.headings import (
     AREA_CODE,
     AREA_FIELDS,
     CATEGORY_LABEL,
@@ -47,7 +47,7 @@ from workflows.data.imports.reader.headings import (
     ValueHeading,
     field_of,
 )
-from workflows.data.imports.reader.locations import (
+from saanphaen.workflows.data.imports.reader.locations import (
     ABOVE_PROVINCE,
     LocationLevel,
     area_in_title,
@@ -55,16 +55,24 @@ from workflows.data.imports.reader.locations import (
     locate_code,
     province_in_office_name,
 )
-from workflows.data.imports.reader.measures import RANK, is_unit, shared_unit, split_mark, split_unit
-from workflows.data.imports.reader.periods import period_in_column, split_period
-from workflows.data.imports.reader.statuses import FINAL_WORDS
-from workflows.imports.readers.columns import IGNORE
-from workflows.imports.readers.figures import OF_DISTRICT, OF_PROVINCE, OF_TAMBON, PLACE, REMARK, ROW_NUMBER, YEAR
-from workflows.imports.readers.non_data_rows import TOTAL, is_note
-from workflows.imports.readers.sheets import Value, format_cell_value
-from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, SheetTable, plain_heading
-from workflows.imports.readers.values.amounts import is_blank_cell, read_number
-from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON
+from saanphaen.workflows.data.imports.reader.measures import RANK, is_unit, shared_unit, split_mark, split_unit
+from saanphaen.workflows.data.imports.reader.periods import period_in_column, split_period
+from saanphaen.workflows.data.imports.reader.statuses import FINAL_WORDS
+from saanphaen.workflows.imports.readers.columns import IGNORE
+from saanphaen.workflows.imports.readers.figures import (
+    OF_DISTRICT,
+    OF_PROVINCE,
+    OF_TAMBON,
+    PLACE,
+    REMARK,
+    ROW_NUMBER,
+    YEAR,
+)
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, is_note
+from saanphaen.workflows.imports.readers.sheets import Value, format_cell_value
+from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, SheetTable, plain_heading
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_number
+from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON
 
 _SAMPLE_SIZE: Final = 60  # different cells by which a column is recognized
 _MIN_LOCAL_GOVERNMENT_CODE: Final = 1_000

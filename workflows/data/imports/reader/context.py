@@ -10,27 +10,27 @@ from collections.abc import Collection
 from dataclasses import replace
 from typing import NamedTuple
 
-from workflows.core.province_table import NATION
-from workflows.data.imports.reader.examples import TableFacts
-from workflows.data.imports.reader.locations import (
+from saanphaen.workflows.core.province_table import NATION
+from saanphaen.workflows.data.imports.reader.examples import TableFacts
+from saanphaen.workflows.data.imports.reader.locations import (
     ABOVE_PROVINCE,
     Location,
     LocationLevel,
     locate_code,
     members_of,
 )
-from workflows.data.imports.reader.measures import Title
-from workflows.imports.readers.budget_names import unit_name
-from workflows.imports.readers.findings import RowLocation
-from workflows.imports.readers.interpretation.choices import (
+from saanphaen.workflows.data.imports.reader.measures import Title
+from saanphaen.workflows.imports.readers.budget_names import unit_name
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
     CellRef,
 )
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.owners.names import EMPTY, OwnerName, key_below, owner_key
-from workflows.imports.readers.owners.selection import OwnedRow, OwnerSelection
-from workflows.imports.readers.pipeline.validation import EXAMPLES, InvalidChoice
-from workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.owners.names import EMPTY, OwnerName, key_below, owner_key
+from saanphaen.workflows.imports.readers.owners.selection import OwnedRow, OwnerSelection
+from saanphaen.workflows.imports.readers.pipeline.validation import EXAMPLES, InvalidChoice
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 
 
 class TitleCorrection(NamedTuple):

@@ -16,16 +16,16 @@ from dataclasses import replace
 from functools import cache
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.data.imports.reader.context import FileContext, TitleCorrection
-from workflows.data.imports.reader.headings import MEASURE, UNIT
-from workflows.data.imports.reader.layout import Layout
-from workflows.data.imports.reader.measures import Title, read_titles, split_unit
-from workflows.data.imports.reader.periods import is_only_dates
-from workflows.data.imports.reader.series import ValueRow, ValueSubject
-from workflows.data.imports.reader.sheet_context import SheetContext, title_cell
-from workflows.data.imports.reader.statuses import Remark
-from workflows.data.imports.reader.subjects import (
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.data.imports.reader.context import FileContext, TitleCorrection
+from saanphaen.workflows.data.imports.reader.headings import MEASURE, UNIT
+from saanphaen.workflows.data.imports.reader.layout import Layout
+from saanphaen.workflows.data.imports.reader.measures import Title, read_titles, split_unit
+from saanphaen.workflows.data.imports.reader.periods import is_only_dates
+from saanphaen.workflows.data.imports.reader.series import ValueRow, ValueSubject
+from saanphaen.workflows.data.imports.reader.sheet_context import SheetContext, title_cell
+from saanphaen.workflows.data.imports.reader.statuses import Remark
+from saanphaen.workflows.data.imports.reader.subjects import (
     is_quantity,
     is_sibling,
     name_with_subject,
@@ -35,20 +35,20 @@ from workflows.data.imports.reader.subjects import (
     subject_of_sheet,
     words_not_in,
 )
-from workflows.data.imports.reader.unit_clues import MAX_NAME_LENGTH_IN_KEY, rival_units, units_in
-from workflows.imports.readers.figures import unused_row
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.interpretation.choices import (
+from saanphaen.workflows.data.imports.reader.unit_clues import MAX_NAME_LENGTH_IN_KEY, rival_units, units_in
+from saanphaen.workflows.imports.readers.figures import unused_row
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import (
     WHOLE_NAME_PREFIX,
     Aspect,
     CellRef,
     ChoiceOrigin,
     InterpretationChoice,
 )
-from workflows.imports.readers.interpretation.clues import Clue
-from workflows.imports.readers.non_data_rows import is_note
-from workflows.imports.readers.pipeline.validation import NONE
-from workflows.imports.readers.tables import SheetTable
+from saanphaen.workflows.imports.readers.interpretation.clues import Clue
+from saanphaen.workflows.imports.readers.non_data_rows import is_note
+from saanphaen.workflows.imports.readers.pipeline.validation import NONE
+from saanphaen.workflows.imports.readers.tables import SheetTable
 
 _FULL_NAMES: Final = re.compile(r"ตัวชี้วัด|ตัวบ่งชี้|เครื่องชี้|ชื่อข้อมูล|indicator|measure|kpi|tablename", re.IGNORECASE)
 """The headings of a column whose cells name indicators in full."""

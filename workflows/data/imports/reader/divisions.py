@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from workflows.data.imports.reader.subjects import names_subject
+from saanphaen.workflows.data.imports.reader.subjects import names_subject
 
 # Kinds of area and period, such as province, district, quarter and year.
 _AREA_OR_PERIOD: Final = (

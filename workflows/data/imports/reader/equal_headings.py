@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from workflows.data.imports.reader.headings import ValueHeading
-from workflows.data.imports.reader.series import ValueRow
+from saanphaen.workflows.data.imports.reader.headings import ValueHeading
+from saanphaen.workflows.data.imports.reader.series import ValueRow
 
 
 def column_qualifiers(headings: Mapping[int, ValueHeading], groups: Sequence[Sequence[int]]) -> dict[int, str]:

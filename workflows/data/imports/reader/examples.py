@@ -13,11 +13,11 @@ from dataclasses import dataclass
 from itertools import islice
 from typing import Final
 
-from workflows.data.imports.reader.headings import MEASURE
-from workflows.data.imports.reader.series import IndicatorLine, ValueCell
-from workflows.data.imports.table import Example, TableExamples
-from workflows.imports.readers.findings import RowLocation
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, choice_key, split_key
+from saanphaen.workflows.data.imports.reader.headings import MEASURE
+from saanphaen.workflows.data.imports.reader.series import IndicatorLine, ValueCell
+from saanphaen.workflows.data.imports.table import Example, TableExamples
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef, choice_key, split_key
 
 _MAX_TABLES: Final = 12
 _EXAMPLES_FOR_SINGLE_TABLE = 3

@@ -11,10 +11,10 @@ from collections.abc import Collection
 from dataclasses import dataclass, replace
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.data.imports.reader.locations import Location, LocationLevel, locate
-from workflows.data.imports.reader.measures import is_unit, split_mark, split_unit
-from workflows.data.imports.reader.periods import (
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.data.imports.reader.locations import Location, LocationLevel, locate
+from saanphaen.workflows.data.imports.reader.measures import is_unit, split_mark, split_unit
+from saanphaen.workflows.data.imports.reader.periods import (
     FISCAL,
     NO_PERIOD,
     ParsedPeriod,
@@ -22,7 +22,7 @@ from workflows.data.imports.reader.periods import (
     split_period,
     split_span,
 )
-from workflows.imports.readers.figures import (
+from saanphaen.workflows.imports.readers.figures import (
     COMMON_HEADING_PATTERNS,
     OF_DISTRICT,
     OF_PROVINCE,
@@ -32,10 +32,10 @@ from workflows.imports.readers.figures import (
     YEAR,
     field_finder,
 )
-from workflows.imports.readers.non_data_rows import TOTAL
-from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, plain_heading
-from workflows.imports.readers.values.areas import DISTRICT, PROVINCE
-from workflows.imports.readers.values.years import YEAR_PREFIX
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
+from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, plain_heading
+from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE
+from saanphaen.workflows.imports.readers.values.years import YEAR_PREFIX
 
 MEASURE = "measure"
 DIMENSION = "dimension"

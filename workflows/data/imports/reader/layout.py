@@ -16,10 +16,10 @@ from functools import cached_property
 from itertools import pairwise
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.data.imports.reader.column_meanings import ColumnMeanings
-from workflows.data.imports.reader.equal_headings import column_qualifiers
-from workflows.data.imports.reader.headings import (
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.data.imports.reader.column_meanings import ColumnMeanings
+from saanphaen.workflows.data.imports.reader.equal_headings import column_qualifiers
+from saanphaen.workflows.data.imports.reader.headings import (
     AREA_CODE,
     AREA_FIELDS,
     DIMENSION,
@@ -36,15 +36,15 @@ from workflows.data.imports.reader.headings import (
     read_heading,
     split_role,
 )
-from workflows.data.imports.reader.locations import (
+from saanphaen.workflows.data.imports.reader.locations import (
     ABOVE_PROVINCE,
     GRAND_TOTAL_WORDS,
     Location,
     compared_areas,
     subtotal_area,
 )
-from workflows.data.imports.reader.measures import PERCENT, is_percentage, split_mark, split_unit
-from workflows.data.imports.reader.periods import (
+from saanphaen.workflows.data.imports.reader.measures import PERCENT, is_percentage, split_mark, split_unit
+from saanphaen.workflows.data.imports.reader.periods import (
     FISCAL,
     ParsedPeriod,
     is_in_fiscal_month_order,
@@ -52,22 +52,27 @@ from workflows.data.imports.reader.periods import (
     periods_of_dates,
     split_span,
 )
-from workflows.data.imports.reader.statuses import with_weighed_marks
-from workflows.data.imports.reader.unit_clues import with_weighed_units
-from workflows.imports.readers.columns import IGNORE
-from workflows.imports.readers.figures import OF_TAMBON, YEAR
-from workflows.imports.readers.findings import Code, ReaderFinding
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
-from workflows.imports.readers.interpretation.clues import Clue
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.non_data_rows import TOTAL
-from workflows.imports.readers.pipeline.equal_headings import have_equal_headings
-from workflows.imports.readers.pipeline.layouts import refine_columns
-from workflows.imports.readers.sheets import column_to_letters
-from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, SheetTable, plain_heading
-from workflows.imports.readers.values.amounts import read_number
-from workflows.imports.readers.values.areas import thai_area_name
-from workflows.imports.readers.values.date_order import DatePattern, month_first_columns
+from saanphaen.workflows.data.imports.reader.statuses import with_weighed_marks
+from saanphaen.workflows.data.imports.reader.unit_clues import with_weighed_units
+from saanphaen.workflows.imports.readers.columns import IGNORE
+from saanphaen.workflows.imports.readers.figures import OF_TAMBON, YEAR
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
+from saanphaen.workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    CellRef,
+    ChoiceOrigin,
+    InterpretationChoice,
+)
+from saanphaen.workflows.imports.readers.interpretation.clues import Clue
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
+from saanphaen.workflows.imports.readers.pipeline.equal_headings import have_equal_headings
+from saanphaen.workflows.imports.readers.pipeline.layouts import refine_columns
+from saanphaen.workflows.imports.readers.sheets import column_to_letters
+from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, SheetTable, plain_heading
+from saanphaen.workflows.imports.readers.values.amounts import read_number
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.imports.readers.values.date_order import DatePattern, month_first_columns
 
 _MIN_PHONE_NUMBER: Final = 10_000_000  # Numbers this large may be telephone numbers.
 

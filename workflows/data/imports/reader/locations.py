@@ -13,11 +13,11 @@ from enum import StrEnum
 from functools import cache, lru_cache
 from typing import Final, NamedTuple
 
-from workflows.core.province_table import NATION, province_rows, region_code
-from workflows.core.thai import canonical
-from workflows.imports.readers.findings import Code
-from workflows.imports.readers.tables import plain_heading
-from workflows.imports.readers.values.areas import (
+from saanphaen.workflows.core.province_table import NATION, province_rows, region_code
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.findings import Code
+from saanphaen.workflows.imports.readers.tables import plain_heading
+from saanphaen.workflows.imports.readers.values.areas import (
     AREA_PREFIX,
     DISTRICT,
     PROVINCE,

@@ -13,10 +13,10 @@ from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from typing import Final, NamedTuple
 
-from workflows.core.thai import canonical
-from workflows.data.imports.reader.divisions import split_division
-from workflows.data.imports.reader.locations import locate
-from workflows.data.imports.reader.periods import (
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.data.imports.reader.divisions import split_division
+from saanphaen.workflows.data.imports.reader.locations import locate
+from saanphaen.workflows.data.imports.reader.periods import (
     FISCAL,
     NO_PERIOD,
     ParsedPeriod,
@@ -27,12 +27,17 @@ from workflows.data.imports.reader.periods import (
     split_span,
     without_months,
 )
-from workflows.data.imports.reader.title_periods import PeriodClue, agreed_period, clues_in_line, rival_periods
-from workflows.imports.readers.non_data_rows import is_note
-from workflows.imports.readers.sheets import normalize_full_width
-from workflows.imports.readers.values.amounts import is_blank_cell, scale_of
-from workflows.imports.readers.values.areas import PROVINCE, is_province
-from workflows.imports.readers.values.office_headings import is_office
+from saanphaen.workflows.data.imports.reader.title_periods import (
+    PeriodClue,
+    agreed_period,
+    clues_in_line,
+    rival_periods,
+)
+from saanphaen.workflows.imports.readers.non_data_rows import is_note
+from saanphaen.workflows.imports.readers.sheets import normalize_full_width
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, scale_of
+from saanphaen.workflows.imports.readers.values.areas import PROVINCE, is_province
+from saanphaen.workflows.imports.readers.values.office_headings import is_office
 
 _UNITS: Final = (
     r"(?:(?:ร้อย|พัน|หมื่น|แสน|ล้าน)*(?:บาท|คน|ราย|ครัวเรือน|ครอบครัว|แห่ง|ไร่|ตัน|กิโล[ก-๙]+|กก\.?|กม\.?|เมตร|ลิตร"

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.data.states import Missing
-from workflows.imports.readers.values.amounts import is_blank_cell
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.data.states import Missing
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 
 _REASONS: Final = {
     Missing.PENDING: r"(?:รอ(?![บง])|อยู่(?:ใน)?ระหว่าง|กำลัง|ยังไม่(?:ได้)?(?:ประกาศ|เผยแพร่|ประมวล|ออก|สรุป))\D*|pending",

@@ -10,11 +10,11 @@ from dataclasses import replace
 from itertools import pairwise, zip_longest
 from typing import Final
 
-from workflows.data.imports.reader.measures import split_mark
-from workflows.data.imports.reader.periods import ParsedPeriod, split_period
-from workflows.imports.readers.page_headers import heading_cells
-from workflows.imports.readers.sheets import Sheet, SheetRow, Value, format_cell_value
-from workflows.imports.readers.values.amounts import read_number
+from saanphaen.workflows.data.imports.reader.measures import split_mark
+from saanphaen.workflows.data.imports.reader.periods import ParsedPeriod, split_period
+from saanphaen.workflows.imports.readers.page_headers import heading_cells
+from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, Value, format_cell_value
+from saanphaen.workflows.imports.readers.values.amounts import read_number
 
 _MAX_YEAR_GAP: Final = 10  # the gap between two censuses
 

@@ -11,10 +11,10 @@ from enum import StrEnum
 from functools import lru_cache
 from typing import Final, NamedTuple
 
-from workflows.core.fiscal_years import FIRST_FISCAL_MONTH, calendar_year_of_month, fiscal_year_of_month
-from workflows.core.thai import MONTHS, canonical
-from workflows.core.typed_values.dates import month_number, read_date
-from workflows.imports.readers.values.years import YEAR_PREFIX, read_year_cell, split_years
+from saanphaen.workflows.core.fiscal_years import FIRST_FISCAL_MONTH, calendar_year_of_month, fiscal_year_of_month
+from saanphaen.workflows.core.thai import MONTHS, canonical
+from saanphaen.workflows.core.typed_values.dates import month_number, read_date
+from saanphaen.workflows.imports.readers.values.years import YEAR_PREFIX, read_year_cell, split_years
 
 FISCAL: Final = re.compile(r"ปีงบ|fiscal|budget.?year|\bfy", re.IGNORECASE)
 QUARTERS: Final = re.compile(r"ไตรมาส|quarter|qtr", re.IGNORECASE)

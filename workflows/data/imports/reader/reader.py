@@ -16,13 +16,13 @@ from decimal import Decimal
 from itertools import pairwise, takewhile, zip_longest
 from typing import Final
 
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.thai import tidy
-from workflows.data.imports.garbage_collection import collector_paused
-from workflows.data.imports.reader.checks import check_values, is_additive
-from workflows.data.imports.reader.context import FileContext
-from workflows.data.imports.reader.examples import TableFacts
-from workflows.data.imports.reader.headings import (
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.data.imports.garbage_collection import collector_paused
+from saanphaen.workflows.data.imports.reader.checks import check_values, is_additive
+from saanphaen.workflows.data.imports.reader.context import FileContext
+from saanphaen.workflows.data.imports.reader.examples import TableFacts
+from saanphaen.workflows.data.imports.reader.headings import (
     CATEGORY_LABEL,
     DIMENSION,
     FIELDS,
@@ -33,20 +33,26 @@ from workflows.data.imports.reader.headings import (
     identifies_indicator_table,
     mistranslated_years,
 )
-from workflows.data.imports.reader.locations import LocationLevel, compared_areas
-from workflows.data.imports.reader.measures import names_area, split_unit
-from workflows.data.imports.reader.missing_values import missing_reason
-from workflows.data.imports.reader.page_headers import complete_repeated_headers
-from workflows.data.imports.reader.periods import Frequency, ParsedPeriod, split_period
-from workflows.data.imports.reader.rows import DataSheetReader
-from workflows.data.imports.reader.series import IndicatorLine, ValueCell, ValueRow, build_series, group_duplicates
-from workflows.data.imports.reader.subjects import subject_of, words_not_in
-from workflows.data.imports.reader.table.default_area import with_default_area
-from workflows.imports.readers.columns import ColumnFields
-from workflows.imports.readers.figures import TABLE_TITLE, figures_table_kind, read_figures, unused_row
-from workflows.imports.readers.findings import Code, ReaderFinding
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.readers.interpretation.choices import (
+from saanphaen.workflows.data.imports.reader.locations import LocationLevel, compared_areas
+from saanphaen.workflows.data.imports.reader.measures import names_area, split_unit
+from saanphaen.workflows.data.imports.reader.missing_values import missing_reason
+from saanphaen.workflows.data.imports.reader.page_headers import complete_repeated_headers
+from saanphaen.workflows.data.imports.reader.periods import Frequency, ParsedPeriod, split_period
+from saanphaen.workflows.data.imports.reader.rows import DataSheetReader
+from saanphaen.workflows.data.imports.reader.series import (
+    IndicatorLine,
+    ValueCell,
+    ValueRow,
+    build_series,
+    group_duplicates,
+)
+from saanphaen.workflows.data.imports.reader.subjects import subject_of, words_not_in
+from saanphaen.workflows.data.imports.reader.table.default_area import with_default_area
+from saanphaen.workflows.imports.readers.columns import ColumnFields
+from saanphaen.workflows.imports.readers.figures import TABLE_TITLE, figures_table_kind, read_figures, unused_row
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
     CellRef,
     ChoiceOrigin,
@@ -54,16 +60,16 @@ from workflows.imports.readers.interpretation.choices import (
     InterpretationChoice,
     reads_hidden,
 )
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import Interpretation, RowRole
-from workflows.imports.readers.non_data_rows import is_note
-from workflows.imports.readers.pipeline.driver import Reading, interpret
-from workflows.imports.readers.pipeline.layouts import with_heading_meanings
-from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES, NONE
-from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, Value, format_cell_value
-from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetTable, guessed_tables, table_below
-from workflows.imports.readers.values.amounts import is_blank_cell
-from workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, RowRole
+from saanphaen.workflows.imports.readers.non_data_rows import is_note
+from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret
+from saanphaen.workflows.imports.readers.pipeline.layouts import with_heading_meanings
+from saanphaen.workflows.imports.readers.pipeline.validation import ALLOWED_VALUES, NONE
+from saanphaen.workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, Value, format_cell_value
+from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetTable, guessed_tables, table_below
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 
 # The ways to turn monthly, quarterly or daily values into a yearly one.
 SUM = "sum"

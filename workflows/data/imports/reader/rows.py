@@ -11,11 +11,11 @@ from dataclasses import replace
 from itertools import groupby
 from typing import NamedTuple
 
-from workflows.data.imports.reader.context import FileContext
-from workflows.data.imports.reader.description import TableDescription
-from workflows.data.imports.reader.equal_headings import with_qualifiers
-from workflows.data.imports.reader.examples import TableFacts
-from workflows.data.imports.reader.headings import (
+from saanphaen.workflows.data.imports.reader.context import FileContext
+from saanphaen.workflows.data.imports.reader.description import TableDescription
+from saanphaen.workflows.data.imports.reader.equal_headings import with_qualifiers
+from saanphaen.workflows.data.imports.reader.examples import TableFacts
+from saanphaen.workflows.data.imports.reader.headings import (
     AREA_CODE,
     DIMENSION,
     ISSUE,
@@ -23,43 +23,43 @@ from workflows.data.imports.reader.headings import (
     PROJECT_FIELD,
     STATUS,
 )
-from workflows.data.imports.reader.layout import Layout
-from workflows.data.imports.reader.locations import (
+from saanphaen.workflows.data.imports.reader.layout import Layout
+from saanphaen.workflows.data.imports.reader.locations import (
     LocationLevel,
     area_in_title,
     locate,
     province_in_office_name,
 )
-from workflows.data.imports.reader.measures import (
+from saanphaen.workflows.data.imports.reader.measures import (
     CONTINUED,
     Title,
     read_titles,
     split_mark,
 )
-from workflows.data.imports.reader.offices import mark_partial_areas
-from workflows.data.imports.reader.periods import split_period
-from workflows.data.imports.reader.row.areas import RowArea, RowAreas
-from workflows.data.imports.reader.row.figures import RowFigures
-from workflows.data.imports.reader.row.labels import LabelTracker, join_wrapped_labels
-from workflows.data.imports.reader.row.periods import RowPeriods
-from workflows.data.imports.reader.row.subjects import RowSubjects
-from workflows.data.imports.reader.series import (
+from saanphaen.workflows.data.imports.reader.offices import mark_partial_areas
+from saanphaen.workflows.data.imports.reader.periods import split_period
+from saanphaen.workflows.data.imports.reader.row.areas import RowArea, RowAreas
+from saanphaen.workflows.data.imports.reader.row.figures import RowFigures
+from saanphaen.workflows.data.imports.reader.row.labels import LabelTracker, join_wrapped_labels
+from saanphaen.workflows.data.imports.reader.row.periods import RowPeriods
+from saanphaen.workflows.data.imports.reader.row.subjects import RowSubjects
+from saanphaen.workflows.data.imports.reader.series import (
     ValueRow,
 )
-from workflows.data.imports.reader.sheet_context import SheetContext
-from workflows.data.imports.reader.statuses import Remark, ValueStatuses
-from workflows.data.imports.reader.table.areas import TableAreas
-from workflows.data.imports.reader.table.default_area import UNSTATED_AREA
-from workflows.data.imports.reader.table.periods import TablePeriods
-from workflows.imports.readers.figures import OF_PROVINCE, ROW_NUMBER, YEAR, RowCells, RowReader, unused_row
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.interpretation.choices import CellRef
-from workflows.imports.readers.interpretation.model import RowRole
-from workflows.imports.readers.non_data_rows import TOTAL, is_note
-from workflows.imports.readers.sheets import Sheet
-from workflows.imports.readers.tables import SheetTable
-from workflows.imports.readers.values.amounts import is_blank_cell, read_number
-from workflows.imports.readers.values.areas import DISTRICT, PROVINCE
+from saanphaen.workflows.data.imports.reader.sheet_context import SheetContext
+from saanphaen.workflows.data.imports.reader.statuses import Remark, ValueStatuses
+from saanphaen.workflows.data.imports.reader.table.areas import TableAreas
+from saanphaen.workflows.data.imports.reader.table.default_area import UNSTATED_AREA
+from saanphaen.workflows.data.imports.reader.table.periods import TablePeriods
+from saanphaen.workflows.imports.readers.figures import OF_PROVINCE, ROW_NUMBER, YEAR, RowCells, RowReader, unused_row
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
+from saanphaen.workflows.imports.readers.interpretation.model import RowRole
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, is_note
+from saanphaen.workflows.imports.readers.sheets import Sheet
+from saanphaen.workflows.imports.readers.tables import SheetTable
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_number
+from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE
 
 
 class _Page(NamedTuple):

@@ -11,10 +11,10 @@ from dataclasses import dataclass, field, replace
 from decimal import Decimal
 from typing import Final, NamedTuple
 
-from workflows.core.thai import canonical
-from workflows.data.imports.reader.locations import Location
-from workflows.data.imports.reader.periods import Frequency, ParsedPeriod
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.data.imports.reader.locations import Location
+from saanphaen.workflows.data.imports.reader.periods import Frequency, ParsedPeriod
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 
 SECTION: Final = "section"
 """The dimension that a title, a heading row or the name of a sheet gives."""

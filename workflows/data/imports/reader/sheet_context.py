@@ -5,24 +5,24 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from workflows.core.thai import canonical
-from workflows.data.imports.reader.context import FileContext
-from workflows.data.imports.reader.locations import (
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.data.imports.reader.context import FileContext
+from saanphaen.workflows.data.imports.reader.locations import (
     Location,
     area_in_title,
 )
-from workflows.data.imports.reader.measures import CONTINUED, Title, read_titles
-from workflows.data.imports.reader.statuses import Remark
-from workflows.data.imports.reader.subjects import subject_of_sheet
-from workflows.imports.readers.interpretation.choices import (
+from saanphaen.workflows.data.imports.reader.measures import CONTINUED, Title, read_titles
+from saanphaen.workflows.data.imports.reader.statuses import Remark
+from saanphaen.workflows.data.imports.reader.subjects import subject_of_sheet
+from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
     CellRef,
     ChoiceOrigin,
     InterpretationChoice,
     choice_key,
 )
-from workflows.imports.readers.sheets import Sheet
-from workflows.imports.readers.tables import SheetTable
+from saanphaen.workflows.imports.readers.sheets import Sheet
+from saanphaen.workflows.imports.readers.tables import SheetTable
 
 
 class SheetContext:

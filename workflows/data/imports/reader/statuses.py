@@ -13,10 +13,10 @@ from dataclasses import dataclass, replace
 from functools import lru_cache
 from typing import Final, NamedTuple
 
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.thai import canonical
-from workflows.data.imports.reader.headings import ValueHeading
-from workflows.data.imports.reader.measures import (
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.data.imports.reader.headings import ValueHeading
+from saanphaen.workflows.data.imports.reader.measures import (
     ESTIMATE_MARK,
     FORECAST,
     NOT_FINAL,
@@ -25,15 +25,20 @@ from workflows.data.imports.reader.measures import (
     split_mark,
     split_unit,
 )
-from workflows.data.imports.reader.periods import split_period
-from workflows.imports.readers.figures import unused_row
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
-from workflows.imports.readers.interpretation.clues import CLUES_DIFFER, Clue
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
-from workflows.imports.readers.tables import SheetTable
-from workflows.imports.readers.values.years import YEAR_PREFIX, split_years
+from saanphaen.workflows.data.imports.reader.periods import split_period
+from saanphaen.workflows.imports.readers.figures import unused_row
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    CellRef,
+    ChoiceOrigin,
+    InterpretationChoice,
+)
+from saanphaen.workflows.imports.readers.interpretation.clues import CLUES_DIFFER, Clue
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
+from saanphaen.workflows.imports.readers.tables import SheetTable
+from saanphaen.workflows.imports.readers.values.years import YEAR_PREFIX, split_years
 
 FINAL: Final = "final"
 PROVISIONAL: Final = "provisional"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
-from workflows.data.imports.reader.periods import (
+from saanphaen.workflows.data.imports.reader.periods import (
     NO_PERIOD,
     ParsedPeriod,
     combine_periods,
@@ -13,7 +13,7 @@ from workflows.data.imports.reader.periods import (
     split_period,
     split_span,
 )
-from workflows.imports.readers.values.years import split_years
+from saanphaen.workflows.imports.readers.values.years import split_years
 
 
 class PeriodClue(NamedTuple):

@@ -8,14 +8,14 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.data.imports.reader.headings import CATEGORY_LABEL, ValueHeading
-from workflows.data.imports.reader.measures import is_percentage, is_unit, split_unit, unit_multiplier
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, InterpretationChoice
-from workflows.imports.readers.interpretation.clues import Clue
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.pipeline.validation import NONE
-from workflows.imports.readers.tables import SheetColumn, SheetTable
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.data.imports.reader.headings import CATEGORY_LABEL, ValueHeading
+from saanphaen.workflows.data.imports.reader.measures import is_percentage, is_unit, split_unit, unit_multiplier
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef, InterpretationChoice
+from saanphaen.workflows.imports.readers.interpretation.clues import Clue
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.pipeline.validation import NONE
+from saanphaen.workflows.imports.readers.tables import SheetColumn, SheetTable
 
 MAX_NAME_LENGTH_IN_KEY: Final = 60
 _MAX_UNITS_IN_LINE: Final = 4

@@ -12,24 +12,29 @@ from functools import cached_property, partial
 from itertools import pairwise
 from typing import Final
 
-from workflows.core.calendar.shipped_holidays import NATION
-from workflows.core.fiscal_years import calendar_year_of_month
-from workflows.core.thai import MONTHS, canonical
-from workflows.core.typed_values.dates import month_number
-from workflows.deadlines.holidays.reader.lines import AreaOf
-from workflows.imports.readers.context import Title, titles_of
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.sheets import format_cell_value
-from workflows.imports.readers.tables import SheetTable
-from workflows.imports.readers.values.dates import read_date_cell
-from workflows.imports.readers.values.holiday_dates import (
+from saanphaen.workflows.core.calendar.shipped_holidays import NATION
+from saanphaen.workflows.core.fiscal_years import calendar_year_of_month
+from saanphaen.workflows.core.thai import MONTHS, canonical
+from saanphaen.workflows.core.typed_values.dates import month_number
+from saanphaen.workflows.deadlines.holidays.reader.lines import AreaOf
+from saanphaen.workflows.imports.readers.context import Title, titles_of
+from saanphaen.workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    CellRef,
+    ChoiceOrigin,
+    InterpretationChoice,
+)
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.sheets import format_cell_value
+from saanphaen.workflows.imports.readers.tables import SheetTable
+from saanphaen.workflows.imports.readers.values.dates import read_date_cell
+from saanphaen.workflows.imports.readers.values.holiday_dates import (
     has_days,
     is_day_only,
     names_day,
     with_year,
 )
-from workflows.imports.readers.values.years import read_year_cell, split_years
+from saanphaen.workflows.imports.readers.values.years import read_year_cell, split_years
 
 _TITLE: Final = re.compile("วันหยุด|^ประกาศ|ปฏิทิน|holiday|calendar", re.IGNORECASE)
 _FISCAL: Final = re.compile(r"ปีงบ|\bfy|fiscal", re.IGNORECASE)

@@ -9,17 +9,17 @@ from dataclasses import replace
 from itertools import pairwise, starmap
 from typing import Final
 
-from workflows.core.thai import MONTHS, tidy
-from workflows.core.typed_values.dates import read_date
-from workflows.core.typed_values.weekdays import WEEKDAY
-from workflows.deadlines.holidays.reader.context import is_title
-from workflows.deadlines.holidays.reader.lines import kind_named, read_date_spans
-from workflows.imports.readers.cells.ticks import are_marks
-from workflows.imports.readers.interpretation.choices import CellRef
-from workflows.imports.readers.sheets import Sheet, SheetRow, format_cell_value
-from workflows.imports.readers.tables import SheetColumn, SheetTable, find_tables, plain_heading
-from workflows.imports.readers.values.holiday_dates import is_day_only, read_days, split_sentence, with_year
-from workflows.imports.readers.values.years import read_year_cell
+from saanphaen.workflows.core.thai import MONTHS, tidy
+from saanphaen.workflows.core.typed_values.dates import read_date
+from saanphaen.workflows.core.typed_values.weekdays import WEEKDAY
+from saanphaen.workflows.deadlines.holidays.reader.context import is_title
+from saanphaen.workflows.deadlines.holidays.reader.lines import kind_named, read_date_spans
+from saanphaen.workflows.imports.readers.cells.ticks import are_marks
+from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
+from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, format_cell_value
+from saanphaen.workflows.imports.readers.tables import SheetColumn, SheetTable, find_tables, plain_heading
+from saanphaen.workflows.imports.readers.values.holiday_dates import is_day_only, read_days, split_sentence, with_year
+from saanphaen.workflows.imports.readers.values.years import read_year_cell
 
 _ENDS_WITH_NUMBER: Final = re.compile(r"[^\d\s]\s\d{1,2}$")
 _NUMBER_IS_PART_OF_NAME: Final = re.compile(r"(?:(?<!วัน)ที่|ร\.|[a-zA-Z])\s\d{1,2}$")  # "รัชกาลที่ 5", "Day 2"

@@ -12,25 +12,25 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
-from workflows.core.spreadsheets import unescape
-from workflows.core.thai import tidy
-from workflows.deadlines.holidays.reader.context import HolidayTableContext
-from workflows.deadlines.holidays.reader.headings import join_into_sentence, visible_texts
-from workflows.deadlines.holidays.reader.lines import HolidayLine, HolidayProblem, lines_of_row
-from workflows.imports.readers.cells.ditto import Dittos, is_ditto
-from workflows.imports.readers.cells.ticks import several_answers, ticked_headings
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.hidden_data import find_skipped_columns, hidden_row_findings
-from workflows.imports.readers.interpretation.model import RowRole
-from workflows.imports.readers.merged_cells import filled_down
-from workflows.imports.readers.non_data_rows import is_note, is_signature
-from workflows.imports.readers.pasted import is_running_number
-from workflows.imports.readers.pipeline.row_roles import RowTally
-from workflows.imports.readers.sheets import SheetRow, format_cell_value
-from workflows.imports.readers.tables import SheetTable
-from workflows.imports.readers.values.converted_dates import with_restored_dates
-from workflows.imports.readers.values.date_order import DatePattern, month_first_columns
-from workflows.imports.readers.values.holiday_dates import (
+from saanphaen.workflows.core.spreadsheets import unescape
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.deadlines.holidays.reader.context import HolidayTableContext
+from saanphaen.workflows.deadlines.holidays.reader.headings import join_into_sentence, visible_texts
+from saanphaen.workflows.deadlines.holidays.reader.lines import HolidayLine, HolidayProblem, lines_of_row
+from saanphaen.workflows.imports.readers.cells.ditto import Dittos, is_ditto
+from saanphaen.workflows.imports.readers.cells.ticks import several_answers, ticked_headings
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.hidden_data import find_skipped_columns, hidden_row_findings
+from saanphaen.workflows.imports.readers.interpretation.model import RowRole
+from saanphaen.workflows.imports.readers.merged_cells import filled_down
+from saanphaen.workflows.imports.readers.non_data_rows import is_note, is_signature
+from saanphaen.workflows.imports.readers.pasted import is_running_number
+from saanphaen.workflows.imports.readers.pipeline.row_roles import RowTally
+from saanphaen.workflows.imports.readers.sheets import SheetRow, format_cell_value
+from saanphaen.workflows.imports.readers.tables import SheetTable
+from saanphaen.workflows.imports.readers.values.converted_dates import with_restored_dates
+from saanphaen.workflows.imports.readers.values.date_order import DatePattern, month_first_columns
+from saanphaen.workflows.imports.readers.values.holiday_dates import (
     names_day,
     split_sentence,
 )

@@ -10,8 +10,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
-from workflows.imports.readers.cells.editing import with_values
-from workflows.imports.readers.interpretation.choices import (
+from saanphaen.workflows.imports.readers.cells.editing import with_values
+from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
     CellRef,
     ChoiceOrigin,
@@ -21,7 +21,7 @@ from workflows.imports.readers.interpretation.choices import (
     get_chosen_value,
     split_key,
 )
-from workflows.imports.readers.sheets import MAX_COLUMNS, OpenedFile, Sheet, column_to_letters
+from saanphaen.workflows.imports.readers.sheets import MAX_COLUMNS, OpenedFile, Sheet, column_to_letters
 
 _ADDRESS: Final = re.compile(r"([A-Z]{1,3})([1-9][0-9]{0,6})")
 

@@ -14,10 +14,15 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import Final
 
-from workflows.imports.readers.formats.formatting import STATUS_MARK
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.sheets import Sheet, Value, column_to_letters, format_cell_value
+from saanphaen.workflows.imports.readers.formats.formatting import STATUS_MARK
+from saanphaen.workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    CellRef,
+    ChoiceOrigin,
+    InterpretationChoice,
+)
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.sheets import Sheet, Value, column_to_letters, format_cell_value
 
 POINT: Final = "point"
 COMMA: Final = "comma"

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from workflows.imports.readers.non_data_rows import TOTAL
-from workflows.imports.readers.sheets import Sheet, SheetRow, Value, format_cell_value
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
+from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, Value, format_cell_value
 
 _DITTO_CHARACTER: Final = r"""(?:["“”„‟″〃＂]|['‘’′`,] ?['‘’′`,])"""
 _MARK: Final = re.compile(

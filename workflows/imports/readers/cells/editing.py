@@ -8,8 +8,8 @@ from collections.abc import Collection, Mapping
 from dataclasses import replace
 from itertools import pairwise
 
-from workflows.imports.readers.cells.ditto import is_ditto
-from workflows.imports.readers.sheets import Sheet, SheetRow, Value, format_cell_value
+from saanphaen.workflows.imports.readers.cells.ditto import is_ditto
+from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, Value, format_cell_value
 
 Cell = tuple[int, int]
 """A row's number and a column."""

@@ -10,12 +10,12 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 from itertools import zip_longest
 
-from workflows.imports.readers.cells.editing import without_rows
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.interpretation.choices import CONTINUED_ROW, Aspect, Choices, get_chosen_value
-from workflows.imports.readers.interpretation.model import Interpretation, RowRole
-from workflows.imports.readers.sheets import MarkKind, OpenedFile, SheetRow, Value
-from workflows.imports.readers.values.amounts import is_blank_cell, read_number
+from saanphaen.workflows.imports.readers.cells.editing import without_rows
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import CONTINUED_ROW, Aspect, Choices, get_chosen_value
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, RowRole
+from saanphaen.workflows.imports.readers.sheets import MarkKind, OpenedFile, SheetRow, Value
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_number
 
 
 def with_joined_rows(

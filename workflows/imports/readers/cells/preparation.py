@@ -14,16 +14,21 @@ from collections.abc import Collection, Mapping
 from dataclasses import replace
 from typing import Final
 
-from workflows.imports.readers.cells.decimal_marks import with_decimal_points
-from workflows.imports.readers.cells.editing import Cell, values_at, with_values, without_rows
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.formats.formatting import STATUS_MARK, SUPERSCRIPT_CONTEXT_LENGTH, is_exponent
-from workflows.imports.readers.formats.quoting import without_text_prefix
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, InterpretationChoice, get_chosen_value
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import RowRole
-from workflows.imports.readers.merged_cells import find_covered_cells
-from workflows.imports.readers.sheets import (
+from saanphaen.workflows.imports.readers.cells.decimal_marks import with_decimal_points
+from saanphaen.workflows.imports.readers.cells.editing import Cell, values_at, with_values, without_rows
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.formats.formatting import STATUS_MARK, SUPERSCRIPT_CONTEXT_LENGTH, is_exponent
+from saanphaen.workflows.imports.readers.formats.quoting import without_text_prefix
+from saanphaen.workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    CellRef,
+    InterpretationChoice,
+    get_chosen_value,
+)
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import RowRole
+from saanphaen.workflows.imports.readers.merged_cells import find_covered_cells
+from saanphaen.workflows.imports.readers.sheets import (
     MarkKind,
     OpenedFile,
     Sheet,
@@ -34,7 +39,7 @@ from workflows.imports.readers.sheets import (
     join_truncated,
     name_cells,
 )
-from workflows.imports.readers.values.scales import with_scale
+from saanphaen.workflows.imports.readers.values.scales import with_scale
 
 SKIP: Final = "skip"
 READ: Final = "read"

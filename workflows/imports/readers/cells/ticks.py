@@ -9,8 +9,8 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Final
 
-from workflows.imports.readers.cells.ditto import is_ditto
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.cells.ditto import is_ditto
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 
 _PADDING: Final = " ()[]\ufe0f"
 _EMPTY: Final = re.compile(r"[-–—_.0๐☐□○◯◻⬜¨\uf0a8\uf06f\uf0a3]*|false|no?|ไม่(?:ใช่)?|เท็จ", re.IGNORECASE)

@@ -4,8 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from workflows.imports.readers.errors import SizeLimit, too_large
-from workflows.imports.readers.sheets import MAX_CELLS, MAX_COLUMNS, MAX_ROWS, SheetRow, Value, normalize_full_width
+from saanphaen.workflows.imports.readers.errors import SizeLimit, too_large
+from saanphaen.workflows.imports.readers.sheets import (
+    MAX_CELLS,
+    MAX_COLUMNS,
+    MAX_ROWS,
+    SheetRow,
+    Value,
+    normalize_full_width,
+)
 
 
 class RowCollector:

@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from workflows.imports.readers.errors import FileUnreadable, SizeLimit, UnreadableReason, too_large
-from workflows.imports.readers.formats.collector import RowCollector
-from workflows.imports.readers.formats.quoting import RecordSplitter, find_delimiter
-from workflows.imports.readers.sheets import MAX_ROWS, Sheet, SheetRow
+from saanphaen.workflows.imports.readers.errors import FileUnreadable, SizeLimit, UnreadableReason, too_large
+from saanphaen.workflows.imports.readers.formats.collector import RowCollector
+from saanphaen.workflows.imports.readers.formats.quoting import RecordSplitter, find_delimiter
+from saanphaen.workflows.imports.readers.sheets import MAX_ROWS, Sheet, SheetRow
 
 _SEPARATOR_LINE: Final = re.compile(r"\s*\"?sep=([,;\t|])\"?(?:\r\n?|\n|$)", re.IGNORECASE)
 _MAX_CELL_LENGTH: Final = 131_072

@@ -10,7 +10,7 @@ from functools import lru_cache
 from math import prod
 from typing import Final
 
-from workflows.imports.readers.formats.number_formats import DisplayKind
+from saanphaen.workflows.imports.readers.formats.number_formats import DisplayKind
 
 # Built into Excel by number (ECMA-376, 18.8.30); 27 to 36 and 50 to 58 are East Asian dates, 59 to 81 Thai formats.
 _BUILT_IN: Final = {

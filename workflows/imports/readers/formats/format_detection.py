@@ -12,7 +12,7 @@ from math import inf
 from pathlib import Path
 from typing import IO, Final
 
-from workflows.imports.readers.errors import (
+from saanphaen.workflows.imports.readers.errors import (
     FileUnreadable,
     SizeLimit,
     UnreadableReason,
@@ -21,10 +21,10 @@ from workflows.imports.readers.errors import (
     old_format,
     too_large,
 )
-from workflows.imports.readers.formats.delimited_text import read_text
-from workflows.imports.readers.formats.xls import read_xls
-from workflows.imports.readers.formats.zip_archives import ZipPackage
-from workflows.imports.readers.sheets import MAX_FILE_BYTES, OpenedFile
+from saanphaen.workflows.imports.readers.formats.delimited_text import read_text
+from saanphaen.workflows.imports.readers.formats.xls import read_xls
+from saanphaen.workflows.imports.readers.formats.zip_archives import ZipPackage
+from saanphaen.workflows.imports.readers.sheets import MAX_FILE_BYTES, OpenedFile
 
 _OFFICE_ENCODINGS: Final = ["utf_8", "utf_16", "cp874"]
 _CONTROL_CHARACTER: Final = re.compile(r"[\x00-\x08\x0e-\x1f\x7f-\x84\x86-\x9f]")
@@ -70,7 +70,7 @@ def open_file(content: bytes, *, with_hidden: bool = False) -> OpenedFile:
     Raises:
         FileUnreadable: The file cannot be read. `reason` says why, and the fact `kind` gives its type.
     """
-    from workflows.imports.readers.formats.html_tables import is_web_page, read_web_page
+    from saanphaen.workflows.imports.readers.formats.html_tables import is_web_page, read_web_page
 
     text = decode_if_text(content)
     if text is not None:
@@ -106,9 +106,9 @@ def is_xls(content: bytes) -> bool:
 
 
 def _open_package(package: ZipPackage, *, with_hidden: bool) -> OpenedFile:
-    from workflows.imports.readers.formats.docx.table_sheets import read_docx_tables
-    from workflows.imports.readers.formats.ods import read_ods
-    from workflows.imports.readers.formats.xlsx import read_workbook, related_parts
+    from saanphaen.workflows.imports.readers.formats.docx.table_sheets import read_docx_tables
+    from saanphaen.workflows.imports.readers.formats.ods import read_ods
+    from saanphaen.workflows.imports.readers.formats.xlsx import read_workbook, related_parts
 
     if "content.xml" in package:
         return read_ods(package, with_hidden=with_hidden)

@@ -12,10 +12,10 @@ from dataclasses import dataclass
 from itertools import groupby
 from typing import Final
 
-from workflows.imports.readers.errors import SizeLimit, too_large
-from workflows.imports.readers.formats.format_codes import NumberFormat
-from workflows.imports.readers.formats.number_formats import DisplayKind, to_displayed_value
-from workflows.imports.readers.sheets import (
+from saanphaen.workflows.imports.readers.errors import SizeLimit, too_large
+from saanphaen.workflows.imports.readers.formats.format_codes import NumberFormat
+from saanphaen.workflows.imports.readers.formats.number_formats import DisplayKind, to_displayed_value
+from saanphaen.workflows.imports.readers.sheets import (
     MAX_CELLS,
     MarkedCell,
     MarkKind,

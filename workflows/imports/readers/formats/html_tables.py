@@ -11,9 +11,9 @@ from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from typing import Final
 
-from workflows.imports.readers.formats.collector import RowCollector
-from workflows.imports.readers.formats.formatting import PLAIN, WHITE, Font, FontRun, Formatting
-from workflows.imports.readers.sheets import MAX_COLUMNS, MAX_ROWS, CellRange, Sheet, SheetRow, Value
+from saanphaen.workflows.imports.readers.formats.collector import RowCollector
+from saanphaen.workflows.imports.readers.formats.formatting import PLAIN, WHITE, Font, FontRun, Formatting
+from saanphaen.workflows.imports.readers.sheets import MAX_COLUMNS, MAX_ROWS, CellRange, Sheet, SheetRow, Value
 
 _COMMENT: Final = re.compile(r"/\*.*?(?:\*/|\Z)|<!--|-->|@(?:charset|import)[^;]*;?", re.DOTALL)
 _BRACE: Final = re.compile(r"([{}])")

@@ -6,7 +6,7 @@ import datetime as dt
 from enum import Enum
 from typing import Final
 
-from workflows.imports.readers.sheets import Value
+from saanphaen.workflows.imports.readers.sheets import Value
 
 
 class DisplayKind(Enum):

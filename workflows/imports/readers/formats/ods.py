@@ -5,10 +5,16 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 from typing import Final
 
-from workflows.core.files.active_content import Attributes
-from workflows.imports.readers.errors import FileUnreadable, SizeLimit, UnreadableReason, not_a_list, too_large
-from workflows.imports.readers.formats.collector import RowCollector
-from workflows.imports.readers.formats.format_codes import (
+from saanphaen.workflows.core.files.active_content import Attributes
+from saanphaen.workflows.imports.readers.errors import (
+    FileUnreadable,
+    SizeLimit,
+    UnreadableReason,
+    not_a_list,
+    too_large,
+)
+from saanphaen.workflows.imports.readers.formats.collector import RowCollector
+from saanphaen.workflows.imports.readers.formats.format_codes import (
     GENERAL,
     MAX_FACTOR,
     Condition,
@@ -17,10 +23,18 @@ from workflows.imports.readers.formats.format_codes import (
     parse_condition,
     printed_unit,
 )
-from workflows.imports.readers.formats.formatting import PLAIN, WHITE, Font, FontRun, Formatting
-from workflows.imports.readers.formats.number_formats import DisplayKind, parse_iso_moment
-from workflows.imports.readers.formats.zip_archives import LocalNames, ZipPackage
-from workflows.imports.readers.sheets import MAX_COLUMNS, MAX_ROWS, CellRange, OpenedFile, Sheet, SheetRow, Value
+from saanphaen.workflows.imports.readers.formats.formatting import PLAIN, WHITE, Font, FontRun, Formatting
+from saanphaen.workflows.imports.readers.formats.number_formats import DisplayKind, parse_iso_moment
+from saanphaen.workflows.imports.readers.formats.zip_archives import LocalNames, ZipPackage
+from saanphaen.workflows.imports.readers.sheets import (
+    MAX_COLUMNS,
+    MAX_ROWS,
+    CellRange,
+    OpenedFile,
+    Sheet,
+    SheetRow,
+    Value,
+)
 
 _NUMBER_STYLES: Final = frozenset({"number-style", "currency-style", "percentage-style", "text-style"})
 _PROPERTIES: Final = frozenset(

@@ -9,13 +9,13 @@ from typing import Any, Final
 
 import orjson
 
-from workflows.core.files.limited_process import LimitedScript
-from workflows.imports.readers.errors import FileUnreadable, SizeLimit, UnreadableReason, encrypted, too_large
-from workflows.imports.readers.formats.collector import RowCollector
-from workflows.imports.readers.formats.format_codes import GENERAL, NumberFormat, number_format
-from workflows.imports.readers.formats.formatting import PLAIN, Font, FontRun, Formatting
-from workflows.imports.readers.formats.zip_archives import broken_workbook
-from workflows.imports.readers.sheets import (
+from saanphaen.workflows.core.files.limited_process import LimitedScript
+from saanphaen.workflows.imports.readers.errors import FileUnreadable, SizeLimit, UnreadableReason, encrypted, too_large
+from saanphaen.workflows.imports.readers.formats.collector import RowCollector
+from saanphaen.workflows.imports.readers.formats.format_codes import GENERAL, NumberFormat, number_format
+from saanphaen.workflows.imports.readers.formats.formatting import PLAIN, Font, FontRun, Formatting
+from saanphaen.workflows.imports.readers.formats.zip_archives import broken_workbook
+from saanphaen.workflows.imports.readers.sheets import (
     MAX_CELLS,
     MAX_COLUMNS,
     MAX_ROWS,

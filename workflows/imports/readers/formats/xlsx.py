@@ -13,12 +13,12 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
 from typing import Final
 
-from workflows.core.files.active_content import Attributes
-from workflows.imports.readers.errors import FileUnreadable, SizeLimit, not_a_list, old_format, too_large
-from workflows.imports.readers.formats.collector import RowCollector
-from workflows.imports.readers.formats.formatting import Formatting
-from workflows.imports.readers.formats.number_formats import parse_iso_moment
-from workflows.imports.readers.formats.xlsx_styles import (
+from saanphaen.workflows.core.files.active_content import Attributes
+from saanphaen.workflows.imports.readers.errors import FileUnreadable, SizeLimit, not_a_list, old_format, too_large
+from saanphaen.workflows.imports.readers.formats.collector import RowCollector
+from saanphaen.workflows.imports.readers.formats.formatting import Formatting
+from saanphaen.workflows.imports.readers.formats.number_formats import parse_iso_moment
+from saanphaen.workflows.imports.readers.formats.xlsx_styles import (
     DEFAULT_STYLE,
     XML_TRUE_VALUES,
     StoredText,
@@ -28,8 +28,13 @@ from workflows.imports.readers.formats.xlsx_styles import (
     read_shared_strings,
     read_styles,
 )
-from workflows.imports.readers.formats.zip_archives import LocalNames, ZipPackage, broken_workbook, local_attribute
-from workflows.imports.readers.sheets import (
+from saanphaen.workflows.imports.readers.formats.zip_archives import (
+    LocalNames,
+    ZipPackage,
+    broken_workbook,
+    local_attribute,
+)
+from saanphaen.workflows.imports.readers.sheets import (
     MAX_COLUMNS,
     CellRange,
     MarkedCell,

@@ -7,10 +7,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
-from workflows.core.files.active_content import Attributes
-from workflows.imports.readers.formats.format_codes import GENERAL, NumberFormat, number_format
-from workflows.imports.readers.formats.formatting import PLAIN, WHITE, Font, FontRun
-from workflows.imports.readers.formats.zip_archives import LocalNames, ZipPackage
+from saanphaen.workflows.core.files.active_content import Attributes
+from saanphaen.workflows.imports.readers.formats.format_codes import GENERAL, NumberFormat, number_format
+from saanphaen.workflows.imports.readers.formats.formatting import PLAIN, WHITE, Font, FontRun
+from saanphaen.workflows.imports.readers.formats.zip_archives import LocalNames, ZipPackage
 
 XML_TRUE_VALUES: Final = ("1", "true", "on")
 _MAX_DIGITS: Final = 9  # Applies to row numbers, column numbers and references.

@@ -6,12 +6,12 @@ import io
 from collections.abc import Callable
 from typing import Final
 
-from workflows.core.files.active_content import Attributes, XmlScanner
-from workflows.core.files.archives import Archive
-from workflows.core.files.errors import FileRefused
-from workflows.core.files.limits import Limits, UnpackBudget
-from workflows.imports.readers.errors import FileUnreadable, SizeLimit, UnreadableReason, too_large
-from workflows.imports.readers.sheets import MAX_FILE_BYTES
+from saanphaen.workflows.core.files.active_content import Attributes, XmlScanner
+from saanphaen.workflows.core.files.archives import Archive
+from saanphaen.workflows.core.files.errors import FileRefused
+from saanphaen.workflows.core.files.limits import Limits, UnpackBudget
+from saanphaen.workflows.imports.readers.errors import FileUnreadable, SizeLimit, UnreadableReason, too_large
+from saanphaen.workflows.imports.readers.sheets import MAX_FILE_BYTES
 
 _REASONS: Final = {"encrypted": UnreadableReason.ENCRYPTED, "unpacks_too_large": UnreadableReason.TOO_LARGE}
 

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
-from workflows.imports.readers.sheets import column_to_letters
+from saanphaen.workflows.imports.readers.sheets import column_to_letters
 
 Choices = Mapping[str, str]
 """The values that a user has chosen, by key. Forms, command-line options and storage all use this format."""

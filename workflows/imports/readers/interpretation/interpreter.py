@@ -9,8 +9,8 @@ from __future__ import annotations
 from collections.abc import Hashable, Sequence
 from dataclasses import replace
 
-from workflows.imports.readers.findings import RowLocation
-from workflows.imports.readers.interpretation.choices import (
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import (
     CONTINUED_ROW,
     Aspect,
     CellRef,
@@ -19,8 +19,8 @@ from workflows.imports.readers.interpretation.choices import (
     InterpretationChoice,
     get_chosen_value,
 )
-from workflows.imports.readers.interpretation.clues import CLUES_DIFFER, Clue, join_quotes, quote_clues
-from workflows.imports.readers.interpretation.model import (
+from saanphaen.workflows.imports.readers.interpretation.clues import CLUES_DIFFER, Clue, join_quotes, quote_clues
+from saanphaen.workflows.imports.readers.interpretation.model import (
     Check,
     FoundTable,
     Interpretation,

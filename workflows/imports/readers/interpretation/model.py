@@ -7,9 +7,9 @@ from dataclasses import dataclass, field
 from decimal import Decimal
 from enum import IntEnum, StrEnum
 
-from workflows.imports.readers.findings import RowLocation
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, InterpretationChoice
-from workflows.imports.readers.sheets import CellRange
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef, InterpretationChoice
+from saanphaen.workflows.imports.readers.sheets import CellRange
 
 
 class RowRole(StrEnum):

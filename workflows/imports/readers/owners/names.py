@@ -10,11 +10,11 @@ from functools import lru_cache
 from itertools import islice
 from typing import Final, NamedTuple
 
-from workflows.imports.readers.budget_names import units_named_exactly
-from workflows.imports.readers.interpretation.choices import CellRef
-from workflows.imports.readers.sheets import format_cell_value
-from workflows.imports.readers.tables import SheetTable, plain_heading
-from workflows.imports.readers.values.amounts import is_blank_cell
+from saanphaen.workflows.imports.readers.budget_names import units_named_exactly
+from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
+from saanphaen.workflows.imports.readers.sheets import format_cell_value
+from saanphaen.workflows.imports.readers.tables import SheetTable, plain_heading
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 
 EMPTY: Final = "empty"
 """The key of the rows whose cell is empty, although other rows of their table name an owner."""

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from workflows.imports.readers.findings import RowLocation
-from workflows.imports.readers.values.areas import PROVINCE, AreaLookup, thai_area_name
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.values.areas import PROVINCE, AreaLookup, thai_area_name
 
 
 def provinces_of_places(

@@ -6,12 +6,17 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import Final
 
-from workflows.core.money import to_baht
-from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
-from workflows.imports.readers.findings import Code, ReaderFinding
-from workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice, split_key
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import (
+from saanphaen.workflows.core.money import to_baht
+from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
+from saanphaen.workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    ChoiceOrigin,
+    InterpretationChoice,
+    split_key,
+)
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import (
     Interpretation,
     InterpretationOutcome,
     InterpretationQuestion,
@@ -19,8 +24,8 @@ from workflows.imports.readers.interpretation.model import (
     OwnerMatch,
     RowOwner,
 )
-from workflows.imports.readers.owners.names import BELOW, EMPTY, UNSTATED
-from workflows.imports.readers.sheets import join_truncated
+from saanphaen.workflows.imports.readers.owners.names import BELOW, EMPTY, UNSTATED
+from saanphaen.workflows.imports.readers.sheets import join_truncated
 
 EMPTY_NAME: Final = "(–)"
 """Stands for an empty name in the text of a finding."""

@@ -11,16 +11,16 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final, NamedTuple
 
-from workflows.core.province_table import province_rows
-from workflows.core.thai import tidy
-from workflows.imports.readers.budget_names import folded, unit_name, units_named, units_named_exactly
-from workflows.imports.readers.cells.ditto import is_ditto
-from workflows.imports.readers.findings import RowLocation
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, choice_key, get_chosen_value
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import OwnerGroup, OwnerMatch, RowRole
-from workflows.imports.readers.merged_cells import filled_down
-from workflows.imports.readers.owners.names import (
+from saanphaen.workflows.core.province_table import province_rows
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.imports.readers.budget_names import folded, unit_name, units_named, units_named_exactly
+from saanphaen.workflows.imports.readers.cells.ditto import is_ditto
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef, choice_key, get_chosen_value
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import OwnerGroup, OwnerMatch, RowRole
+from saanphaen.workflows.imports.readers.merged_cells import filled_down
+from saanphaen.workflows.imports.readers.owners.names import (
     BELOW,
     EMPTY,
     OTHERS,
@@ -31,10 +31,10 @@ from workflows.imports.readers.owners.names import (
     owner_headings,
     owner_key,
 )
-from workflows.imports.readers.personal_numbers import mask_numbers
-from workflows.imports.readers.sheets import format_cell_value
-from workflows.imports.readers.tables import SheetTable
-from workflows.imports.readers.values.amounts import is_blank_cell
+from saanphaen.workflows.imports.readers.personal_numbers import mask_numbers
+from saanphaen.workflows.imports.readers.sheets import format_cell_value
+from saanphaen.workflows.imports.readers.tables import SheetTable
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 
 MAX_LISTED_OWNERS: Final = 200
 """Further names share one entry. Provinces, and as many names again that resemble the unit's, keep their own."""

@@ -11,9 +11,9 @@ from dataclasses import replace
 from itertools import islice
 from typing import Final
 
-from workflows.imports.readers.sheets import format_cell_value
-from workflows.imports.readers.tables import SheetTable
-from workflows.imports.readers.values.amounts import is_blank_cell, read_number
+from saanphaen.workflows.imports.readers.sheets import format_cell_value
+from saanphaen.workflows.imports.readers.tables import SheetTable
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_number
 
 _ROW_NUMBER_FIELD: Final = "number"
 _PLACES: Final = ("province", "district", "tambon")

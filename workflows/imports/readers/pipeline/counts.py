@@ -8,13 +8,13 @@ from decimal import Decimal
 from itertools import pairwise
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.imports.readers.findings import RowLocation
-from workflows.imports.readers.interpretation.choices import CellRef
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
-from workflows.imports.readers.sheets import format_cell_value
-from workflows.imports.readers.tables import SheetTable
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
+from saanphaen.workflows.imports.readers.sheets import format_cell_value
+from saanphaen.workflows.imports.readers.tables import SheetTable
 
 _NUMBER: Final = re.compile(r"\s*\(?(\d{1,6})((?:\.\d+)+)?[.)]?\s*")
 

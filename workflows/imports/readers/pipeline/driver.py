@@ -15,14 +15,14 @@ from decimal import Decimal
 from functools import lru_cache
 from typing import Final, Generic, Protocol, TypeVar
 
-from workflows.imports.readers.cells.corrections import remaining_corrections, with_corrections
-from workflows.imports.readers.cells.joined_rows import with_joined_rows
-from workflows.imports.readers.cells.preparation import prepare_cells
-from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.readers.hidden_data import unread_content_findings
-from workflows.imports.readers.interpretation.choices import (
+from saanphaen.workflows.imports.readers.cells.corrections import remaining_corrections, with_corrections
+from saanphaen.workflows.imports.readers.cells.joined_rows import with_joined_rows
+from saanphaen.workflows.imports.readers.cells.preparation import prepare_cells
+from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.readers.hidden_data import unread_content_findings
+from saanphaen.workflows.imports.readers.interpretation.choices import (
     CONTINUED_ROW,
     Aspect,
     ChoiceOrigin,
@@ -33,25 +33,25 @@ from workflows.imports.readers.interpretation.choices import (
     reads_hidden,
     split_key,
 )
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import (
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import (
     Interpretation,
     InterpretationOutcome,
     InterpretationQuestion,
     RowRole,
 )
-from workflows.imports.readers.non_data_rows import is_note, is_signature
-from workflows.imports.readers.owners.report import OwnerReport
-from workflows.imports.readers.pipeline.equal_headings import combined_columns
-from workflows.imports.readers.pipeline.flat_tables import confirm_flat_tables
-from workflows.imports.readers.pipeline.found_tables import closest_table, quote_first_row
-from workflows.imports.readers.pipeline.odd_numbers import odd_numbers
-from workflows.imports.readers.pipeline.possible_totals import possible_totals
-from workflows.imports.readers.pipeline.search import InterpretationSearch
-from workflows.imports.readers.pipeline.unused_columns import unused_columns
-from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES, parse_range, validate_choices
-from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, format_cell_value, join_truncated
-from workflows.imports.readers.values.amounts import is_blank_cell, read_number
+from saanphaen.workflows.imports.readers.non_data_rows import is_note, is_signature
+from saanphaen.workflows.imports.readers.owners.report import OwnerReport
+from saanphaen.workflows.imports.readers.pipeline.equal_headings import combined_columns
+from saanphaen.workflows.imports.readers.pipeline.flat_tables import confirm_flat_tables
+from saanphaen.workflows.imports.readers.pipeline.found_tables import closest_table, quote_first_row
+from saanphaen.workflows.imports.readers.pipeline.odd_numbers import odd_numbers
+from saanphaen.workflows.imports.readers.pipeline.possible_totals import possible_totals
+from saanphaen.workflows.imports.readers.pipeline.search import InterpretationSearch
+from saanphaen.workflows.imports.readers.pipeline.unused_columns import unused_columns
+from saanphaen.workflows.imports.readers.pipeline.validation import ALLOWED_VALUES, parse_range, validate_choices
+from saanphaen.workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, format_cell_value, join_truncated
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_number
 
 _SPENDING_REPORT_PHRASES: Final = ("รหัสกรมจังหวัด", "ของจังหวัดที่ได้รับจัดสรรเงินงบประมาณ", "งบประมาณที่ส่วนกลางจัดสรรให้จังหวัด")
 

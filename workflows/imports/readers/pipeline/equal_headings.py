@@ -7,13 +7,13 @@ from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 
-from workflows.imports.readers.columns import IGNORE
-from workflows.imports.readers.findings import Code, ReaderFinding
-from workflows.imports.readers.interpretation.choices import CellRef
-from workflows.imports.readers.interpretation.model import Interpretation
-from workflows.imports.readers.sheets import column_to_letters
-from workflows.imports.readers.tables import SheetColumn, SheetTable
-from workflows.imports.readers.values.amounts import is_blank_cell
+from saanphaen.workflows.imports.readers.columns import IGNORE
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
+from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation
+from saanphaen.workflows.imports.readers.sheets import column_to_letters
+from saanphaen.workflows.imports.readers.tables import SheetColumn, SheetTable
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 
 
 def without_repeated_columns(table: SheetTable, fields: Collection[str], ignored: str | None) -> SheetTable:

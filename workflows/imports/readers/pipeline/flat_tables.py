@@ -20,13 +20,18 @@ from itertools import accumulate
 from statistics import median_high
 from typing import Final
 
-from workflows.imports.readers.findings import Code, ReaderFinding
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
-from workflows.imports.readers.interpretation.model import Interpretation, RowRole
-from workflows.imports.readers.non_data_rows import TOTAL
-from workflows.imports.readers.sheets import Sheet, SheetRow, Value, format_cell_value
-from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, FieldOf, SheetTable, plain_heading
-from workflows.imports.readers.values.amounts import read_number
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
+from saanphaen.workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    CellRef,
+    ChoiceOrigin,
+    InterpretationChoice,
+)
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, RowRole
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
+from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, Value, format_cell_value
+from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, FieldOf, SheetTable, plain_heading
+from saanphaen.workflows.imports.readers.values.amounts import read_number
 
 FLAT: Final = "flat"
 PRINTED: Final = "printed"

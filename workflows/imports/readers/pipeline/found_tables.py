@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Final
 
-from workflows.core.thai import shortened
-from workflows.imports.readers.findings import RowLocation
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import FoundTable, TableGap
-from workflows.imports.readers.personal_numbers import find_personal_number, mask_numbers
-from workflows.imports.readers.sheets import OpenedFile, format_cell_value, join_truncated
-from workflows.imports.readers.tables import SheetTable
+from saanphaen.workflows.core.thai import shortened
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import FoundTable, TableGap
+from saanphaen.workflows.imports.readers.personal_numbers import find_personal_number, mask_numbers
+from saanphaen.workflows.imports.readers.sheets import OpenedFile, format_cell_value, join_truncated
+from saanphaen.workflows.imports.readers.tables import SheetTable
 
 _MAX_HEADING_LENGTH: Final = 40
 

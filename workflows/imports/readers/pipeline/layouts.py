@@ -12,9 +12,9 @@ from dataclasses import dataclass, replace
 from itertools import pairwise
 from typing import Final
 
-from workflows.imports.readers.columns import IGNORE, ColumnFields, columns_by_key, with_meanings
-from workflows.imports.readers.findings import RowLocation
-from workflows.imports.readers.interpretation.choices import (
+from saanphaen.workflows.imports.readers.columns import IGNORE, ColumnFields, columns_by_key, with_meanings
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
     CellRef,
     ChoiceOrigin,
@@ -23,15 +23,15 @@ from workflows.imports.readers.interpretation.choices import (
     choice_key,
     get_chosen_value,
 )
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import InterpretationQuestion, RowRole, TableLayout
-from workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
-from workflows.imports.readers.pipeline.contradicted_headings import without_contradictions
-from workflows.imports.readers.pipeline.equal_headings import alternating_columns, without_repeated_columns
-from workflows.imports.readers.pipeline.flat_tables import FLAT, RowShapes, find_printed_row, layout_choice
-from workflows.imports.readers.pipeline.found_tables import describe_table
-from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES, NONE, parse_range, parse_rows
-from workflows.imports.readers.sheets import (
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion, RowRole, TableLayout
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
+from saanphaen.workflows.imports.readers.pipeline.contradicted_headings import without_contradictions
+from saanphaen.workflows.imports.readers.pipeline.equal_headings import alternating_columns, without_repeated_columns
+from saanphaen.workflows.imports.readers.pipeline.flat_tables import FLAT, RowShapes, find_printed_row, layout_choice
+from saanphaen.workflows.imports.readers.pipeline.found_tables import describe_table
+from saanphaen.workflows.imports.readers.pipeline.validation import ALLOWED_VALUES, NONE, parse_range, parse_rows
+from saanphaen.workflows.imports.readers.sheets import (
     CellRange,
     OpenedFile,
     Sheet,
@@ -39,7 +39,7 @@ from workflows.imports.readers.sheets import (
     column_to_letters,
     format_cell_value,
 )
-from workflows.imports.readers.tables import (
+from saanphaen.workflows.imports.readers.tables import (
     YEAR_FIELD_PREFIX,
     FieldOf,
     SheetTable,
@@ -47,7 +47,7 @@ from workflows.imports.readers.tables import (
     plain_heading,
     table_below,
 )
-from workflows.imports.readers.values.amounts import read_number
+from saanphaen.workflows.imports.readers.values.amounts import read_number
 
 _MAX_HEADING_LENGTH: Final = 60  # characters
 _MIN_KNOWN_HEADINGS: Final = 2

@@ -15,11 +15,11 @@ from itertools import islice
 from statistics import median_high
 from typing import Final
 
-from workflows.imports.readers.columns import IGNORE
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin
-from workflows.imports.readers.interpretation.model import Interpretation, RowRole, TableLayout
-from workflows.imports.readers.sheets import (
+from saanphaen.workflows.imports.readers.columns import IGNORE
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, RowRole, TableLayout
+from saanphaen.workflows.imports.readers.sheets import (
     OpenedFile,
     SheetRow,
     ThreeDecimals,
@@ -27,7 +27,7 @@ from workflows.imports.readers.sheets import (
     column_to_letters,
     format_cell_value,
 )
-from workflows.imports.readers.values.amounts import read_number
+from saanphaen.workflows.imports.readers.values.amounts import read_number
 
 _THREE_DIGITS_AFTER: Final = {mark: re.compile(rf"\s*(?![0๐])\d{{1,3}}[{mark}]\d{{3}}(?:\.-)?\s*") for mark in ".,"}
 _FIELDS_WITHOUT_FIGURES: Final = (IGNORE, "number", "code")

@@ -12,12 +12,18 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import cache
 from typing import Final
 
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import Interpretation, TableLayout
-from workflows.imports.readers.pipeline.flat_tables import FLAT, POSSIBLE_TOTAL, TOTAL_LABEL, is_near_sum, running_sums
-from workflows.imports.readers.sheets import OpenedFile, SheetRow, format_cell_value
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, TableLayout
+from saanphaen.workflows.imports.readers.pipeline.flat_tables import (
+    FLAT,
+    POSSIBLE_TOTAL,
+    TOTAL_LABEL,
+    is_near_sum,
+    running_sums,
+)
+from saanphaen.workflows.imports.readers.sheets import OpenedFile, SheetRow, format_cell_value
 
 _NAME_FIELDS: Final = ("number", "name", "activity", "project", "text")
 

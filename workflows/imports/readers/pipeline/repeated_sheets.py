@@ -7,8 +7,8 @@ from collections import Counter
 from collections.abc import Collection, Hashable, Iterable
 from typing import Final
 
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.interpretation.choices import Aspect, Choices, get_chosen_value
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, Choices, get_chosen_value
 
 SUMMARY_SHEET_NAME: Final = re.compile("รวม|สรุป|ทั้งหมด|(?<![a-z])(?:over)?all(?![a-z])|summary", re.IGNORECASE)
 """Matches the name of a sheet that combines other sheets."""

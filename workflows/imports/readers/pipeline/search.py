@@ -12,8 +12,8 @@ from dataclasses import replace
 from math import inf
 from typing import Final
 
-from workflows.core.numbers import format_trimmed
-from workflows.imports.readers.interpretation.choices import (
+from saanphaen.workflows.core.numbers import format_trimmed
+from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
     CellRef,
     ChoiceOrigin,
@@ -22,7 +22,7 @@ from workflows.imports.readers.interpretation.choices import (
     get_chosen_value,
     split_key,
 )
-from workflows.imports.readers.interpretation.model import (
+from saanphaen.workflows.imports.readers.interpretation.model import (
     Check,
     CheckKind,
     Interpretation,

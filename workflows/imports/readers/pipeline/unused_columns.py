@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Final
 
-from workflows.core.thai import shortened, tidy
-from workflows.imports.readers.columns import IGNORE
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.interpretation.choices import ChoiceOrigin, InterpretationChoice
-from workflows.imports.readers.interpretation.model import Interpretation, RowRole
-from workflows.imports.readers.personal_numbers import find_personal_number
-from workflows.imports.readers.sheets import OpenedFile, SheetRow, column_to_letters, format_cell_value
-from workflows.imports.readers.values.amounts import is_blank_cell
+from saanphaen.workflows.core.thai import shortened, tidy
+from saanphaen.workflows.imports.readers.columns import IGNORE
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import ChoiceOrigin, InterpretationChoice
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, RowRole
+from saanphaen.workflows.imports.readers.personal_numbers import find_personal_number
+from saanphaen.workflows.imports.readers.sheets import OpenedFile, SheetRow, column_to_letters, format_cell_value
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
 
 _MAX_HEADING_LENGTH: Final = 80  # characters
 

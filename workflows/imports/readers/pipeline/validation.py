@@ -9,17 +9,23 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-from workflows.core.errors import N_, DomainError
-from workflows.core.province_table import NATION, province_rows, region_code
-from workflows.core.thai import canonical, tidy
-from workflows.imports.readers.interpretation.choices import CONTINUED_ROW, Aspect, Choices, choice_key, split_key
-from workflows.imports.readers.interpretation.model import RowRole
-from workflows.imports.readers.owners.names import owner_key
-from workflows.imports.readers.sheets import MAX_COLUMNS, CellRange, OpenedFile, column_to_letters
-from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
-from workflows.imports.readers.values.areas import province_code, thai_area_name
-from workflows.imports.readers.values.scales import MONEY_UNITS
-from workflows.imports.readers.values.years import read_year
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.province_table import NATION, province_rows, region_code
+from saanphaen.workflows.core.thai import canonical, tidy
+from saanphaen.workflows.imports.readers.interpretation.choices import (
+    CONTINUED_ROW,
+    Aspect,
+    Choices,
+    choice_key,
+    split_key,
+)
+from saanphaen.workflows.imports.readers.interpretation.model import RowRole
+from saanphaen.workflows.imports.readers.owners.names import owner_key
+from saanphaen.workflows.imports.readers.sheets import MAX_COLUMNS, CellRange, OpenedFile, column_to_letters
+from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX
+from saanphaen.workflows.imports.readers.values.areas import province_code, thai_area_name
+from saanphaen.workflows.imports.readers.values.scales import MONEY_UNITS
+from saanphaen.workflows.imports.readers.values.years import read_year
 
 NONE: Final = "none"
 _OWN_RECORD: Final = "record"  # Unlike the role `data`, it never continues the project above.

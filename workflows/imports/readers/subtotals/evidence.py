@@ -15,9 +15,9 @@ from collections.abc import Hashable, Sequence
 from itertools import pairwise
 from math import gcd
 
-from workflows.imports.readers.subtotals.matching import is_sum
-from workflows.imports.readers.subtotals.model import SubtotalNode
-from workflows.imports.readers.subtotals.wording import are_variants, rank_of
+from saanphaen.workflows.imports.readers.subtotals.matching import is_sum
+from saanphaen.workflows.imports.readers.subtotals.model import SubtotalNode
+from saanphaen.workflows.imports.readers.subtotals.wording import are_variants, rank_of
 
 
 def numbering_agrees(node: SubtotalNode) -> bool:

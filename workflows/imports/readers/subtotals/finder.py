@@ -20,14 +20,19 @@ from itertools import groupby
 from math import gcd
 from typing import Final
 
-from workflows.core.money import SATANG_PER_BAHT
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
-from workflows.imports.readers.sheets import join_truncated
-from workflows.imports.readers.subtotals import evidence
-from workflows.imports.readers.subtotals.matching import collapse, has_match, is_sum
-from workflows.imports.readers.subtotals.model import AmountRow, Divider, SubtotalNode
+from saanphaen.workflows.core.money import SATANG_PER_BAHT
+from saanphaen.workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    CellRef,
+    ChoiceOrigin,
+    InterpretationChoice,
+)
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
+from saanphaen.workflows.imports.readers.sheets import join_truncated
+from saanphaen.workflows.imports.readers.subtotals import evidence
+from saanphaen.workflows.imports.readers.subtotals.matching import collapse, has_match, is_sum
+from saanphaen.workflows.imports.readers.subtotals.model import AmountRow, Divider, SubtotalNode
 
 _SHORT_LIST: Final = 20  # rows
 # Limits on the number of accidental matches that are expected in a list of this length.

@@ -13,7 +13,7 @@ from itertools import accumulate
 from math import isqrt
 from typing import Final
 
-from workflows.imports.readers.subtotals.model import SubtotalNode
+from saanphaen.workflows.imports.readers.subtotals.model import SubtotalNode
 
 _MAX_DEPTH: Final = 12
 _MIN_AMOUNT_TO_ERROR_RATIO: Final = 50

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from workflows.core.thai import canonical
+from saanphaen.workflows.core.thai import canonical
 
 MAX_CODE_LENGTH: Final = 100
 GOAL_LEVEL_WORDS: Final = (

@@ -5,11 +5,11 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Final
 
-from workflows.core.thai import shortened
-from workflows.imports.readers.findings import ReaderFinding, RowLocation
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, InterpretationChoice
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import InterpretationQuestion, RowRole
+from saanphaen.workflows.core.thai import shortened
+from saanphaen.workflows.imports.readers.findings import ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef, InterpretationChoice
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion, RowRole
 
 _MAX_QUESTIONS: Final = 20
 

@@ -12,11 +12,11 @@ from dataclasses import replace
 from itertools import groupby
 from typing import Final
 
-from workflows.core.thai import tidy
-from workflows.imports.readers.pipeline.layouts import TableKind
-from workflows.imports.readers.sheets import Sheet, SheetRow, format_cell_value
-from workflows.imports.readers.tables import SheetColumn, SheetTable, find_tables, plain_heading
-from workflows.imports.readers.trees.codes import GOAL_LEVEL_WORDS, split_code
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.imports.readers.pipeline.layouts import TableKind
+from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, format_cell_value
+from saanphaen.workflows.imports.readers.tables import SheetColumn, SheetTable, find_tables, plain_heading
+from saanphaen.workflows.imports.readers.trees.codes import GOAL_LEVEL_WORDS, split_code
 
 CODE = "tree_code"
 PARENT = "parent"

@@ -10,20 +10,20 @@ from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.imports.readers.errors import no_table
-from workflows.imports.readers.findings import Code, ReaderFinding
-from workflows.imports.readers.hidden_data import hidden_row_findings
-from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.pipeline.driver import Reading, interpret
-from workflows.imports.readers.pipeline.layouts import sheet_tables
-from workflows.imports.readers.pipeline.row_roles import RowTally
-from workflows.imports.readers.sheets import OpenedFile, column_to_letters
-from workflows.imports.readers.trees.codes import is_usable, number_of, split_code
-from workflows.imports.readers.trees.entries import GoalEntry, TreeReport
-from workflows.imports.readers.trees.headings import GOAL_TREE_TABLES
-from workflows.imports.readers.trees.rows import TreeRows
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.errors import no_table
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
+from saanphaen.workflows.imports.readers.hidden_data import hidden_row_findings
+from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret
+from saanphaen.workflows.imports.readers.pipeline.layouts import sheet_tables
+from saanphaen.workflows.imports.readers.pipeline.row_roles import RowTally
+from saanphaen.workflows.imports.readers.sheets import OpenedFile, column_to_letters
+from saanphaen.workflows.imports.readers.trees.codes import is_usable, number_of, split_code
+from saanphaen.workflows.imports.readers.trees.entries import GoalEntry, TreeReport
+from saanphaen.workflows.imports.readers.trees.headings import GOAL_TREE_TABLES
+from saanphaen.workflows.imports.readers.trees.rows import TreeRows
 
 _NO_PARENT: Final = ("", "0", "null", "none", "n/a", "na", "nan", "root", "ไม่มี")
 

@@ -12,18 +12,23 @@ from collections.abc import Mapping, Sequence
 from itertools import pairwise
 from typing import Final
 
-from workflows.imports.readers.cells.ditto import Dittos
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, InterpretationChoice, get_chosen_value
-from workflows.imports.readers.interpretation.model import RowRole
-from workflows.imports.readers.merged_cells import filled_down
-from workflows.imports.readers.non_data_rows import is_note, is_signature
-from workflows.imports.readers.pipeline.row_roles import RowTally
-from workflows.imports.readers.sheets import FORMULA_ERRORS, SheetRow
-from workflows.imports.readers.tables import SheetTable
-from workflows.imports.readers.trees.codes import TrailingZeroRestorer, normalize_code, number_of, split_code
-from workflows.imports.readers.trees.entries import GoalEntry, TreeReport
-from workflows.imports.readers.trees.headings import (
+from saanphaen.workflows.imports.readers.cells.ditto import Dittos
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    CellRef,
+    InterpretationChoice,
+    get_chosen_value,
+)
+from saanphaen.workflows.imports.readers.interpretation.model import RowRole
+from saanphaen.workflows.imports.readers.merged_cells import filled_down
+from saanphaen.workflows.imports.readers.non_data_rows import is_note, is_signature
+from saanphaen.workflows.imports.readers.pipeline.row_roles import RowTally
+from saanphaen.workflows.imports.readers.sheets import FORMULA_ERRORS, SheetRow
+from saanphaen.workflows.imports.readers.tables import SheetTable
+from saanphaen.workflows.imports.readers.trees.codes import TrailingZeroRestorer, normalize_code, number_of, split_code
+from saanphaen.workflows.imports.readers.trees.entries import GoalEntry, TreeReport
+from saanphaen.workflows.imports.readers.trees.headings import (
     CODE,
     DEPTH,
     KPI,

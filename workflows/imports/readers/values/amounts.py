@@ -11,10 +11,10 @@ from decimal import Decimal
 from functools import lru_cache
 from typing import Final
 
-from workflows.core.money import SATANG_PER_BAHT
-from workflows.core.thai import canonical
-from workflows.core.typed_values.number_words import SPELLED_AMOUNT, spelled_baht
-from workflows.core.typed_values.numbers import (
+from saanphaen.workflows.core.money import SATANG_PER_BAHT
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.core.typed_values.number_words import SPELLED_AMOUNT, spelled_baht
+from saanphaen.workflows.core.typed_values.numbers import (
     BAHT,
     CLOSING_MARK,
     MULTIPLIER_WORD,
@@ -22,8 +22,8 @@ from workflows.core.typed_values.numbers import (
     multiplier_of,
     parse_number,
 )
-from workflows.imports.readers.sheets import Value, format_cell_value
-from workflows.imports.readers.values.scales import in_unit
+from saanphaen.workflows.imports.readers.sheets import Value, format_cell_value
+from saanphaen.workflows.imports.readers.values.scales import in_unit
 
 MIN_PROJECT_SATANG: Final = 1_000 * SATANG_PER_BAHT
 """A smaller amount is implausible for a project, and probably means millions."""

@@ -14,9 +14,9 @@ from functools import lru_cache
 from os.path import commonprefix
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.imports.readers.findings import Code
-from workflows.imports.readers.tables import plain_heading
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.findings import Code
+from saanphaen.workflows.imports.readers.tables import plain_heading
 
 PROVINCE = 2
 DISTRICT = 4

@@ -12,13 +12,13 @@ from dataclasses import replace
 from itertools import pairwise
 from typing import Final
 
-from workflows.core.typed_values.dates import common_era, read_date
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, InterpretationChoice
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.sheets import SheetRow, Value, format_cell_value
-from workflows.imports.readers.tables import SheetTable
-from workflows.imports.readers.values.date_order import DatePattern
-from workflows.imports.readers.values.dates import read_date_cell
+from saanphaen.workflows.core.typed_values.dates import common_era, read_date
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef, InterpretationChoice
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.sheets import SheetRow, Value, format_cell_value
+from saanphaen.workflows.imports.readers.tables import SheetTable
+from saanphaen.workflows.imports.readers.values.date_order import DatePattern
+from saanphaen.workflows.imports.readers.values.dates import read_date_cell
 
 _YEAR: Final = re.compile(r"(?<!\d)19[4-9]\d(?!\d)")
 _NUMERIC: Final = re.compile(r"\s*\d\d?[-/]\d\d?[-/]\d\d")

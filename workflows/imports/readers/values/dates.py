@@ -6,10 +6,10 @@ import datetime as dt
 import re
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.core.typed_values.dates import PartialDate, common_era, read_date, read_month_or_year
-from workflows.imports.readers.formats.number_formats import date_of
-from workflows.imports.readers.sheets import Value
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.core.typed_values.dates import PartialDate, common_era, read_date, read_month_or_year
+from saanphaen.workflows.imports.readers.formats.number_formats import date_of
+from saanphaen.workflows.imports.readers.sheets import Value
 
 _SERIAL: Final = re.compile(r"\d{5}(?:\.\d+)?")  # Excel's serial number of a day, such as 46447.
 _SERIAL_RANGE: Final = (15_000, 80_000)  # from 1941 to 2119

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.core.typed_values.email_addresses import is_email_address
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.core.typed_values.email_addresses import is_email_address
 
 _ADDRESS: Final = re.compile(
     r"[a-z0-9.!#$%&'*+/=?^_`{|}~-]+@(?:[a-z0-9](?:[a-z0-9-]*[a-z0-9])?\.)+[a-z][a-z0-9-]*[a-z0-9]"

@@ -7,11 +7,11 @@ import re
 from collections.abc import Callable
 from typing import Final
 
-from workflows.core.thai import MONTHS, canonical, tidy
-from workflows.core.typed_values.dates import month_number, read_date
-from workflows.core.typed_values.weekdays import WEEKDAY, weekday_in
-from workflows.imports.readers.values.date_order import writes_month_first
-from workflows.imports.readers.values.periods import read_days as read_days_between
+from saanphaen.workflows.core.thai import MONTHS, canonical, tidy
+from saanphaen.workflows.core.typed_values.dates import month_number, read_date
+from saanphaen.workflows.core.typed_values.weekdays import WEEKDAY, weekday_in
+from saanphaen.workflows.imports.readers.values.date_order import writes_month_first
+from saanphaen.workflows.imports.readers.values.periods import read_days as read_days_between
 
 __all__ = [
     "Span",

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from workflows.core.thai import canonical, tidy
-from workflows.imports.readers.values.areas import is_province
+from saanphaen.workflows.core.thai import canonical, tidy
+from saanphaen.workflows.imports.readers.values.areas import is_province
 
 _OFFICE: Final = re.compile(
     r"(?:สำนัก|สนง|ที่ทำการ|ที่ว่าการ|กลุ่ม|ฝ่าย|กอง|ศูนย์|อำเภอ|อ\.|จังหวัด|เทศบาล|องค์การ|องค์กร|อบจ|อบต|โรงพยาบาล|รพ|วิทยาลัย"

@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 import unicodedata
 
-from engine import fold
+from saanphaen.engine import fold
 
 
 def comparable_text(text: str) -> str:

@@ -10,10 +10,10 @@ import re
 from collections.abc import Iterator
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.core.typed_values.dates import PartialDate, month_number, read_date
-from workflows.imports.readers.sheets import Value
-from workflows.imports.readers.values.dates import read_date_cell
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.core.typed_values.dates import PartialDate, month_number, read_date
+from saanphaen.workflows.imports.readers.sheets import Value
+from saanphaen.workflows.imports.readers.values.dates import read_date_cell
 
 _MAX_LENGTH: Final = 120
 _TO: Final = re.compile(r"\s*(?:[-–—~]|(?:จน)?ถึง(?:วันที่)?|\bto\b)\s*", re.IGNORECASE)

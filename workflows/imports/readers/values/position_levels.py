@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from workflows.core.thai import tidy
+from saanphaen.workflows.core.thai import tidy
 
 _PROFESSIONAL_LEVELS: Final = (
     "ปฏิบัติการ|ปฏิบัติงาน|ชำนาญการพิเศษ|ชำนาญการ|ชำนาญงาน|เชี่ยวชาญพิเศษ|เชี่ยวชาญ|ทรงคุณวุฒิ|อาวุโส|ทักษะพิเศษ"

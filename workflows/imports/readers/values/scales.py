@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from workflows.imports.readers.sheets import ScaledCell, Value, rescaled
+from saanphaen.workflows.imports.readers.sheets import ScaledCell, Value, rescaled
 
 MONEY_UNITS: Final = {"baht": 1, "thousand": 1_000, "million": 1_000_000}
 """The units of money that a user can choose, in baht."""

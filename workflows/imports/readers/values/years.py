@@ -9,10 +9,10 @@ import re
 from collections.abc import Iterable
 from typing import Final
 
-from workflows.core.fiscal_years import to_common_year
-from workflows.core.thai import canonical, expand_short_year
-from workflows.core.typed_values.dates import BUDDHIST_FROM
-from workflows.imports.readers.sheets import Value, format_cell_value, normalize_full_width
+from saanphaen.workflows.core.fiscal_years import to_common_year
+from saanphaen.workflows.core.thai import canonical, expand_short_year
+from saanphaen.workflows.core.typed_values.dates import BUDDHIST_FROM
+from saanphaen.workflows.imports.readers.sheets import Value, format_cell_value, normalize_full_width
 
 _YEAR: Final = re.compile(
     r"(?:งบประมาณ|แผน|ปี|พ\.?ศ\.?|ค\.?ศ\.?|fy|year)*(?P<year>\d{4}|(?<=\D)\d{2})(?:\*+|\(.*\)|บาท)?", re.IGNORECASE

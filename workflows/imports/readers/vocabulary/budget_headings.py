@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import Final
 
-from workflows.imports.readers.budget_names import category_of
-from workflows.imports.readers.figures import (
+from saanphaen.workflows.imports.readers.budget_names import category_of
+from saanphaen.workflows.imports.readers.figures import (
     COMMON_HEADING_PATTERNS,
     OF_PROVINCE,
     REMARK,
@@ -17,11 +17,11 @@ from workflows.imports.readers.figures import (
     YEAR,
     field_finder,
 )
-from workflows.imports.readers.owners.names import BUDGET_UNIT_HEADING
-from workflows.imports.readers.pipeline.layouts import TableKind
-from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, format_cell_value
-from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetTable, find_tables, plain_heading
-from workflows.imports.readers.values.amounts import read_number
+from saanphaen.workflows.imports.readers.owners.names import BUDGET_UNIT_HEADING
+from saanphaen.workflows.imports.readers.pipeline.layouts import TableKind
+from saanphaen.workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, format_cell_value
+from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetTable, find_tables, plain_heading
+from saanphaen.workflows.imports.readers.values.amounts import read_number
 
 TEXT = "text"
 PROJECT = "project"

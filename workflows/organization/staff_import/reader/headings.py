@@ -12,14 +12,14 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import Final
 
-from workflows.imports.readers.cells.ticks import are_marks
-from workflows.imports.readers.sheets import Sheet, SheetRow, Value, format_cell_value
-from workflows.imports.readers.tables import SheetColumn, SheetTable, plain_heading
-from workflows.imports.readers.values.dates import read_date_cell
-from workflows.imports.readers.values.emails import mentions_address
-from workflows.imports.readers.values.name_titles import split_title
-from workflows.imports.readers.values.office_headings import is_office
-from workflows.imports.readers.values.periods import is_open_ended
+from saanphaen.workflows.imports.readers.cells.ticks import are_marks
+from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, Value, format_cell_value
+from saanphaen.workflows.imports.readers.tables import SheetColumn, SheetTable, plain_heading
+from saanphaen.workflows.imports.readers.values.dates import read_date_cell
+from saanphaen.workflows.imports.readers.values.emails import mentions_address
+from saanphaen.workflows.imports.readers.values.name_titles import split_title
+from saanphaen.workflows.imports.readers.values.office_headings import is_office
+from saanphaen.workflows.imports.readers.values.periods import is_open_ended
 
 NAME = "name"
 FIRST_NAME = "first"

@@ -12,22 +12,26 @@ from difflib import SequenceMatcher
 from functools import partial
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.imports.readers.errors import no_table
-from workflows.imports.readers.findings import Code, ReaderFinding
-from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import Interpretation
-from workflows.imports.readers.masking import mask_sheet, without_chosen_numbers
-from workflows.imports.readers.owners.selection import OwnerSelection, with_members
-from workflows.imports.readers.pipeline.driver import Reading, interpret
-from workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
-from workflows.imports.readers.pipeline.repeated_sheets import repeated_sheets, unless_included, without_sheets
-from workflows.imports.readers.pipeline.row_roles import RowTally, check_grand_totals
-from workflows.imports.readers.sheets import OpenedFile, Sheet
-from workflows.imports.readers.tables import SheetTable, find_tables
-from workflows.organization.geography import NATION, clusters, provinces
-from workflows.organization.staff_import.reader.headings import (
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.errors import no_table
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
+from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation
+from saanphaen.workflows.imports.readers.masking import mask_sheet, without_chosen_numbers
+from saanphaen.workflows.imports.readers.owners.selection import OwnerSelection, with_members
+from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret
+from saanphaen.workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
+from saanphaen.workflows.imports.readers.pipeline.repeated_sheets import (
+    repeated_sheets,
+    unless_included,
+    without_sheets,
+)
+from saanphaen.workflows.imports.readers.pipeline.row_roles import RowTally, check_grand_totals
+from saanphaen.workflows.imports.readers.sheets import OpenedFile, Sheet
+from saanphaen.workflows.imports.readers.tables import SheetTable, find_tables
+from saanphaen.workflows.organization.geography import NATION, clusters, provinces
+from saanphaen.workflows.organization.staff_import.reader.headings import (
     EMAIL,
     END,
     FIELDS,
@@ -42,8 +46,8 @@ from workflows.organization.staff_import.reader.headings import (
     table_from_content,
     with_inferred_columns,
 )
-from workflows.organization.staff_import.reader.records import StaffLine
-from workflows.organization.staff_import.reader.rows import PeopleReader
+from saanphaen.workflows.organization.staff_import.reader.records import StaffLine
+from saanphaen.workflows.organization.staff_import.reader.rows import PeopleReader
 
 __all__ = ["StaffLine", "StaffList", "mask_staff", "read_staff"]
 

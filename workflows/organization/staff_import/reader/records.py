@@ -6,7 +6,7 @@ import datetime as dt
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.findings import RowLocation
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

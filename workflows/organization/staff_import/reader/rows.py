@@ -14,38 +14,44 @@ from functools import cache
 from itertools import pairwise
 from typing import Final
 
-from workflows.core.thai import canonical, shortened, tidy
-from workflows.core.typed_values.dates import PartialDate
-from workflows.imports.readers.cells.ditto import Dittos, is_ditto, without_stray_quote
-from workflows.imports.readers.cells.ticks import several_answers, ticked_headings
-from workflows.imports.readers.context import Title, ask_context, decide_context, titles_of
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.hidden_data import find_skipped_columns, hidden_row_findings
-from workflows.imports.readers.interpretation.model import RowRole
-from workflows.imports.readers.merged_cells import filled_down
-from workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
-from workflows.imports.readers.pasted import is_running_number
-from workflows.imports.readers.personal_numbers import find_personal_number, mask_numbers, without_number
-from workflows.imports.readers.pipeline.row_roles import RowTally
-from workflows.imports.readers.sheets import FORMULA_ERRORS, SheetRow, Value, column_to_letters, format_cell_value
-from workflows.imports.readers.tables import SheetTable, plain_heading
-from workflows.imports.readers.values.converted_dates import with_restored_dates
-from workflows.imports.readers.values.date_order import month_first_columns
-from workflows.imports.readers.values.dates import read_date_cell
-from workflows.imports.readers.values.emails import find_addresses, mentions_address
-from workflows.imports.readers.values.name_titles import full_title, is_title, split_title
-from workflows.imports.readers.values.office_headings import (
+from saanphaen.workflows.core.thai import canonical, shortened, tidy
+from saanphaen.workflows.core.typed_values.dates import PartialDate
+from saanphaen.workflows.imports.readers.cells.ditto import Dittos, is_ditto, without_stray_quote
+from saanphaen.workflows.imports.readers.cells.ticks import several_answers, ticked_headings
+from saanphaen.workflows.imports.readers.context import Title, ask_context, decide_context, titles_of
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.hidden_data import find_skipped_columns, hidden_row_findings
+from saanphaen.workflows.imports.readers.interpretation.model import RowRole
+from saanphaen.workflows.imports.readers.merged_cells import filled_down
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
+from saanphaen.workflows.imports.readers.pasted import is_running_number
+from saanphaen.workflows.imports.readers.personal_numbers import find_personal_number, mask_numbers, without_number
+from saanphaen.workflows.imports.readers.pipeline.row_roles import RowTally
+from saanphaen.workflows.imports.readers.sheets import (
+    FORMULA_ERRORS,
+    SheetRow,
+    Value,
+    column_to_letters,
+    format_cell_value,
+)
+from saanphaen.workflows.imports.readers.tables import SheetTable, plain_heading
+from saanphaen.workflows.imports.readers.values.converted_dates import with_restored_dates
+from saanphaen.workflows.imports.readers.values.date_order import month_first_columns
+from saanphaen.workflows.imports.readers.values.dates import read_date_cell
+from saanphaen.workflows.imports.readers.values.emails import find_addresses, mentions_address
+from saanphaen.workflows.imports.readers.values.name_titles import full_title, is_title, split_title
+from saanphaen.workflows.imports.readers.values.office_headings import (
     is_office,
     office_in_heading,
     office_in_sheet_name,
     office_in_title,
     split_office,
 )
-from workflows.imports.readers.values.periods import is_dash, is_open_ended, read_period
-from workflows.imports.readers.values.person_names import is_vacant, people_in, split_name, split_position
-from workflows.imports.readers.values.position_levels import with_level
-from workflows.organization.staff_import.reader import headings as known_headings
-from workflows.organization.staff_import.reader.records import StaffLine
+from saanphaen.workflows.imports.readers.values.periods import is_dash, is_open_ended, read_period
+from saanphaen.workflows.imports.readers.values.person_names import is_vacant, people_in, split_name, split_position
+from saanphaen.workflows.imports.readers.values.position_levels import with_level
+from saanphaen.workflows.organization.staff_import.reader import headings as known_headings
+from saanphaen.workflows.organization.staff_import.reader.records import StaffLine
 
 # Words that continue the text above: "and", "or", a bracket, "province", or a civil service level.
 _CONTINUATION: Final = re.compile(r"และ|หรือ|\(|จังหวัด|ระดับ|ชำนาญ|ปฏิบัติ(?:การ|งาน)|เชี่ยวชาญ|ทรงคุณวุฒิ|อาวุโส|พิเศษ")

@@ -12,17 +12,17 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of
-from workflows.organization.positions.capacities import names_of_people
-from workflows.organization.units import get_unit
-from workflows.participation.committees.minutes_format import MinutesFormat
-from workflows.participation.committees.models import AgendaItem, AgendaSection, Meeting, Member
-from workflows.participation.committees.quorum_and_votes import Presence, Quorum, Votes
-from workflows.participation.committees.seats import committee_name
-from workflows.plans.documents.print_orders import CODE_LENGTH
-from workflows.plans.documents.rendering.style import Digits, DocumentStyle
-from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable
-from workflows.plans.handover.shown_content import parse_shown_editions
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.organization.positions.capacities import names_of_people
+from saanphaen.workflows.organization.units import get_unit
+from saanphaen.workflows.participation.committees.minutes_format import MinutesFormat
+from saanphaen.workflows.participation.committees.models import AgendaItem, AgendaSection, Meeting, Member
+from saanphaen.workflows.participation.committees.quorum_and_votes import Presence, Quorum, Votes
+from saanphaen.workflows.participation.committees.seats import committee_name
+from saanphaen.workflows.plans.documents.print_orders import CODE_LENGTH
+from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle
+from saanphaen.workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable
+from saanphaen.workflows.plans.handover.shown_content import parse_shown_editions
 
 HEADINGS: Final = {
     AgendaSection.ANNOUNCEMENTS: "เรื่องที่ประธานแจ้งให้ที่ประชุมทราบ",

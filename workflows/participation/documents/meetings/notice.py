@@ -7,27 +7,27 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from engine import UnitOfWork
-from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import fiscal_year
-from workflows.organization.roles import split_group
-from workflows.organization.units import get_unit
-from workflows.participation.committees.models import Meeting, MeetingStage
-from workflows.participation.committees.permissions import chair_position, secretary_position
-from workflows.participation.documents.meetings.minutes import HEADINGS
-from workflows.plans.documents.form_versions import style_in_force
-from workflows.plans.documents.official_letters.context import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.fiscal_years import fiscal_year
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.units import get_unit
+from saanphaen.workflows.participation.committees.models import Meeting, MeetingStage
+from saanphaen.workflows.participation.committees.permissions import chair_position, secretary_position
+from saanphaen.workflows.participation.documents.meetings.minutes import HEADINGS
+from saanphaen.workflows.plans.documents.form_versions import style_in_force
+from saanphaen.workflows.plans.documents.official_letters.context import (
     BODY_NAMES,
     format_date_or_blank,
     format_meeting_time,
     format_time_or_blank,
 )
-from workflows.plans.documents.official_letters.facts import format_letter_number, signatory
-from workflows.plans.documents.official_letters.letterheads import unit_letterhead
-from workflows.plans.documents.official_letters.printing import LetterOrder
-from workflows.plans.documents.rendering.letter_kinds import FieldValues, LetterKind
-from workflows.plans.documents.rendering.letter_layout import LetterFacts
-from workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.documents.official_letters.facts import format_letter_number, signatory
+from saanphaen.workflows.plans.documents.official_letters.letterheads import unit_letterhead
+from saanphaen.workflows.plans.documents.official_letters.printing import LetterOrder
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import FieldValues, LetterKind
+from saanphaen.workflows.plans.documents.rendering.letter_layout import LetterFacts
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
 
 
 def build_meeting_notice(read: UnitOfWork, meeting: Meeting) -> LetterOrder:

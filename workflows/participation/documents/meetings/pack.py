@@ -11,23 +11,23 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.files.integrity import is_intact
-from workflows.core.files.limits import MEGABYTE
-from workflows.core.files.store import FileStore
-from workflows.core.jobs.queue import Progress
-from workflows.participation.committees.models import AgendaItem, Meeting
-from workflows.plans.documents.book_jobs import book_manuscript, read_stored_book
-from workflows.plans.documents.forms import BookFormat, Format
-from workflows.plans.documents.queries import stored_document_or_manuscript
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.documents.reports.digits import report_in_digits
-from workflows.plans.documents.reports.model import PrintableReport
-from workflows.plans.editions.lifecycle import files_of, find_documents, get_document, get_edition
-from workflows.plans.editions.printed_documents import find_substituted_roles
-from workflows.plans.editions.submission_package import plan_level_files
-from workflows.plans.handover.shown_content import parse_shown_editions
-from workflows.plans.models import PlanFile
-from workflows.plans.states import PERSONAL_DATA_FILE_ROLES, EditionState, FileRole
+from saanphaen.workflows.core.files.integrity import is_intact
+from saanphaen.workflows.core.files.limits import MEGABYTE
+from saanphaen.workflows.core.files.store import FileStore
+from saanphaen.workflows.core.jobs.queue import Progress
+from saanphaen.workflows.participation.committees.models import AgendaItem, Meeting
+from saanphaen.workflows.plans.documents.book_jobs import book_manuscript, read_stored_book
+from saanphaen.workflows.plans.documents.forms import BookFormat, Format
+from saanphaen.workflows.plans.documents.queries import stored_document_or_manuscript
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.documents.reports.digits import report_in_digits
+from saanphaen.workflows.plans.documents.reports.model import PrintableReport
+from saanphaen.workflows.plans.editions.lifecycle import files_of, find_documents, get_document, get_edition
+from saanphaen.workflows.plans.editions.printed_documents import find_substituted_roles
+from saanphaen.workflows.plans.editions.submission_package import plan_level_files
+from saanphaen.workflows.plans.handover.shown_content import parse_shown_editions
+from saanphaen.workflows.plans.models import PlanFile
+from saanphaen.workflows.plans.states import PERSONAL_DATA_FILE_ROLES, EditionState, FileRole
 
 if TYPE_CHECKING:
     from pypdf import PdfReader, PdfWriter
@@ -101,8 +101,8 @@ def build_pack(notice: bytes, sections: Sequence[PackSection], progress: Progres
     """Return the pack, and the names of the documents that were omitted as unreadable or too large."""
     from pypdf import PdfWriter
 
-    from workflows.participation.documents.meetings.page_numbers import number_pages
-    from workflows.plans.documents.reports.printing import print_report
+    from saanphaen.workflows.participation.documents.meetings.page_numbers import number_pages
+    from saanphaen.workflows.plans.documents.reports.printing import print_report
 
     writer = PdfWriter()
     omitted = []

@@ -15,30 +15,30 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import func, select, update
 from sqlalchemy.orm import Session
 
-import engine
-from engine import InstanceState, Prepared, Task
-from workflows.core.database.handler_context import ActorContext
-from workflows.core.errors import N_, DomainError
-from workflows.core.form_values import as_day
-from workflows.core.jobs.scheduled import TimedDuty
-from workflows.core.personal_data.masking import STAFF
-from workflows.organization.assignees import ANSWERS_OF_AN_OFFICE
-from workflows.organization.roles import split_group
-from workflows.organization.units import get_unit
-from workflows.participation.opinions.answers.groups import get_group
-from workflows.participation.opinions.errors import GroupChanged
-from workflows.participation.opinions.listing import AWAITS_ANSWER
-from workflows.participation.opinions.models import OpinionAssignment
-from workflows.participation.opinions.rounds import Round, lock_round_for_editing, record_action, round_of
-from workflows.plans.content.assignments.assign_parts import assignable_offices
-from workflows.plans.content.assignments.submit_parts import notify_about_part
-from workflows.plans.editions.lifecycle import planner_group_of
-from workflows.plans.models import Consultation, OpinionGroup
-from workflows.processes.bindings.binding import ActionEffects, Binding
-from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
+from saanphaen import engine
+from saanphaen.engine import InstanceState, Prepared, Task
+from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.form_values import as_day
+from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.core.personal_data.masking import STAFF
+from saanphaen.workflows.organization.assignees import ANSWERS_OF_AN_OFFICE
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.units import get_unit
+from saanphaen.workflows.participation.opinions.answers.groups import get_group
+from saanphaen.workflows.participation.opinions.errors import GroupChanged
+from saanphaen.workflows.participation.opinions.listing import AWAITS_ANSWER
+from saanphaen.workflows.participation.opinions.models import OpinionAssignment
+from saanphaen.workflows.participation.opinions.rounds import Round, lock_round_for_editing, record_action, round_of
+from saanphaen.workflows.plans.content.assignments.assign_parts import assignable_offices
+from saanphaen.workflows.plans.content.assignments.submit_parts import notify_about_part
+from saanphaen.workflows.plans.editions.lifecycle import planner_group_of
+from saanphaen.workflows.plans.models import Consultation, OpinionGroup
+from saanphaen.workflows.processes.bindings.binding import ActionEffects, Binding
+from saanphaen.workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _BATCH_SIZE: Final = 20
 _SUBJECT: Final = "ความเห็นต่อร่างแผน"

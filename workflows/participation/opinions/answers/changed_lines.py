@@ -11,13 +11,13 @@ from difflib import SequenceMatcher
 from itertools import zip_longest
 from typing import Final, NamedTuple
 
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.money import format_thai_baht
-from workflows.core.numbers import format_trimmed
-from workflows.core.thai import canonical, tidy
-from workflows.participation.opinions.public_queries import format_places, passages_of
-from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Issue, Need, Project
-from workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.money import format_thai_baht
+from saanphaen.workflows.core.numbers import format_trimmed
+from saanphaen.workflows.core.thai import canonical, tidy
+from saanphaen.workflows.participation.opinions.public_queries import format_places, passages_of
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Indicator, Issue, Need, Project
+from saanphaen.workflows.plans.content.objects.tree import Content
 
 BASELINE_LABEL: Final = "ค่าฐาน"
 _PARAGRAPH: Final = "ข้อความ"

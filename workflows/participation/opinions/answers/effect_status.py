@@ -18,26 +18,26 @@ import orjson
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Cache
-from workflows.core.thai import canonical
-from workflows.participation.opinions.answers.changed_lines import (
+from saanphaen.engine import Cache
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.participation.opinions.answers.changed_lines import (
     ChangedLine,
     diff_lines,
     lost_lines,
     money_line,
     public_lines_of,
 )
-from workflows.participation.opinions.answers.effects import ConsultationDiff
-from workflows.participation.opinions.models import LossReason
-from workflows.participation.opinions.public_queries import sealed_hash
-from workflows.participation.opinions.rounds import Round
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.live.withdrawals import measures_in
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.publication.editions import approved_edition
-from workflows.plans.handover.seal_on_send import last_submitted_number
-from workflows.plans.models import Document, Effect, Observation, OpinionGroup
-from workflows.plans.states import EffectKind, ObservationState
+from saanphaen.workflows.participation.opinions.answers.effects import ConsultationDiff
+from saanphaen.workflows.participation.opinions.models import LossReason
+from saanphaen.workflows.participation.opinions.public_queries import sealed_hash
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.live.withdrawals import measures_in
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.publication.editions import approved_edition
+from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_number
+from saanphaen.workflows.plans.models import Document, Effect, Observation, OpinionGroup
+from saanphaen.workflows.plans.states import EffectKind, ObservationState
 
 
 class EffectState(StrEnum):

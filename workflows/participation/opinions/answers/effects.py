@@ -15,25 +15,25 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import ColumnElement, delete, select
 from sqlalchemy.orm import Session
 
-from workflows.core.errors import N_, DomainError
-from workflows.core.thai import tidy
-from workflows.participation.opinions.answers.changed_lines import ChangedLine, changed_lines, money_line
-from workflows.participation.opinions.answers.groups import get_group
-from workflows.participation.opinions.errors import AnswersFinal, EffectsMissing
-from workflows.participation.opinions.rounds import Round, check_drafter, lock_round, record_action
-from workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS, NEEDS_EFFECT
-from workflows.plans.content.diff.comparison import changes_between
-from workflows.plans.content.live.resolving import resolve_content
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.publication.editions import find_public_content
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.editions.lifecycle import last_edition
-from workflows.plans.models import Edition, Effect, OpinionGroup, PlanFile
-from workflows.plans.states import EditionState, EffectKind, FileRole
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.participation.opinions.answers.changed_lines import ChangedLine, changed_lines, money_line
+from saanphaen.workflows.participation.opinions.answers.groups import get_group
+from saanphaen.workflows.participation.opinions.errors import AnswersFinal, EffectsMissing
+from saanphaen.workflows.participation.opinions.rounds import Round, check_drafter, lock_round, record_action
+from saanphaen.workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS, NEEDS_EFFECT
+from saanphaen.workflows.plans.content.diff.comparison import changes_between
+from saanphaen.workflows.plans.content.live.resolving import resolve_content
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.publication.editions import find_public_content
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.editions.lifecycle import last_edition
+from saanphaen.workflows.plans.models import Edition, Effect, OpinionGroup, PlanFile
+from saanphaen.workflows.plans.states import EditionState, EffectKind, FileRole
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 MAX_EFFECT_LENGTH: Final = 1000
 _MAX_EFFECTS_PER_GROUP: Final = 20

@@ -13,10 +13,10 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy import delete, select, update
 
-from workflows.core.thai import tidy
-from workflows.imports.readers.values.opinion_hashes import comparable_text
-from workflows.participation.opinions.answers.agency_tasks import end_idle_tasks
-from workflows.participation.opinions.answers.groups import (
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.imports.readers.values.opinion_hashes import comparable_text
+from saanphaen.workflows.participation.opinions.answers.agency_tasks import end_idle_tasks
+from saanphaen.workflows.participation.opinions.answers.groups import (
     MAX_NAME_LENGTH,
     get_group,
     get_or_create_group,
@@ -24,21 +24,21 @@ from workflows.participation.opinions.answers.groups import (
     regroup,
     validate_topic,
 )
-from workflows.participation.opinions.errors import AnswerRefused, GroupChanged
-from workflows.participation.opinions.listing import SUBJECT
-from workflows.participation.opinions.register import MAX_OPINION_LENGTH
-from workflows.participation.opinions.rounds import (
+from saanphaen.workflows.participation.opinions.errors import AnswerRefused, GroupChanged
+from saanphaen.workflows.participation.opinions.listing import SUBJECT
+from saanphaen.workflows.participation.opinions.register import MAX_OPINION_LENGTH
+from saanphaen.workflows.participation.opinions.rounds import (
     Round,
     check_drafter,
     lock_round,
     lock_round_for_editing,
     record_action,
 )
-from workflows.plans.models import IS_ADMITTED, Effect, Opinion, OpinionGroup
-from workflows.plans.states import Disposition
+from saanphaen.workflows.plans.models import IS_ADMITTED, Effect, Opinion, OpinionGroup
+from saanphaen.workflows.plans.states import Disposition
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 UNGROUPED_WITH_SUBJECT = (IS_ADMITTED, Opinion.group_id.is_(None), SUBJECT != "")
 """The conditions that select admitted opinions that have a subject but no group yet."""

@@ -14,25 +14,25 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import ColumnElement, select, update
 from sqlalchemy.orm import Session
 
-from workflows.core.database.ids import is_valid_id
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.core.thai import tidy
-from workflows.participation.opinions.answers.reason_templates import ensure_specific_reason
-from workflows.participation.opinions.errors import AnswerRefused, AnswersFinal, GroupChanged, GroupRefused
-from workflows.participation.opinions.rounds import (
+from saanphaen.workflows.core.database.ids import is_valid_id
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.participation.opinions.answers.reason_templates import ensure_specific_reason
+from saanphaen.workflows.participation.opinions.errors import AnswerRefused, AnswersFinal, GroupChanged, GroupRefused
+from saanphaen.workflows.participation.opinions.rounds import (
     Round,
     check_drafter,
     lock_round,
     lock_round_for_editing,
     record_action,
 )
-from workflows.plans.content.storage.working_copy import POLICY
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import IS_ADMITTED, Opinion, OpinionGroup
-from workflows.plans.states import Disposition
+from saanphaen.workflows.plans.content.storage.working_copy import POLICY
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import IS_ADMITTED, Opinion, OpinionGroup
+from saanphaen.workflows.plans.states import Disposition
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 MAX_NAME_LENGTH: Final = 300
 _NO_ANSWER: Final[Mapping[str, object]] = {"disposition": None, "reason": "", "answered_at": None, "answered_by": None}

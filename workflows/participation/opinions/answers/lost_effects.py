@@ -13,20 +13,20 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from sqlalchemy import ColumnElement, Select, bindparam, delete, exists, select
 from sqlalchemy.orm import Session
 
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.core.thai import tidy
-from workflows.participation.opinions import contacts
-from workflows.participation.opinions.answers.effect_status import EffectCheck, EffectStatus, current_edition
-from workflows.participation.opinions.answers.effects import effects_of
-from workflows.participation.opinions.errors import EffectsLost, LossChanged, LossReasonRefused
-from workflows.participation.opinions.models import LossReason
-from workflows.participation.opinions.rounds import Round, check_drafter, lock_round, record_action
-from workflows.plans.editions.lifecycle import get_edition
-from workflows.plans.models import Consultation, Document, Effect, OpinionGroup
-from workflows.plans.states import FINAL_STATES, EffectKind
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.participation.opinions import contacts
+from saanphaen.workflows.participation.opinions.answers.effect_status import EffectCheck, EffectStatus, current_edition
+from saanphaen.workflows.participation.opinions.answers.effects import effects_of
+from saanphaen.workflows.participation.opinions.errors import EffectsLost, LossChanged, LossReasonRefused
+from saanphaen.workflows.participation.opinions.models import LossReason
+from saanphaen.workflows.participation.opinions.rounds import Round, check_drafter, lock_round, record_action
+from saanphaen.workflows.plans.editions.lifecycle import get_edition
+from saanphaen.workflows.plans.models import Consultation, Document, Effect, OpinionGroup
+from saanphaen.workflows.plans.states import FINAL_STATES, EffectKind
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _CAN_BE_LOST: Final = Effect.proof.is_not(None) & (Effect.kind != EffectKind.OBSERVATION)
 # `reported_loss` is None before the first check, empty if the effect was intact, and otherwise the hash of the loss.

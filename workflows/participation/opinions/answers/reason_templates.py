@@ -12,15 +12,15 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
-from workflows.core.errors import N_, DomainError
-from workflows.core.thai import tidy
-from workflows.imports.readers.values.opinion_hashes import comparable_text
-from workflows.participation.opinions.models import ReasonTemplate
-from workflows.participation.opinions.rounds import Round, check_drafter
-from workflows.plans.states import Disposition
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.imports.readers.values.opinion_hashes import comparable_text
+from saanphaen.workflows.participation.opinions.models import ReasonTemplate
+from saanphaen.workflows.participation.opinions.rounds import Round, check_drafter
+from saanphaen.workflows.plans.states import Disposition
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 BUILT_IN_TEMPLATES: Final = {
     "เห็นด้วย และแก้ร่างแผนตามที่เสนอ โดย": Disposition.ACCEPTED,

@@ -12,20 +12,20 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from engine import mended
-from workflows.core.errors import N_, DomainError
-from workflows.participation.opinions.answers.changed_lines import ChangedLine
-from workflows.participation.opinions.answers.effects import effects_of
-from workflows.participation.opinions.answers.groups import get_group
-from workflows.participation.opinions.answers.lost_effects import list_lost_effects
-from workflows.participation.opinions.answers.report import REDACTED, serialise_proof, stored_proof
-from workflows.participation.opinions.models import LossReason
-from workflows.participation.opinions.rounds import Round, check_drafter, lock_round, record_action
-from workflows.plans.documents.public_book_recall import recall_public_books
-from workflows.plans.models import Observation, Opinion, OpinionGroup
+from saanphaen.engine import mended
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.participation.opinions.answers.changed_lines import ChangedLine
+from saanphaen.workflows.participation.opinions.answers.effects import effects_of
+from saanphaen.workflows.participation.opinions.answers.groups import get_group
+from saanphaen.workflows.participation.opinions.answers.lost_effects import list_lost_effects
+from saanphaen.workflows.participation.opinions.answers.report import REDACTED, serialise_proof, stored_proof
+from saanphaen.workflows.participation.opinions.models import LossReason
+from saanphaen.workflows.participation.opinions.rounds import Round, check_drafter, lock_round, record_action
+from saanphaen.workflows.plans.documents.public_book_recall import recall_public_books
+from saanphaen.workflows.plans.models import Observation, Opinion, OpinionGroup
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _ALLOWED_LENGTHS: Final = range(2, 101)
 

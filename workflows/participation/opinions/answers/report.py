@@ -19,19 +19,19 @@ import orjson
 from sqlalchemy import ColumnElement, func, select
 from sqlalchemy.orm import Session
 
-from engine import mended
-from workflows.core.personal_data.masking import PUBLIC, PUBLIC_ANSWER
-from workflows.participation.opinions.answers.changed_lines import ChangedLine
-from workflows.participation.opinions.answers.effect_status import EffectCheck, EffectStatus
-from workflows.participation.opinions.answers.effects import ConsultationDiff, EffectProof, effects_of
-from workflows.participation.opinions.answers.unreleased_baselines import UnreleasedBaselines
-from workflows.participation.opinions.models import OpinionHistoryEntry
-from workflows.participation.opinions.rounds import Round
-from workflows.plans.access.partner_masking import load_partner_mask
-from workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS
-from workflows.plans.models import HAS_OPINIONS, IS_ADMITTED, Effect, Opinion, OpinionGroup
-from workflows.plans.states import Disposition
-from workflows.plans.tracking.skipped_reviews import finished_with_skips
+from saanphaen.engine import mended
+from saanphaen.workflows.core.personal_data.masking import PUBLIC, PUBLIC_ANSWER
+from saanphaen.workflows.participation.opinions.answers.changed_lines import ChangedLine
+from saanphaen.workflows.participation.opinions.answers.effect_status import EffectCheck, EffectStatus
+from saanphaen.workflows.participation.opinions.answers.effects import ConsultationDiff, EffectProof, effects_of
+from saanphaen.workflows.participation.opinions.answers.unreleased_baselines import UnreleasedBaselines
+from saanphaen.workflows.participation.opinions.models import OpinionHistoryEntry
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.plans.access.partner_masking import load_partner_mask
+from saanphaen.workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS
+from saanphaen.workflows.plans.models import HAS_OPINIONS, IS_ADMITTED, Effect, Opinion, OpinionGroup
+from saanphaen.workflows.plans.states import Disposition
+from saanphaen.workflows.plans.tracking.skipped_reviews import finished_with_skips
 
 REDACTED: Final = "[ปิดข้อมูลส่วนบุคคล]"
 

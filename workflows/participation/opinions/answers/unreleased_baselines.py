@@ -12,14 +12,14 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.numbers import format_trimmed
-from workflows.participation.opinions.answers.changed_lines import BASELINE_LABEL, ChangedLine
-from workflows.participation.opinions.answers.effect_status import current_edition
-from workflows.participation.opinions.answers.effects import ConsultationDiff
-from workflows.participation.opinions.rounds import Round
-from workflows.plans.content.baselines.public import without_unreleased_baselines
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.objects.kinds import Indicator
+from saanphaen.workflows.core.numbers import format_trimmed
+from saanphaen.workflows.participation.opinions.answers.changed_lines import BASELINE_LABEL, ChangedLine
+from saanphaen.workflows.participation.opinions.answers.effect_status import current_edition
+from saanphaen.workflows.participation.opinions.answers.effects import ConsultationDiff
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.plans.content.baselines.public import without_unreleased_baselines
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.objects.kinds import Indicator
 
 UNRELEASED: Final = "[ยังไม่เผยแพร่]"
 _BASELINE_IN_PROJECT_LINE: Final = re.compile(rf"(?<= · {BASELINE_LABEL} )\S+")

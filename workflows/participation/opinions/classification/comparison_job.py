@@ -14,13 +14,13 @@ from sqlalchemy import bindparam, exists, func, select, update
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from workflows.core.jobs import unqueued
-from workflows.core.jobs.models import QueuedJob
-from workflows.core.jobs.queue import Progress, QueueRunner
-from workflows.imports.readers.values.opinion_hashes import digest_of
-from workflows.participation.opinions.classification.similarity import DuplicateIndex
-from workflows.participation.opinions.rounds import lock_round, round_of
-from workflows.plans.models import IS_ADMITTED, Consultation, Opinion
+from saanphaen.workflows.core.jobs import unqueued
+from saanphaen.workflows.core.jobs.models import QueuedJob
+from saanphaen.workflows.core.jobs.queue import Progress, QueueRunner
+from saanphaen.workflows.imports.readers.values.opinion_hashes import digest_of
+from saanphaen.workflows.participation.opinions.classification.similarity import DuplicateIndex
+from saanphaen.workflows.participation.opinions.rounds import lock_round, round_of
+from saanphaen.workflows.plans.models import IS_ADMITTED, Consultation, Opinion
 
 NOT_A_DUPLICATE: Final = "-"
 UNCOMPARED: Final = IS_ADMITTED & (Opinion.alike == "")

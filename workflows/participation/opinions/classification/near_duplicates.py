@@ -13,14 +13,14 @@ from typing import TYPE_CHECKING, NamedTuple
 from sqlalchemy import ColumnElement, Subquery, func, select, update
 from sqlalchemy.orm import Session
 
-from workflows.participation.opinions.classification.comparison_job import IN_A_CLUSTER, NOT_A_DUPLICATE
-from workflows.participation.opinions.classification.similarity import mark_differences
-from workflows.participation.opinions.classification.topic_assignment import UNSORTED, list_unsorted
-from workflows.participation.opinions.rounds import Round, lock_round_for_editing, record_action
-from workflows.plans.models import Opinion
+from saanphaen.workflows.participation.opinions.classification.comparison_job import IN_A_CLUSTER, NOT_A_DUPLICATE
+from saanphaen.workflows.participation.opinions.classification.similarity import mark_differences
+from saanphaen.workflows.participation.opinions.classification.topic_assignment import UNSORTED, list_unsorted
+from saanphaen.workflows.participation.opinions.rounds import Round, lock_round_for_editing, record_action
+from saanphaen.workflows.plans.models import Opinion
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 # The pieces of a text, each with the code of its difference from the other texts.
 TextSegments = list[tuple[str, str]]

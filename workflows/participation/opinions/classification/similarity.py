@@ -10,11 +10,11 @@ from functools import lru_cache
 from itertools import accumulate, chain, groupby
 from typing import Final
 
-from engine import fold, mended
-from workflows.core.personal_data.patterns import WORD_ENDS
-from workflows.imports.readers.values.areas import names_within
-from workflows.imports.readers.values.opinion_hashes import comparable_text
-from workflows.organization.geography import provinces_overlapping
+from saanphaen.engine import fold, mended
+from saanphaen.workflows.core.personal_data.patterns import WORD_ENDS
+from saanphaen.workflows.imports.readers.values.areas import names_within
+from saanphaen.workflows.imports.readers.values.opinion_hashes import comparable_text
+from saanphaen.workflows.organization.geography import provinces_overlapping
 
 FACT_DIFFERENCE: Final = "fact"
 WORDING_DIFFERENCE: Final = "words"

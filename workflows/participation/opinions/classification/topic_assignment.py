@@ -13,16 +13,16 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import ColumnElement, func, select
 from sqlalchemy.orm import Session
 
-from workflows.participation.opinions.answers.group_commands import dissolve_group
-from workflows.participation.opinions.answers.groups import get_group, move_to_group, regroup
-from workflows.participation.opinions.intake.moderation import batch_ids, format_id_ranges
-from workflows.participation.opinions.listing import count_members, list_distinct_texts
-from workflows.participation.opinions.models import OpinionHistoryEntry
-from workflows.participation.opinions.rounds import Round, lock_round_for_editing, record_action
-from workflows.plans.models import IS_ADMITTED, Opinion, OpinionGroup
+from saanphaen.workflows.participation.opinions.answers.group_commands import dissolve_group
+from saanphaen.workflows.participation.opinions.answers.groups import get_group, move_to_group, regroup
+from saanphaen.workflows.participation.opinions.intake.moderation import batch_ids, format_id_ranges
+from saanphaen.workflows.participation.opinions.listing import count_members, list_distinct_texts
+from saanphaen.workflows.participation.opinions.models import OpinionHistoryEntry
+from saanphaen.workflows.participation.opinions.rounds import Round, lock_round_for_editing, record_action
+from saanphaen.workflows.plans.models import IS_ADMITTED, Opinion, OpinionGroup
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 UNSORTED: Final = IS_ADMITTED & Opinion.group_id.is_(None)
 

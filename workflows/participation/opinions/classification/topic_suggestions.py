@@ -11,9 +11,9 @@ from typing import Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.core.text_matching import TopicMatcher
-from workflows.participation.opinions.rounds import Round
-from workflows.plans.models import Opinion, OpinionGroup
+from saanphaen.workflows.core.text_matching import TopicMatcher
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.plans.models import Opinion, OpinionGroup
 
 _MAX_TOPICS: Final = 300
 _MAX_SAMPLES: Final = 480

@@ -10,13 +10,13 @@ from functools import cache
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of
-from workflows.core.personal_data.masking import PUBLIC, PUBLIC_ANSWER
-from workflows.participation.opinions.intake.importing import export_reference
-from workflows.participation.opinions.rounds import Round
-from workflows.plans.access.partner_masking import load_partner_mask
-from workflows.plans.models import Opinion, OpinionGroup
-from workflows.plans.states import OpinionState
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.personal_data.masking import PUBLIC, PUBLIC_ANSWER
+from saanphaen.workflows.participation.opinions.intake.importing import export_reference
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.plans.access.partner_masking import load_partner_mask
+from saanphaen.workflows.plans.models import Opinion, OpinionGroup
+from saanphaen.workflows.plans.states import OpinionState
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

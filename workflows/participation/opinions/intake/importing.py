@@ -22,32 +22,32 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import ColumnElement, Select, func, select, update
 from sqlalchemy.orm import Session
 
-from workflows.core.thai import tidy
-from workflows.imports.codec import dump
-from workflows.imports.errors import require_answered
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.readers.findings import RowLocation
-from workflows.imports.readers.interpretation.model import Interpretation
-from workflows.imports.readers.values.opinion_hashes import comparable_text, digest_of
-from workflows.imports.undo import UNDO_REASON, Dependency, OpinionRecord, Use, mark_undone, require_unused
-from workflows.participation.opinions.intake.manual_entry import (
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.imports.codec import dump
+from saanphaen.workflows.imports.errors import require_answered
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation
+from saanphaen.workflows.imports.readers.values.opinion_hashes import comparable_text, digest_of
+from saanphaen.workflows.imports.undo import UNDO_REASON, Dependency, OpinionRecord, Use, mark_undone, require_unused
+from saanphaen.workflows.participation.opinions.intake.manual_entry import (
     IMPORTED_CHANNEL,
     EnteredOpinion,
     build_new_opinion,
     ensure_open,
     lock_round_for_entry,
 )
-from workflows.participation.opinions.intake.moderation import MISTAKE, withhold
-from workflows.participation.opinions.intake.subjects import SubjectMatcher
-from workflows.participation.opinions.models import OpinionHistoryEntry
-from workflows.participation.opinions.register import MAX_OPINION_LENGTH, add_opinions
-from workflows.participation.opinions.rounds import Round, record_action
-from workflows.plans.models import IS_ADMITTED, Opinion
-from workflows.plans.states import OpinionChannel
+from saanphaen.workflows.participation.opinions.intake.moderation import MISTAKE, withhold
+from saanphaen.workflows.participation.opinions.intake.subjects import SubjectMatcher
+from saanphaen.workflows.participation.opinions.models import OpinionHistoryEntry
+from saanphaen.workflows.participation.opinions.register import MAX_OPINION_LENGTH, add_opinions
+from saanphaen.workflows.participation.opinions.rounds import Round, record_action
+from saanphaen.workflows.plans.models import IS_ADMITTED, Opinion
+from saanphaen.workflows.plans.states import OpinionChannel
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
-    from workflows.participation.readers.opinions import OpinionList
+    from saanphaen.engine import UnitOfWork
+    from saanphaen.workflows.participation.readers.opinions import OpinionList
 
 MAX_SUBJECT_LENGTH: Final = 1_000
 _BATCH_SIZE: Final = 500

@@ -11,22 +11,22 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import OFFICE_OPENS, day_of, moment_of
-from workflows.core.personal_data.masking import NAME_PLACEHOLDER, SCREENING
-from workflows.core.personal_data.patterns import NAME, THREAT
-from workflows.imports.readers.values.opinion_hashes import digest_of
-from workflows.participation.opinions.answers.groups import regroup
-from workflows.participation.opinions.errors import ManualEntryRefused, OpinionRefused, RoundNotOpen
-from workflows.participation.opinions.intake import receipts
-from workflows.participation.opinions.intake.subjects import SubjectMatcher
-from workflows.participation.opinions.register import MAX_OPINION_LENGTH, NewOpinion, add_opinions
-from workflows.participation.opinions.rounds import Round, check_drafter, lock_round, record_action
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Opinion
-from workflows.plans.states import OpinionChannel, OpinionState, Sector
+from saanphaen.workflows.core.calendar import OFFICE_OPENS, day_of, moment_of
+from saanphaen.workflows.core.personal_data.masking import NAME_PLACEHOLDER, SCREENING
+from saanphaen.workflows.core.personal_data.patterns import NAME, THREAT
+from saanphaen.workflows.imports.readers.values.opinion_hashes import digest_of
+from saanphaen.workflows.participation.opinions.answers.groups import regroup
+from saanphaen.workflows.participation.opinions.errors import ManualEntryRefused, OpinionRefused, RoundNotOpen
+from saanphaen.workflows.participation.opinions.intake import receipts
+from saanphaen.workflows.participation.opinions.intake.subjects import SubjectMatcher
+from saanphaen.workflows.participation.opinions.register import MAX_OPINION_LENGTH, NewOpinion, add_opinions
+from saanphaen.workflows.participation.opinions.rounds import Round, check_drafter, lock_round, record_action
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import Opinion
+from saanphaen.workflows.plans.states import OpinionChannel, OpinionState, Sector
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 # The values of `Opinion.channel` for opinions that were typed in and that were imported from a list.
 TYPED_CHANNEL = "keyed"

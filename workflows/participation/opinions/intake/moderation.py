@@ -11,18 +11,18 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import ColumnElement, update
 
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.core.personal_data.patterns import THREAT
-from workflows.participation.opinions.answers.agency_tasks import end_idle_tasks
-from workflows.participation.opinions.answers.groups import regroup
-from workflows.participation.opinions.errors import WithholdingRefused
-from workflows.participation.opinions.intake.manual_entry import lock_round_for_entry
-from workflows.participation.opinions.rounds import Round, check_drafter, lock_round, record_action
-from workflows.plans.models import Opinion
-from workflows.plans.states import OpinionState
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.core.personal_data.patterns import THREAT
+from saanphaen.workflows.participation.opinions.answers.agency_tasks import end_idle_tasks
+from saanphaen.workflows.participation.opinions.answers.groups import regroup
+from saanphaen.workflows.participation.opinions.errors import WithholdingRefused
+from saanphaen.workflows.participation.opinions.intake.manual_entry import lock_round_for_entry
+from saanphaen.workflows.participation.opinions.rounds import Round, check_drafter, lock_round, record_action
+from saanphaen.workflows.plans.models import Opinion
+from saanphaen.workflows.plans.states import OpinionState
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 MISTAKE: Final = "mistake"
 GROUNDS: Final = ("personal", "sensitive", "abuse", THREAT, "spam", MISTAKE)

@@ -16,14 +16,14 @@ from typing import Final
 from sqlalchemy import ColumnElement, Subquery, and_, case, func, literal, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of
-from workflows.core.calendar.due_dates import UnitCalendar
-from workflows.core.personal_data.patterns import THREAT
-from workflows.organization.geography import areas_or_nation
-from workflows.participation.opinions.intake.rate_limits import Doubt
-from workflows.participation.opinions.masking import masked_row
-from workflows.participation.opinions.rounds import Round
-from workflows.plans.models import IS_ADMITTED, Opinion
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.due_dates import UnitCalendar
+from saanphaen.workflows.core.personal_data.patterns import THREAT
+from saanphaen.workflows.organization.geography import areas_or_nation
+from saanphaen.workflows.participation.opinions.intake.rate_limits import Doubt
+from saanphaen.workflows.participation.opinions.masking import masked_row
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.plans.models import IS_ADMITTED, Opinion
 
 _FLOOD_THRESHOLD: Final = 5  # up to this many opinions from one source are listed individually
 _PREFIX_LENGTH: Final = 8  # characters

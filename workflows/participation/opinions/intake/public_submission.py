@@ -15,22 +15,22 @@ from typing import Final
 from sqlalchemy import bindparam, exists, select
 from sqlalchemy.orm import Session
 
-from engine import Prepared
-from workflows.core.personal_data.masking import SCREENING
-from workflows.core.personal_data.patterns import THREAT
-from workflows.imports.readers.values.opinion_hashes import digest_of
-from workflows.participation.opinions import contacts
-from workflows.participation.opinions.answers.groups import regroup
-from workflows.participation.opinions.errors import RoundNotOpen
-from workflows.participation.opinions.intake import rate_limits, receipts
-from workflows.participation.opinions.intake.rate_limits import Doubt, SubmissionSource
-from workflows.participation.opinions.models import Receipt
-from workflows.participation.opinions.public_queries import find_plan, public_unit
-from workflows.participation.opinions.register import NewOpinion, add_opinions, carry_over_late_opinions
-from workflows.participation.opinions.rounds import Round, lock_round, round_of
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Opinion
-from workflows.plans.states import FINAL_STATES, OpinionState
+from saanphaen.engine import Prepared
+from saanphaen.workflows.core.personal_data.masking import SCREENING
+from saanphaen.workflows.core.personal_data.patterns import THREAT
+from saanphaen.workflows.imports.readers.values.opinion_hashes import digest_of
+from saanphaen.workflows.participation.opinions import contacts
+from saanphaen.workflows.participation.opinions.answers.groups import regroup
+from saanphaen.workflows.participation.opinions.errors import RoundNotOpen
+from saanphaen.workflows.participation.opinions.intake import rate_limits, receipts
+from saanphaen.workflows.participation.opinions.intake.rate_limits import Doubt, SubmissionSource
+from saanphaen.workflows.participation.opinions.models import Receipt
+from saanphaen.workflows.participation.opinions.public_queries import find_plan, public_unit
+from saanphaen.workflows.participation.opinions.register import NewOpinion, add_opinions, carry_over_late_opinions
+from saanphaen.workflows.participation.opinions.rounds import Round, lock_round, round_of
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import Opinion
+from saanphaen.workflows.plans.states import FINAL_STATES, OpinionState
 
 _DUPLICATE_CHECK: Final = Prepared(
     select(

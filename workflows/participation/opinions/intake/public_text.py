@@ -9,16 +9,16 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from sqlalchemy import ColumnElement, func, select, update
 from sqlalchemy.orm import Session
 
-from workflows.core.personal_data.masking import PUBLIC, STAFF
-from workflows.participation.opinions.intake.moderation import format_id_ranges
-from workflows.participation.opinions.listing import list_distinct_texts
-from workflows.participation.opinions.register import MAX_OPINION_LENGTH
-from workflows.participation.opinions.rounds import Round, check_drafter, lock_round, record_action
-from workflows.plans.access.partner_masking import load_partner_mask
-from workflows.plans.models import IS_ADMITTED, Opinion
+from saanphaen.workflows.core.personal_data.masking import PUBLIC, STAFF
+from saanphaen.workflows.participation.opinions.intake.moderation import format_id_ranges
+from saanphaen.workflows.participation.opinions.listing import list_distinct_texts
+from saanphaen.workflows.participation.opinions.register import MAX_OPINION_LENGTH
+from saanphaen.workflows.participation.opinions.rounds import Round, check_drafter, lock_round, record_action
+from saanphaen.workflows.plans.access.partner_masking import load_partner_mask
+from saanphaen.workflows.plans.models import IS_ADMITTED, Opinion
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 MAX_PUBLIC_LENGTH: Final = 2 * MAX_OPINION_LENGTH  # a placeholder can be longer than the text that it masks
 UNREAD: Final = Opinion.public_text.is_(None)

@@ -19,14 +19,14 @@ from sqlalchemy import case, delete, func, select, update
 from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
-from engine import Prepared
-from workflows.core.calendar import day_of, end_of
-from workflows.participation.opinions.models import Counter, Receipt
-from workflows.plans.models import IS_ADMITTED, Opinion
-from workflows.plans.states import OpinionState
+from saanphaen.engine import Prepared
+from saanphaen.workflows.core.calendar import day_of, end_of
+from saanphaen.workflows.participation.opinions.models import Counter, Receipt
+from saanphaen.workflows.plans.models import IS_ADMITTED, Opinion
+from saanphaen.workflows.plans.states import OpinionState
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 # These three factors multiply the limit for one sender.
 _NETWORK_FACTOR: Final = 10

@@ -9,10 +9,10 @@ from typing import Final
 from sqlalchemy import insert, select
 from sqlalchemy.orm import Session
 
-from engine import Prepared
-from workflows.core.thai import to_arabic_digits
-from workflows.participation.opinions.models import Receipt
-from workflows.plans.models import Opinion
+from saanphaen.engine import Prepared
+from saanphaen.workflows.core.thai import to_arabic_digits
+from saanphaen.workflows.participation.opinions.models import Receipt
+from saanphaen.workflows.plans.models import Opinion
 
 _ALPHABET: Final = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
 _MISREAD: Final = str.maketrans("OIL", "011")

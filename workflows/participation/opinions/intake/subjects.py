@@ -8,13 +8,13 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.thai import canonical
-from workflows.imports.readers.values.opinion_hashes import comparable_text
-from workflows.participation.opinions.rounds import Round
-from workflows.plans.content.objects.issue_numbers import numbered_issues
-from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Issue, Project, Section
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.publication.editions import find_public_content
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.values.opinion_hashes import comparable_text
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.plans.content.objects.issue_numbers import numbered_issues
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Indicator, Issue, Project, Section
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.publication.editions import find_public_content
 
 _KINDS: Final = {"ประเด็น": Issue, "ตัวชี้วัด": Indicator, "โครงการ": Project, "บท": Section}
 # An optional kind of object, an optional number and the name, as in "Issue 2 Tourism".

@@ -9,25 +9,25 @@ from typing import TYPE_CHECKING, ClassVar
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.undo import (
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.undo import (
     Dependency,
     NothingToUndo,
     OpinionRecord,
 )
-from workflows.organization.approvals.differences import ApprovalDifference, text
-from workflows.organization.approvals.undo import UndoImport, load_undo_record, undo_label_cell
-from workflows.participation.opinions.intake.importing import (
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, text
+from saanphaen.workflows.organization.approvals.undo import UndoImport, load_undo_record, undo_label_cell
+from saanphaen.workflows.participation.opinions.intake.importing import (
     dependencies_of,
     excerpt,
     imported_opinions_query,
     withhold_imported_opinions,
 )
-from workflows.participation.opinions.intake.manual_entry import ensure_open
-from workflows.participation.opinions.rounds import Round, check_drafter, lock_round, round_of
+from saanphaen.workflows.participation.opinions.intake.manual_entry import ensure_open
+from saanphaen.workflows.participation.opinions.rounds import Round, check_drafter, lock_round, round_of
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 @dataclass(frozen=True, slots=True)

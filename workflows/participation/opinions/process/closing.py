@@ -18,25 +18,33 @@ import orjson
 from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
-from engine import Actor, attest
-from workflows.participation.opinions.answers.effects import ConsultationDiff, effects_of, ensure_effects
-from workflows.participation.opinions.answers.report import answer_rows, serialise_proof
-from workflows.participation.opinions.comment_period import ensure_comment_period_over
-from workflows.participation.opinions.errors import RoundStillActive
-from workflows.participation.opinions.models import OpinionHistoryEntry
-from workflows.participation.opinions.process.unanswered_check import ensure_answered
-from workflows.participation.opinions.process.waivers import is_publication_waived, waiver_of
-from workflows.participation.opinions.rounds import Round, check_drafter, lock_round
-from workflows.plans.consultation.answer_notifications import notify_opinions_answered
-from workflows.plans.consultation.consultations import NEEDS_EFFECT
-from workflows.plans.editions.lifecycle import planner_group_of
-from workflows.plans.handover.seal_on_send import last_submitted_number
-from workflows.plans.models import HAS_OPINIONS, Consultation, Cycle, Document, Effect, Observation, OpinionGroup
-from workflows.plans.states import EffectKind, ObservationState
-from workflows.plans.tracking.carried_remarks import CONSULTATION_PROMISE_BODY, due_year
+from saanphaen.engine import Actor, attest
+from saanphaen.workflows.participation.opinions.answers.effects import ConsultationDiff, effects_of, ensure_effects
+from saanphaen.workflows.participation.opinions.answers.report import answer_rows, serialise_proof
+from saanphaen.workflows.participation.opinions.comment_period import ensure_comment_period_over
+from saanphaen.workflows.participation.opinions.errors import RoundStillActive
+from saanphaen.workflows.participation.opinions.models import OpinionHistoryEntry
+from saanphaen.workflows.participation.opinions.process.unanswered_check import ensure_answered
+from saanphaen.workflows.participation.opinions.process.waivers import is_publication_waived, waiver_of
+from saanphaen.workflows.participation.opinions.rounds import Round, check_drafter, lock_round
+from saanphaen.workflows.plans.consultation.answer_notifications import notify_opinions_answered
+from saanphaen.workflows.plans.consultation.consultations import NEEDS_EFFECT
+from saanphaen.workflows.plans.editions.lifecycle import planner_group_of
+from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_number
+from saanphaen.workflows.plans.models import (
+    HAS_OPINIONS,
+    Consultation,
+    Cycle,
+    Document,
+    Effect,
+    Observation,
+    OpinionGroup,
+)
+from saanphaen.workflows.plans.states import EffectKind, ObservationState
+from saanphaen.workflows.plans.tracking.carried_remarks import CONSULTATION_PROMISE_BODY, due_year
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 PUBLISHED: Final = "answers_published"
 

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from workflows.plans.rules.process_contracts import GIVES_ANSWERS, STORES_ANSWERS
-from workflows.processes.contracts import Action, Contract, Ground, Reason, Required, required_after
+from saanphaen.workflows.plans.rules.process_contracts import GIVES_ANSWERS, STORES_ANSWERS
+from saanphaen.workflows.processes.contracts import Action, Contract, Ground, Reason, Required, required_after
 
 OPEN: Final = Action("consultation.open", "open")
 PLAN_MEETING: Final = Action("consultation.plan_meeting", "plan_meeting")

@@ -16,23 +16,23 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-import engine
-from engine import Actor, HandlerContext, TaskHandler
-from workflows.core.form_values import mapping, number, rows, text
-from workflows.organization.bodies import DecisionOutcome
-from workflows.participation.opinions.answers.lost_effects import recheck_effects
-from workflows.participation.opinions.comment_period import ensure_comment_period_over
-from workflows.participation.opinions.errors import OpinionRefused
-from workflows.participation.opinions.process.closing import (
+from saanphaen import engine
+from saanphaen.engine import Actor, HandlerContext, TaskHandler
+from saanphaen.workflows.core.form_values import mapping, number, rows, text
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.participation.opinions.answers.lost_effects import recheck_effects
+from saanphaen.workflows.participation.opinions.comment_period import ensure_comment_period_over
+from saanphaen.workflows.participation.opinions.errors import OpinionRefused
+from saanphaen.workflows.participation.opinions.process.closing import (
     close_answers,
     ensure_publishable,
     open_rounds,
     settle_open_rounds,
 )
-from workflows.participation.opinions.process.legacy_answers_form import store_form_answers
-from workflows.participation.opinions.register import MAX_OPINION_LENGTH
-from workflows.participation.opinions.rounds import find_round_of_instance
-from workflows.plans.editions.required_files import (
+from saanphaen.workflows.participation.opinions.process.legacy_answers_form import store_form_answers
+from saanphaen.workflows.participation.opinions.register import MAX_OPINION_LENGTH
+from saanphaen.workflows.participation.opinions.rounds import find_round_of_instance
+from saanphaen.workflows.plans.editions.required_files import (
     ANNOUNCE_STEP,
     ANSWER_OPINIONS_STEP,
     COMMITTEE_STEP,
@@ -42,8 +42,8 @@ from workflows.plans.editions.required_files import (
     SENDING_STEPS,
     SIGN_SUBMISSION_STEP,
 )
-from workflows.plans.handover.seal_on_send import last_submitted_number
-from workflows.plans.states import DecisionSubject
+from saanphaen.workflows.plans.handover.seal_on_send import last_submitted_number
+from saanphaen.workflows.plans.states import DecisionSubject
 
 GUARDED_TASKS: Final = frozenset({COMMITTEE_STEP, SIGN_SUBMISSION_STEP, ANNOUNCE_STEP})
 """The tasks in a plan's own process at which its rounds are checked."""

@@ -15,30 +15,33 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import BpmnError, HandlerContext, Inverse, TaskHandler
-from workflows.core.errors import DomainError
-from workflows.core.form_values import code, day, mapping, number, rows, text
-from workflows.participation.opinions.comment_period import open_comment_period, open_until
-from workflows.participation.opinions.early_closing import restore_advertised_date
-from workflows.participation.opinions.errors import OpinionsUnanswered, WindowOpen
-from workflows.participation.opinions.process import legacy_answers_form
-from workflows.participation.opinions.process.closing import close_answers, publish_answers
-from workflows.participation.opinions.process.unanswered_check import tally_opinions
-from workflows.participation.opinions.process.waivers import is_publication_waived
-from workflows.participation.opinions.register import NewOpinion, add_opinions
-from workflows.participation.opinions.rounds import Round, lock_round, round_of
-from workflows.plans.consultation import consultations
-from workflows.plans.consultation.answer_notifications import notify_opinions_answered, withdraw_answer_notifications
-from workflows.plans.consultation.consultations import BEFORE, MEETING
-from workflows.plans.consultation.parties import Parties
-from workflows.plans.editions import lifecycle
-from workflows.plans.handover.seal_on_send import has_newer_draft
-from workflows.plans.models import Opinion
-from workflows.plans.process.handlers import HandlerResult
-from workflows.plans.process.undo_handlers import only_reads
-from workflows.plans.review.decision_sources import ensure_authorised_once, has_invited
-from workflows.plans.states import EditionState, OpinionChannel, OpinionState, Sector
-from workflows.processes.final_steps import Dependent, built_on
+from saanphaen.engine import BpmnError, HandlerContext, Inverse, TaskHandler
+from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.form_values import code, day, mapping, number, rows, text
+from saanphaen.workflows.participation.opinions.comment_period import open_comment_period, open_until
+from saanphaen.workflows.participation.opinions.early_closing import restore_advertised_date
+from saanphaen.workflows.participation.opinions.errors import OpinionsUnanswered, WindowOpen
+from saanphaen.workflows.participation.opinions.process import legacy_answers_form
+from saanphaen.workflows.participation.opinions.process.closing import close_answers, publish_answers
+from saanphaen.workflows.participation.opinions.process.unanswered_check import tally_opinions
+from saanphaen.workflows.participation.opinions.process.waivers import is_publication_waived
+from saanphaen.workflows.participation.opinions.register import NewOpinion, add_opinions
+from saanphaen.workflows.participation.opinions.rounds import Round, lock_round, round_of
+from saanphaen.workflows.plans.consultation import consultations
+from saanphaen.workflows.plans.consultation.answer_notifications import (
+    notify_opinions_answered,
+    withdraw_answer_notifications,
+)
+from saanphaen.workflows.plans.consultation.consultations import BEFORE, MEETING
+from saanphaen.workflows.plans.consultation.parties import Parties
+from saanphaen.workflows.plans.editions import lifecycle
+from saanphaen.workflows.plans.handover.seal_on_send import has_newer_draft
+from saanphaen.workflows.plans.models import Opinion
+from saanphaen.workflows.plans.process.handlers import HandlerResult
+from saanphaen.workflows.plans.process.undo_handlers import only_reads
+from saanphaen.workflows.plans.review.decision_sources import ensure_authorised_once, has_invited
+from saanphaen.workflows.plans.states import EditionState, OpinionChannel, OpinionState, Sector
+from saanphaen.workflows.processes.final_steps import Dependent, built_on
 
 _LEGACY_ANSWERS_HANDLER: Final = "consultation.keep_answers"  # used only by diagrams that predate the register
 # Marks the idempotency key (`Opinion.once`) of an opinion that was kept from undone minutes.

@@ -12,11 +12,11 @@ from typing import Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.core.form_values import blank_if_dash, number, rows, text
-from workflows.participation.opinions.rounds import Round, lock_round
-from workflows.plans.consultation.consultations import BEFORE, MEETING, SECTOR_NAMES, parse_disposition
-from workflows.plans.models import IS_ADMITTED, Opinion, OpinionGroup
-from workflows.plans.states import OpinionState, Sector
+from saanphaen.workflows.core.form_values import blank_if_dash, number, rows, text
+from saanphaen.workflows.participation.opinions.rounds import Round, lock_round
+from saanphaen.workflows.plans.consultation.consultations import BEFORE, MEETING, SECTOR_NAMES, parse_disposition
+from saanphaen.workflows.plans.models import IS_ADMITTED, Opinion, OpinionGroup
+from saanphaen.workflows.plans.states import OpinionState, Sector
 
 _MAX_ROWS_FROM_OTHER_CHANNELS: Final = 100  # Further opinions must be answered in the register.
 

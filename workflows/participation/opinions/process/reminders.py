@@ -14,23 +14,27 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of
-from workflows.core.calendar.reader import read_calendar
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.organization.geography import areas_or_nation
-from workflows.organization.positions.capacities import holders_of_any
-from workflows.participation.opinions.answers.lost_effects import unexplained_rounds
-from workflows.participation.opinions.intake.importing import first_entered_at
-from workflows.participation.opinions.intake.moderation_queue import THREATS, UNREAD_THREAT, moderation_due_date
-from workflows.participation.opinions.intake.public_text import UNREAD
-from workflows.participation.opinions.rounds import Round, round_of
-from workflows.plans.editions.lifecycle import planner_group_of
-from workflows.plans.models import IS_ADMITTED, Consultation, Document, Opinion
-from workflows.plans.states import FINAL_STATES, OpinionState
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.reader import read_calendar
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.organization.geography import areas_or_nation
+from saanphaen.workflows.organization.positions.capacities import holders_of_any
+from saanphaen.workflows.participation.opinions.answers.lost_effects import unexplained_rounds
+from saanphaen.workflows.participation.opinions.intake.importing import first_entered_at
+from saanphaen.workflows.participation.opinions.intake.moderation_queue import (
+    THREATS,
+    UNREAD_THREAT,
+    moderation_due_date,
+)
+from saanphaen.workflows.participation.opinions.intake.public_text import UNREAD
+from saanphaen.workflows.participation.opinions.rounds import Round, round_of
+from saanphaen.workflows.plans.editions.lifecycle import planner_group_of
+from saanphaen.workflows.plans.models import IS_ADMITTED, Consultation, Document, Opinion
+from saanphaen.workflows.plans.states import FINAL_STATES, OpinionState
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 _CHECK_INTERVAL: Final = dt.timedelta(minutes=10)
 _RECENT_PERIOD: Final = dt.timedelta(days=7)

@@ -12,11 +12,11 @@ from dataclasses import dataclass, replace
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.participation.opinions.errors import OpinionsUnanswered
-from workflows.participation.opinions.rounds import Round, lock_round
-from workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS
-from workflows.plans.models import IS_ADMITTED, Opinion
-from workflows.plans.states import Disposition, OpinionState
+from saanphaen.workflows.participation.opinions.errors import OpinionsUnanswered
+from saanphaen.workflows.participation.opinions.rounds import Round, lock_round
+from saanphaen.workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS
+from saanphaen.workflows.plans.models import IS_ADMITTED, Opinion
+from saanphaen.workflows.plans.states import Disposition, OpinionState
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,10 +9,10 @@ from __future__ import annotations
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.participation.opinions.rounds import Round
-from workflows.plans.editions.required_files import ANSWER_OPINIONS_STEP, PUBLISH_ANSWERS_STEP
-from workflows.plans.models import SkippedPlanStep
-from workflows.plans.queries.skipped_decisions import CONSULT_STEP, LeftOutView, build_skip_view
+from saanphaen.workflows.participation.opinions.rounds import Round
+from saanphaen.workflows.plans.editions.required_files import ANSWER_OPINIONS_STEP, PUBLISH_ANSWERS_STEP
+from saanphaen.workflows.plans.models import SkippedPlanStep
+from saanphaen.workflows.plans.queries.skipped_decisions import CONSULT_STEP, LeftOutView, build_skip_view
 
 
 def waiver_of(session: Session, round_: Round) -> LeftOutView | None:

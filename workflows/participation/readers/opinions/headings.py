@@ -13,12 +13,12 @@ from dataclasses import replace
 from itertools import islice
 from typing import Final
 
-from workflows.core.personal_data.masking import NAME_PLACEHOLDER
-from workflows.core.typed_values.dates import read_date
-from workflows.imports.readers.cells.ticks import are_marks
-from workflows.imports.readers.personal_numbers import personal_number_kind_of_heading
-from workflows.imports.readers.sheets import Sheet, SheetRow, format_cell_value
-from workflows.imports.readers.tables import (
+from saanphaen.workflows.core.personal_data.masking import NAME_PLACEHOLDER
+from saanphaen.workflows.core.typed_values.dates import read_date
+from saanphaen.workflows.imports.readers.cells.ticks import are_marks
+from saanphaen.workflows.imports.readers.personal_numbers import personal_number_kind_of_heading
+from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, format_cell_value
+from saanphaen.workflows.imports.readers.tables import (
     SheetColumn,
     SheetTable,
     find_tables,
@@ -26,10 +26,10 @@ from workflows.imports.readers.tables import (
     plain_heading,
     table_below,
 )
-from workflows.imports.readers.values.emails import mentions_address
-from workflows.participation.readers.opinions.ratings import is_closed_question, is_rating
-from workflows.participation.readers.opinions.sender_names import is_full_name
-from workflows.participation.readers.opinions.vocabulary import CHANNEL_VOCABULARY, SECTORS
+from saanphaen.workflows.imports.readers.values.emails import mentions_address
+from saanphaen.workflows.participation.readers.opinions.ratings import is_closed_question, is_rating
+from saanphaen.workflows.participation.readers.opinions.sender_names import is_full_name
+from saanphaen.workflows.participation.readers.opinions.vocabulary import CHANNEL_VOCABULARY, SECTORS
 
 RECEIVED = "received"
 SECTOR = "sector"

@@ -12,17 +12,17 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Final
 
-from workflows.core.typed_values.dates import read_date
-from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.interpretation.choices import Aspect, Choices, get_chosen_value
-from workflows.imports.readers.masking import hidden_text, mask_sheet
-from workflows.imports.readers.personal_numbers import mask_numbers
-from workflows.imports.readers.pipeline.validation import validate_choices
-from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, column_to_letters, format_cell_value
-from workflows.imports.readers.tables import SheetColumn, SheetTable
-from workflows.imports.readers.values.opinion_hashes import digest_of
-from workflows.imports.readers.values.person_names import split_name
-from workflows.participation.readers.opinions.headings import (
+from saanphaen.workflows.core.typed_values.dates import read_date
+from saanphaen.workflows.imports.readers.errors import FileUnreadable
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, Choices, get_chosen_value
+from saanphaen.workflows.imports.readers.masking import hidden_text, mask_sheet
+from saanphaen.workflows.imports.readers.personal_numbers import mask_numbers
+from saanphaen.workflows.imports.readers.pipeline.validation import validate_choices
+from saanphaen.workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, column_to_letters, format_cell_value
+from saanphaen.workflows.imports.readers.tables import SheetColumn, SheetTable
+from saanphaen.workflows.imports.readers.values.opinion_hashes import digest_of
+from saanphaen.workflows.imports.readers.values.person_names import split_name
+from saanphaen.workflows.participation.readers.opinions.headings import (
     CONTACT,
     EXPORT_REFERENCE,
     IMPORTED_FIELDS,
@@ -33,10 +33,10 @@ from workflows.participation.readers.opinions.headings import (
     is_option,
     sender_tables,
 )
-from workflows.participation.readers.opinions.ratings import is_no_comment
-from workflows.participation.readers.opinions.reader import digest_key, read_opinions
-from workflows.participation.readers.opinions.rows import is_label, sender_in
-from workflows.participation.readers.opinions.sender_names import SenderNames, without_full_names
+from saanphaen.workflows.participation.readers.opinions.ratings import is_no_comment
+from saanphaen.workflows.participation.readers.opinions.reader import digest_key, read_opinions
+from saanphaen.workflows.participation.readers.opinions.rows import is_label, sender_in
+from saanphaen.workflows.participation.readers.opinions.sender_names import SenderNames, without_full_names
 
 _ADDRESS: Final = re.compile(r"(?:บ้านเลขที่|เลขที่)?\s*\d[\d/]*\s*(?:ม\.|หมู่|ถ\.|ถนน|ซ\.|ซอย|ต\.|moo)", re.IGNORECASE)
 _NAME: Final = re.compile(r"(?:\S{2,12}|[!-~]{2,80})(?: \S{1,22}){0,3}")

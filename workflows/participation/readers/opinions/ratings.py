@@ -6,7 +6,7 @@ import re
 from collections.abc import Sequence
 from typing import Final
 
-from workflows.imports.readers.tables import plain_heading
+from saanphaen.workflows.imports.readers.tables import plain_heading
 
 _SCALE: Final = re.compile(
     r"(?>(?:(?:10|\d)(?!\d)|ไม่|ค่อนข้าง|ค่อย|มาก|น้อย|ที่สุด|ปานกลาง|อย่างยิ่ง|อย่าง|เห็นด้วย|เห็นชอบ|พึง|พอใจ|พอใช้|ดี|เยี่ยม|แย่|สูง|ต่ำ|ควร|ต้อง|ปรับปรุง"

@@ -11,27 +11,32 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.imports.readers.columns import IGNORE
-from workflows.imports.readers.errors import no_table
-from workflows.imports.readers.findings import ReaderFinding, RowLocation
-from workflows.imports.readers.interpretation.choices import Aspect, Choices, InterpretationChoice, get_chosen_value
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion
-from workflows.imports.readers.masking import HIDDEN, without_chosen_numbers
-from workflows.imports.readers.pipeline.driver import Reading, interpret
-from workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
-from workflows.imports.readers.pipeline.repeated_sheets import (
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.columns import IGNORE
+from saanphaen.workflows.imports.readers.errors import no_table
+from saanphaen.workflows.imports.readers.findings import ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import (
+    Aspect,
+    Choices,
+    InterpretationChoice,
+    get_chosen_value,
+)
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion
+from saanphaen.workflows.imports.readers.masking import HIDDEN, without_chosen_numbers
+from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret
+from saanphaen.workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
+from saanphaen.workflows.imports.readers.pipeline.repeated_sheets import (
     SUMMARY_SHEET_NAME,
     repeated_sheets,
     unless_included,
     without_sheets,
 )
-from workflows.imports.readers.pipeline.row_roles import RowTally, check_grand_totals
-from workflows.imports.readers.sheets import OpenedFile, Sheet, column_to_letters, format_cell_value
-from workflows.imports.readers.tables import SheetTable
-from workflows.imports.readers.values.opinion_hashes import digest_of
-from workflows.participation.readers.opinions.headings import (
+from saanphaen.workflows.imports.readers.pipeline.row_roles import RowTally, check_grand_totals
+from saanphaen.workflows.imports.readers.sheets import OpenedFile, Sheet, column_to_letters, format_cell_value
+from saanphaen.workflows.imports.readers.tables import SheetTable
+from saanphaen.workflows.imports.readers.values.opinion_hashes import digest_of
+from saanphaen.workflows.participation.readers.opinions.headings import (
     ABOUT,
     CHANNEL,
     COUNT,
@@ -47,8 +52,8 @@ from workflows.participation.readers.opinions.headings import (
     sender_tables,
     tables_of,
 )
-from workflows.participation.readers.opinions.rows import OpinionLine, OpinionReader, sender_in
-from workflows.participation.readers.opinions.sender_names import SenderNames
+from saanphaen.workflows.participation.readers.opinions.rows import OpinionLine, OpinionReader, sender_in
+from saanphaen.workflows.participation.readers.opinions.sender_names import SenderNames
 
 __all__ = ["OpinionLine", "OpinionList", "digest_key", "read_opinions"]
 _JSON: Final = re.compile(r'[\s\[]*\{\s*(?:"|\n)')  # The keys of a JSON export could be mistaken for headings.

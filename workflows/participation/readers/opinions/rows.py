@@ -12,34 +12,34 @@ from dataclasses import dataclass, replace
 from functools import cache
 from typing import Final
 
-from workflows.core.personal_data.masking import NAME_PLACEHOLDER
-from workflows.core.spreadsheets import unescape
-from workflows.core.thai import canonical, shortened, tidy
-from workflows.core.typed_values.dates import PartialDate, read_date
-from workflows.core.typed_values.time_zones import with_zone_of
-from workflows.imports.readers.cells.ditto import Dittos, is_ditto
-from workflows.imports.readers.cells.ticks import boxes_in, several_answers, ticked_headings
-from workflows.imports.readers.context import Title, decide_context, titles_of
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.hidden_data import find_skipped_columns, hidden_row_findings
-from workflows.imports.readers.interpretation.model import RowRole
-from workflows.imports.readers.merged_cells import filled_down, horizontal_merges
-from workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
-from workflows.imports.readers.personal_numbers import find_personal_number
-from workflows.imports.readers.pipeline.row_roles import RowTally
-from workflows.imports.readers.sheets import (
+from saanphaen.workflows.core.personal_data.masking import NAME_PLACEHOLDER
+from saanphaen.workflows.core.spreadsheets import unescape
+from saanphaen.workflows.core.thai import canonical, shortened, tidy
+from saanphaen.workflows.core.typed_values.dates import PartialDate, read_date
+from saanphaen.workflows.core.typed_values.time_zones import with_zone_of
+from saanphaen.workflows.imports.readers.cells.ditto import Dittos, is_ditto
+from saanphaen.workflows.imports.readers.cells.ticks import boxes_in, several_answers, ticked_headings
+from saanphaen.workflows.imports.readers.context import Title, decide_context, titles_of
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.hidden_data import find_skipped_columns, hidden_row_findings
+from saanphaen.workflows.imports.readers.interpretation.model import RowRole
+from saanphaen.workflows.imports.readers.merged_cells import filled_down, horizontal_merges
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
+from saanphaen.workflows.imports.readers.personal_numbers import find_personal_number
+from saanphaen.workflows.imports.readers.pipeline.row_roles import RowTally
+from saanphaen.workflows.imports.readers.sheets import (
     FORMULA_ERRORS,
     SheetRow,
     column_to_letters,
     format_cell_value,
     join_truncated,
 )
-from workflows.imports.readers.tables import SheetTable
-from workflows.imports.readers.values.converted_dates import with_restored_dates
-from workflows.imports.readers.values.date_order import DatePattern, month_first_columns
-from workflows.imports.readers.values.dates import read_date_cell
-from workflows.imports.readers.values.emails import mentions_address
-from workflows.participation.readers.opinions.headings import (
+from saanphaen.workflows.imports.readers.tables import SheetTable
+from saanphaen.workflows.imports.readers.values.converted_dates import with_restored_dates
+from saanphaen.workflows.imports.readers.values.date_order import DatePattern, month_first_columns
+from saanphaen.workflows.imports.readers.values.dates import read_date_cell
+from saanphaen.workflows.imports.readers.values.emails import mentions_address
+from saanphaen.workflows.participation.readers.opinions.headings import (
     ABOUT,
     CHANNEL,
     CONTACT,
@@ -54,9 +54,9 @@ from workflows.participation.readers.opinions.headings import (
     TICK_COLUMN_FIELDS,
     partly_closed_questions,
 )
-from workflows.participation.readers.opinions.ratings import is_no_comment, is_rating
-from workflows.participation.readers.opinions.sender_names import SenderNames, contains_full_name
-from workflows.participation.readers.opinions.vocabulary import CHANNEL_VOCABULARY, SECTORS
+from saanphaen.workflows.participation.readers.opinions.ratings import is_no_comment, is_rating
+from saanphaen.workflows.participation.readers.opinions.sender_names import SenderNames, contains_full_name
+from saanphaen.workflows.participation.readers.opinions.vocabulary import CHANNEL_VOCABULARY, SECTORS
 
 _METADATA_FIELDS: Final = (RECEIVED, SECTOR, ABOUT, CHANNEL)
 _EMPTY_ANSWER: Final = re.compile(r"[-–—_.…\s]*|n/?a|ไม่(?:ได้)?ระบุ|ไม่มีข้อมูล", re.IGNORECASE)

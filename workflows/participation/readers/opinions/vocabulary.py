@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping
 from typing import Final
 
-from workflows.imports.readers.tables import plain_heading
+from saanphaen.workflows.imports.readers.tables import plain_heading
 
 _MAX_TEXT_LENGTH: Final = 150
 

@@ -15,13 +15,13 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork
-from workflows.imports.codec import build, dump, parse
-from workflows.imports.drafts import draft_of, update_draft
-from workflows.imports.models import StoredImport
-from workflows.imports.store import ParsedFile, mark_applied, options_of
-from workflows.participation.surveys.commands import create_survey, lock_survey, set_questions
-from workflows.participation.surveys.imports.mapping import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.imports.codec import build, dump, parse
+from saanphaen.workflows.imports.drafts import draft_of, update_draft
+from saanphaen.workflows.imports.models import StoredImport
+from saanphaen.workflows.imports.store import ParsedFile, mark_applied, options_of
+from saanphaen.workflows.participation.surveys.commands import create_survey, lock_survey, set_questions
+from saanphaen.workflows.participation.surveys.imports.mapping import (
     DISTRICT,
     SECTOR,
     ColumnUse,
@@ -29,10 +29,10 @@ from workflows.participation.surveys.imports.mapping import (
     require_distinct,
     suggest_uses,
 )
-from workflows.participation.surveys.imports.reading import ReplyFile, read_replies
-from workflows.participation.surveys.models import Survey, SurveyReply
-from workflows.participation.surveys.queries import get_survey, surveys_of
-from workflows.participation.surveys.replies import NewReply, store_replies
+from saanphaen.workflows.participation.surveys.imports.reading import ReplyFile, read_replies
+from saanphaen.workflows.participation.surveys.models import Survey, SurveyReply
+from saanphaen.workflows.participation.surveys.queries import get_survey, surveys_of
+from saanphaen.workflows.participation.surveys.replies import NewReply, store_replies
 
 _SAMPLE: Final = 200
 

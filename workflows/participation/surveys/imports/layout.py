@@ -9,13 +9,13 @@ from functools import cache
 from itertools import compress, groupby
 from typing import Final
 
-from workflows.core.spreadsheets import unescape
-from workflows.core.thai import tidy, to_arabic_digits
-from workflows.data.imports.reader.measures import is_unit, split_unit
-from workflows.imports.readers.cells.ditto import is_ditto
-from workflows.imports.readers.merged_cells import filled_down
-from workflows.imports.readers.sheets import Sheet, Value, column_to_letters, format_cell_value
-from workflows.imports.readers.tables import plain_heading
+from saanphaen.workflows.core.spreadsheets import unescape
+from saanphaen.workflows.core.thai import tidy, to_arabic_digits
+from saanphaen.workflows.data.imports.reader.measures import is_unit, split_unit
+from saanphaen.workflows.imports.readers.cells.ditto import is_ditto
+from saanphaen.workflows.imports.readers.merged_cells import filled_down
+from saanphaen.workflows.imports.readers.sheets import Sheet, Value, column_to_letters, format_cell_value
+from saanphaen.workflows.imports.readers.tables import plain_heading
 
 TIME_COLUMN: Final = re.compile(
     r"(?:การ)?ประทับเวลา|timestamp|(?:start|completion)time|เวลา(?:ที่)?(?:เริ่มต้น|เสร็จ(?:สมบูรณ์|สิ้น))|วันที่(?:ตอบ|กรอก)?|date"

@@ -15,17 +15,23 @@ from functools import lru_cache
 from itertools import pairwise
 from typing import Final
 
-from workflows.core.thai import comparison_key, shortened, to_arabic_digits
-from workflows.imports.readers.tables import plain_heading
-from workflows.imports.readers.values.areas import DISTRICT as DISTRICT_DIGITS
-from workflows.imports.readers.values.areas import AreaLookup
-from workflows.participation.readers.opinions.ratings import is_no_comment
-from workflows.participation.readers.opinions.vocabulary import SECTORS
-from workflows.participation.surveys.errors import ColumnRepeated
-from workflows.participation.surveys.imports.layout import SUMMARY, TICK_OPTIONS, TICKED, ReplyColumn, tick_answers
-from workflows.participation.surveys.imports.reading import ReplyFile, unnumbered
-from workflows.participation.surveys.queries import districts_of, provinces_in
-from workflows.participation.surveys.questions import (
+from saanphaen.workflows.core.thai import comparison_key, shortened, to_arabic_digits
+from saanphaen.workflows.imports.readers.tables import plain_heading
+from saanphaen.workflows.imports.readers.values.areas import DISTRICT as DISTRICT_DIGITS
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup
+from saanphaen.workflows.participation.readers.opinions.ratings import is_no_comment
+from saanphaen.workflows.participation.readers.opinions.vocabulary import SECTORS
+from saanphaen.workflows.participation.surveys.errors import ColumnRepeated
+from saanphaen.workflows.participation.surveys.imports.layout import (
+    SUMMARY,
+    TICK_OPTIONS,
+    TICKED,
+    ReplyColumn,
+    tick_answers,
+)
+from saanphaen.workflows.participation.surveys.imports.reading import ReplyFile, unnumbered
+from saanphaen.workflows.participation.surveys.queries import districts_of, provinces_in
+from saanphaen.workflows.participation.surveys.questions import (
     FIVE_LEVELS,
     MAX_LABEL_LENGTH,
     MAX_OPTIONS,
@@ -34,8 +40,8 @@ from workflows.participation.surveys.questions import (
     QuestionKind,
     SurveyQuestion,
 )
-from workflows.participation.surveys.replies import NewReply
-from workflows.plans.states import Sector
+from saanphaen.workflows.participation.surveys.replies import NewReply
+from saanphaen.workflows.plans.states import Sector
 
 _SCALES: Final = (
     FIVE_LEVELS,

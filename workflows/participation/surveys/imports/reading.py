@@ -10,17 +10,17 @@ from dataclasses import dataclass, field
 from functools import cache
 from typing import Final
 
-from workflows.core.personal_data.masking import PUBLIC
-from workflows.core.thai import canonical, tidy
-from workflows.core.typed_values.dates import read_date
-from workflows.imports.readers.cells.preparation import marked_cells
-from workflows.imports.readers.errors import no_table
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.readers.formats.zip_archives import ZipPackage
-from workflows.imports.readers.sheets import MarkKind, Sheet, name_cells
-from workflows.imports.readers.tables import plain_heading
-from workflows.participation.readers.opinions.ratings import is_closed_question
-from workflows.participation.surveys.imports.layout import (
+from saanphaen.workflows.core.personal_data.masking import PUBLIC
+from saanphaen.workflows.core.thai import canonical, tidy
+from saanphaen.workflows.core.typed_values.dates import read_date
+from saanphaen.workflows.imports.readers.cells.preparation import marked_cells
+from saanphaen.workflows.imports.readers.errors import no_table
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.readers.formats.zip_archives import ZipPackage
+from saanphaen.workflows.imports.readers.sheets import MarkKind, Sheet, name_cells
+from saanphaen.workflows.imports.readers.tables import plain_heading
+from saanphaen.workflows.participation.readers.opinions.ratings import is_closed_question
+from saanphaen.workflows.participation.surveys.imports.layout import (
     NUMBER_COLUMN,
     TIME_COLUMN,
     ReplyColumn,

@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
-from workflows.plans.content.objects.annual_values import BASIS_UID
-from workflows.plans.content.objects.kinds import AnnualBasis
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.storage.working_copy import WorkingCopy
+from saanphaen.workflows.plans.content.objects.annual_values import BASIS_UID
+from saanphaen.workflows.plans.content.objects.kinds import AnnualBasis
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy
 
 
 def update_basis(copy: WorkingCopy, **fields: Any) -> None:

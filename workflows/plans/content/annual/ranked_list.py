@@ -10,10 +10,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from workflows.plans.content.annual.requests import request_of, requested_amount
-from workflows.plans.content.objects.annual_values import REQUEST_PARTS, Request
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.annual.requests import request_of, requested_amount
+from saanphaen.workflows.plans.content.objects.annual_values import REQUEST_PARTS, Request
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
 
 
 class RankedProject(NamedTuple):

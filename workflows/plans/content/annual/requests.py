@@ -7,11 +7,11 @@ from __future__ import annotations
 
 from typing import Final
 
-from workflows.plans.content.objects.annual_values import BASIS_UID, Evidence, Request
-from workflows.plans.content.objects.funders import Funder, funder_of
-from workflows.plans.content.objects.kinds import Activity, AnnualBasis, Project
-from workflows.plans.content.objects.tree import Content, Item, PlanFrame
-from workflows.plans.content.objects.values import Money, Stage
+from saanphaen.workflows.plans.content.objects.annual_values import BASIS_UID, Evidence, Request
+from saanphaen.workflows.plans.content.objects.funders import Funder, funder_of
+from saanphaen.workflows.plans.content.objects.kinds import Activity, AnnualBasis, Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
+from saanphaen.workflows.plans.content.objects.values import Money, Stage
 
 _DEFAULT_REQUEST: Final = Request()
 

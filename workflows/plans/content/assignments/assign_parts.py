@@ -11,26 +11,31 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.database.entry_notes.commands import note_withdrawal
-from workflows.core.database.entry_notes.models import EntryNote
-from workflows.core.thai import shortened
-from workflows.organization.assignees import PART_OF_A_PLAN
-from workflows.organization.custom_cases import MAX_SUBJECT_LENGTH
-from workflows.organization.instance_trees import WITHDRAWN_AUDIT_KIND
-from workflows.organization.positions.titles import position_title
-from workflows.organization.roles import group
-from workflows.plans.consultation.organization_parties import KnownParties
-from workflows.plans.content.assignments.submit_parts import PART_BINDING, notify_about_part
-from workflows.plans.content.commands import StaleRevision
-from workflows.plans.content.errors import ContentRefused, ContentTooLarge
-from workflows.plans.content.models import ContentAssignment
-from workflows.plans.content.ownership.assigned_parts import MAX_ASSIGNED, AssignedPart, assigned_parts, withdraw_parts
-from workflows.plans.content.ownership.withdrawals import ASSIGNMENT_ENTRY
-from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy
-from workflows.plans.errors import PlanClosed, PlanNotFound
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.core.database.entry_notes.models import EntryNote
+from saanphaen.workflows.core.thai import shortened
+from saanphaen.workflows.organization.assignees import PART_OF_A_PLAN
+from saanphaen.workflows.organization.custom_cases import MAX_SUBJECT_LENGTH
+from saanphaen.workflows.organization.instance_trees import WITHDRAWN_AUDIT_KIND
+from saanphaen.workflows.organization.positions.titles import position_title
+from saanphaen.workflows.organization.roles import group
+from saanphaen.workflows.plans.consultation.organization_parties import KnownParties
+from saanphaen.workflows.plans.content.assignments.submit_parts import PART_BINDING, notify_about_part
+from saanphaen.workflows.plans.content.commands import StaleRevision
+from saanphaen.workflows.plans.content.errors import ContentRefused, ContentTooLarge
+from saanphaen.workflows.plans.content.models import ContentAssignment
+from saanphaen.workflows.plans.content.ownership.assigned_parts import (
+    MAX_ASSIGNED,
+    AssignedPart,
+    assigned_parts,
+    withdraw_parts,
+)
+from saanphaen.workflows.plans.content.ownership.withdrawals import ASSIGNMENT_ENTRY
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy
+from saanphaen.workflows.plans.errors import PlanClosed, PlanNotFound
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _WITHDRAWN_REASON: Final = "เจ้าหน้าที่แผนถอนการมอบหมายส่วนนี้"
 _REASSIGNED_REASON: Final = "เจ้าหน้าที่แผนมอบหมายส่วนนี้ใหม่"

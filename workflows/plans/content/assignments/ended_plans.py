@@ -12,16 +12,16 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import func, or_, select, update
 from sqlalchemy.orm import Session
 
-import engine
-from engine import InstanceState, Prepared
-from workflows.core.jobs.scheduled import TimedDuty
-from workflows.plans.content.models import ContentAssignment
-from workflows.plans.content.ownership.assigned_parts import MAX_ASSIGNED, NO_POSITION, withdraw_parts
-from workflows.plans.models import Cycle, Document
-from workflows.plans.states import FINAL_STATES
+from saanphaen import engine
+from saanphaen.engine import InstanceState, Prepared
+from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.plans.content.models import ContentAssignment
+from saanphaen.workflows.plans.content.ownership.assigned_parts import MAX_ASSIGNED, NO_POSITION, withdraw_parts
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.states import FINAL_STATES
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _BATCH_SIZE: Final = 5
 _PLAN_ENDED_REASON: Final = "แผนนี้สิ้นสุดการจัดทำแล้ว"

@@ -13,36 +13,36 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-import engine
-from workflows.core.database.entry_notes.commands import note_withdrawal
-from workflows.core.database.handler_context import ActorContext
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.notifications.muting import withdraw
-from workflows.organization.positions.capacities import holders_of_any
-from workflows.plans.content.checks.alignment import load_reference_trees
-from workflows.plans.content.checks.blocking_rules import (
+from saanphaen import engine
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.notifications.muting import withdraw
+from saanphaen.workflows.organization.positions.capacities import holders_of_any
+from saanphaen.workflows.plans.content.checks.alignment import load_reference_trees
+from saanphaen.workflows.plans.content.checks.blocking_rules import (
     MISPRINTS,
     FindingsBlock,
     comments_block,
     filter_blocking,
     strictest_rules,
 )
-from workflows.plans.content.checks.cited_baselines import baseline_findings
-from workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, ContentFinding, Gap, all_findings
-from workflows.plans.content.editing.comments import CommentsOpen, open_comments
-from workflows.plans.content.models import ContentAssignment
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.ownership.assigned_parts import NO_POSITION, AssignedPart
-from workflows.plans.content.ownership.contract import CONTRACT, SUBMIT_PART
-from workflows.plans.content.ownership.office_shares import OfficeShare
-from workflows.plans.content.ownership.withdrawals import PART_SUBMISSION_ENTRY
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.editions.lifecycle import planner_group_of
-from workflows.plans.models import Document, Edition
-from workflows.plans.states import FINAL_STATES
-from workflows.processes.bindings.binding import ActionEffects, Binding
-from workflows.processes.final_steps import Dependent, built_on
+from saanphaen.workflows.plans.content.checks.cited_baselines import baseline_findings
+from saanphaen.workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, ContentFinding, Gap, all_findings
+from saanphaen.workflows.plans.content.editing.comments import CommentsOpen, open_comments
+from saanphaen.workflows.plans.content.models import ContentAssignment
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.ownership.assigned_parts import NO_POSITION, AssignedPart
+from saanphaen.workflows.plans.content.ownership.contract import CONTRACT, SUBMIT_PART
+from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
+from saanphaen.workflows.plans.content.ownership.withdrawals import PART_SUBMISSION_ENTRY
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.editions.lifecycle import planner_group_of
+from saanphaen.workflows.plans.models import Document, Edition
+from saanphaen.workflows.plans.states import FINAL_STATES
+from saanphaen.workflows.processes.bindings.binding import ActionEffects, Binding
+from saanphaen.workflows.processes.final_steps import Dependent, built_on
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,17 +14,17 @@ from typing import Any
 from sqlalchemy import ColumnElement, Select, bindparam, select
 from sqlalchemy.orm import Session
 
-from workflows.data.calculations.aggregation import aggregation_of
-from workflows.data.calculations.arithmetic import YearFigure
-from workflows.data.calculations.formulas import Formula
-from workflows.data.calculations.queries import calculate_figures
-from workflows.data.calculations.release_history import figures_ever_released
-from workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
-from workflows.data.periods import YEARLY
-from workflows.data.states import Aggregation, Status
-from workflows.organization.geography import cluster_of
-from workflows.plans.content.objects.codec import clean_content_text
-from workflows.plans.content.objects.values import Citation, MeasureLink
+from saanphaen.workflows.data.calculations.aggregation import aggregation_of
+from saanphaen.workflows.data.calculations.arithmetic import YearFigure
+from saanphaen.workflows.data.calculations.formulas import Formula
+from saanphaen.workflows.data.calculations.queries import calculate_figures
+from saanphaen.workflows.data.calculations.release_history import figures_ever_released
+from saanphaen.workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
+from saanphaen.workflows.data.periods import YEARLY
+from saanphaen.workflows.data.states import Aggregation, Status
+from saanphaen.workflows.organization.geography import cluster_of
+from saanphaen.workflows.plans.content.objects.codec import clean_content_text
+from saanphaen.workflows.plans.content.objects.values import Citation, MeasureLink
 
 
 @dataclass(frozen=True, slots=True)

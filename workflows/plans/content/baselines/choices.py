@@ -12,22 +12,22 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import fold
-from workflows.data.calculations.aggregation import aggregation_of
-from workflows.data.calculations.formulas import Formula, Result
-from workflows.data.calculations.queries import find_population_series, formulas_for, offered_formulas
-from workflows.data.measures import name_key
-from workflows.data.models import Measure, MeasureName, Series, SeriesValue
-from workflows.data.periods import YEARLY, PeriodKind
-from workflows.data.queries.series import count_partial_dimensions, leading_series, series_order
-from workflows.plans.content.baselines.catalogue import (
+from saanphaen.engine import fold
+from saanphaen.workflows.data.calculations.aggregation import aggregation_of
+from saanphaen.workflows.data.calculations.formulas import Formula, Result
+from saanphaen.workflows.data.calculations.queries import find_population_series, formulas_for, offered_formulas
+from saanphaen.workflows.data.measures import name_key
+from saanphaen.workflows.data.models import Measure, MeasureName, Series, SeriesValue
+from saanphaen.workflows.data.periods import YEARLY, PeriodKind
+from saanphaen.workflows.data.queries.series import count_partial_dimensions, leading_series, series_order
+from saanphaen.workflows.plans.content.baselines.catalogue import (
     CatalogueValue,
     calculated_values,
     current_values,
     formula_of,
     latest_values,
 )
-from workflows.plans.content.objects.kinds import Indicator
+from saanphaen.workflows.plans.content.objects.kinds import Indicator
 
 _MIN_SIMILARITY: Final = 0.6
 _MAX_SUGGESTIONS: Final = 3
@@ -111,7 +111,7 @@ def values_by_formula(session: Session, measure: Measure, series_id: int) -> dic
 
 
 def _fitting_formulas(indicator: Indicator, value: CatalogueValue, population_id: int) -> list[Formula]:
-    from workflows.plans.content.baselines.names import required_result
+    from saanphaen.workflows.plans.content.baselines.names import required_result
 
     results = {Result.VALUE, required_result(indicator, value.measure)}
     aggregations = {"", aggregation_of(value.measure)}
@@ -173,7 +173,7 @@ def _score_measures(
     session: Session, catalogues: Collection[str], indicator: Indicator
 ) -> list[tuple[float, str, int]]:
     """Return each measure's similarity to an indicator with its name and ID, the most similar first."""
-    from workflows.plans.content.baselines.names import measure_similarity
+    from saanphaen.workflows.plans.content.baselines.names import measure_similarity
 
     query = select(Measure.id, Measure.name, Measure.unit).where(
         Measure.catalogue.in_(catalogues), Measure.archived_at.is_(None), Measure.latest_period.is_not(None)

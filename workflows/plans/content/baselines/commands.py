@@ -12,31 +12,31 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from sqlalchemy.orm import Session
 
-from workflows.data.calculations.formulas import Formula
-from workflows.data.calculations.queries import formulas_for
-from workflows.data.errors import DataChanged, MeasureNotFound
-from workflows.data.models import Measure, Series, SeriesValue
-from workflows.data.permissions import access_of, readable_measure
-from workflows.data.queries.series import count_partial_dimensions
-from workflows.data.states import AreaLevel
-from workflows.organization.geography import NATION, clusters, regions
-from workflows.organization.models import Unit
-from workflows.plans.content.baselines.catalogue import (
+from saanphaen.workflows.data.calculations.formulas import Formula
+from saanphaen.workflows.data.calculations.queries import formulas_for
+from saanphaen.workflows.data.errors import DataChanged, MeasureNotFound
+from saanphaen.workflows.data.models import Measure, Series, SeriesValue
+from saanphaen.workflows.data.permissions import access_of, readable_measure
+from saanphaen.workflows.data.queries.series import count_partial_dimensions
+from saanphaen.workflows.data.states import AreaLevel
+from saanphaen.workflows.organization.geography import NATION, clusters, regions
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.plans.content.baselines.catalogue import (
     CatalogueValue,
     calculated_values,
     catalogues_for,
     current_values,
     formula_of,
 )
-from workflows.plans.content.objects.citations import baseline_from, without_reasons, without_source
-from workflows.plans.content.objects.kinds import Indicator
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Baseline, Direction, MeasureLink, Party, Place
-from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy_or_share
-from workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.content.objects.citations import baseline_from, without_reasons, without_source
+from saanphaen.workflows.plans.content.objects.kinds import Indicator
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Baseline, Direction, MeasureLink, Party, Place
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy_or_share
+from saanphaen.workflows.plans.errors import PlanNotFound
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 # A value's key has the form "series ID:period:version", optionally followed by ":calculation".
 _VALUE_KEY: Final = re.compile(r"(\d{1,9}):([\dQ-]{4,10}):\d{1,9}(?::([\w.]+))?", re.ASCII)

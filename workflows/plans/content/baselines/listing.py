@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from workflows.plans.content.objects.kinds import Body, Indicator, Issue, Project, ProjectSet, Target
-from workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.kinds import Body, Indicator, Issue, Project, ProjectSet, Target
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
 
 _ORDER: Final[tuple[type[Body], ...]] = (Target, Issue, Indicator, ProjectSet, Project)
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from engine import fold
-from workflows.data.calculations.aggregation import PERCENT
-from workflows.data.calculations.formulas import Result
-from workflows.data.models import Measure
-from workflows.plans.content.objects.kinds import Indicator
+from saanphaen.engine import fold
+from saanphaen.workflows.data.calculations.aggregation import PERCENT
+from saanphaen.workflows.data.calculations.formulas import Result
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.plans.content.objects.kinds import Indicator
 
 _GROWTH: Final = re.compile(r"ขยายตัว|เติบโต|อัตรา(?:การ)?(?:เพิ่ม|เปลี่ยนแปลง)|growth")
 _CHANGE: Final = re.compile(r"เพิ่มขึ้น|ลดลง|increase|decrease")

@@ -11,12 +11,12 @@ from typing import Final
 from sqlalchemy import exists, select
 from sqlalchemy.orm import Session, aliased
 
-from engine import Cache
-from workflows.data.models import Series
-from workflows.data.releases.models import Release, ReleasedValue
-from workflows.plans.content.baselines.catalogue import released_calculations
-from workflows.plans.content.objects.kinds import Indicator
-from workflows.plans.content.objects.tree import Content
+from saanphaen.engine import Cache
+from saanphaen.workflows.data.models import Series
+from saanphaen.workflows.data.releases.models import Release, ReleasedValue
+from saanphaen.workflows.plans.content.baselines.catalogue import released_calculations
+from saanphaen.workflows.plans.content.objects.kinds import Indicator
+from saanphaen.workflows.plans.content.objects.tree import Content
 
 _public_content_cache: Final = Cache[tuple[Content, frozenset[str]], Content](8)
 

@@ -9,18 +9,18 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.charts import Point, Sparkline
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.data.periods import YEARLY, first_day, last_day
-from workflows.data.series_breaks import breaks_of
-from workflows.plans.content.baselines.catalogue import (
+from saanphaen.workflows.core.charts import Point, Sparkline
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.data.periods import YEARLY, first_day, last_day
+from saanphaen.workflows.data.series_breaks import breaks_of
+from saanphaen.workflows.plans.content.baselines.catalogue import (
     CatalogueValue,
     calculated_values,
     formula_of,
     values_of_series,
 )
-from workflows.plans.content.objects.kinds import Indicator
-from workflows.plans.content.objects.values import Citation
+from saanphaen.workflows.plans.content.objects.kinds import Indicator
+from saanphaen.workflows.plans.content.objects.values import Citation
 
 _EARLIER_YEARS: Final = 4
 

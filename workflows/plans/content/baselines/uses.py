@@ -15,27 +15,27 @@ from typing import Final, cast
 from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
 
-from engine import Cache
-from workflows.data.calculations.queries import calculate_figures
-from workflows.data.measures import name_key
-from workflows.data.models import Measure, MeasureName
-from workflows.organization.geography import provinces_overlapping
-from workflows.plans.content.baselines.catalogue import formula_of
-from workflows.plans.content.models import ContentObject
-from workflows.plans.content.objects.kinds import Indicator
-from workflows.plans.content.objects.rows import (
+from saanphaen.engine import Cache
+from saanphaen.workflows.data.calculations.queries import calculate_figures
+from saanphaen.workflows.data.measures import name_key
+from saanphaen.workflows.data.models import Measure, MeasureName
+from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.plans.content.baselines.catalogue import formula_of
+from saanphaen.workflows.plans.content.models import ContentObject
+from saanphaen.workflows.plans.content.objects.kinds import Indicator
+from saanphaen.workflows.plans.content.objects.rows import (
     STORED_ROWS_QUERY,
     StoredRow,
     item_from_entry,
     item_from_row,
     split_entries,
 )
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Citation, Kind
-from workflows.plans.content.storage.sealing import sealed_bytes
-from workflows.plans.models import Cycle, Document, Edition, PlanFile
-from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import VOID_STATES, DocumentState, EditionState, FileRole
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Citation, Kind
+from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
+from saanphaen.workflows.plans.models import Cycle, Document, Edition, PlanFile
+from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
+from saanphaen.workflows.plans.states import VOID_STATES, DocumentState, EditionState, FileRole
 
 _MAX_PLANS_PER_UNIT: Final = 6
 _Index = Mapping[int | str, Sequence[Item[Indicator]]]

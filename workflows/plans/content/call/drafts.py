@@ -9,26 +9,26 @@ from dataclasses import dataclass, replace
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork
-from workflows.organization.units import units_below
-from workflows.plans.content.call.errors import CallClosed, ProposedByAnother, SenderUnknown
-from workflows.plans.content.call.invitations import SendingRights, sending_rights
-from workflows.plans.content.models import ContentFile, Offer
-from workflows.plans.content.new_plan.copying import detach_with_parts
-from workflows.plans.content.objects.kinds import Body, Project
-from workflows.plans.content.objects.rows import read_file
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Party
-from workflows.plans.content.offers.queries import OfferState
-from workflows.plans.content.offers.record import Position, Proposal, load_proposals
-from workflows.plans.content.offers.sending import offer_hash, propose_to_province
-from workflows.plans.content.ownership.assigned_parts import PROPOSER_ROLES
-from workflows.plans.content.ownership.office_shares import proposing_office
-from workflows.plans.content.storage.working_copy import edit_working_copy_or_share
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Document
-from workflows.plans.states import intake_key
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.organization.units import units_below
+from saanphaen.workflows.plans.content.call.errors import CallClosed, ProposedByAnother, SenderUnknown
+from saanphaen.workflows.plans.content.call.invitations import SendingRights, sending_rights
+from saanphaen.workflows.plans.content.models import ContentFile, Offer
+from saanphaen.workflows.plans.content.new_plan.copying import detach_with_parts
+from saanphaen.workflows.plans.content.objects.kinds import Body, Project
+from saanphaen.workflows.plans.content.objects.rows import read_file
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Party
+from saanphaen.workflows.plans.content.offers.queries import OfferState
+from saanphaen.workflows.plans.content.offers.record import Position, Proposal, load_proposals
+from saanphaen.workflows.plans.content.offers.sending import offer_hash, propose_to_province
+from saanphaen.workflows.plans.content.ownership.assigned_parts import PROPOSER_ROLES
+from saanphaen.workflows.plans.content.ownership.office_shares import proposing_office
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy_or_share
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.states import intake_key
 
 
 @dataclass(frozen=True, slots=True)

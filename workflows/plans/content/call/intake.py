@@ -10,16 +10,16 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from engine import Actor, UnitOfWork
-from workflows.plans.content.objects.kinds import Guideline, Indicator, Issue, Programme, Target
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.working_copy import WorkingCopy, get_writable_plan
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Cycle, Document
-from workflows.plans.schedule.cycles import find_cycle
-from workflows.plans.states import INTAKE_KIND, CycleState, DocumentState, ReviewStage, intake_key
+from saanphaen.engine import Actor, UnitOfWork
+from saanphaen.workflows.plans.content.objects.kinds import Guideline, Indicator, Issue, Programme, Target
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, get_writable_plan
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.schedule.cycles import find_cycle
+from saanphaen.workflows.plans.states import INTAKE_KIND, CycleState, DocumentState, ReviewStage, intake_key
 
 _LINK_TARGETS: Final = (Target, Issue, Guideline, Programme, Indicator)
 

@@ -14,22 +14,22 @@ from typing import Final
 from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
-import engine
-from engine import Task, UnitOfWork
-from workflows.core.database.handler_context import ActorContext
-from workflows.organization.positions.capacities import filter_filled_positions
-from workflows.organization.roles import group
-from workflows.organization.units import units_below
-from workflows.plans.content.call.intake import find_intake, get_calling_plan, open_intake
-from workflows.plans.content.call.process import INVITATION, PROPOSE_PROJECTS
-from workflows.plans.content.errors import ContentRefused
-from workflows.plans.content.models import ContentAssignment
-from workflows.plans.content.ownership.assigned_parts import NO_POSITION, PROPOSER_ROLES
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import Document
-from workflows.plans.rules.process_contracts import COLLECT_PROPOSALS
-from workflows.plans.states import intake_key
-from workflows.processes.bindings.binding import ActionEffects, Binding
+from saanphaen import engine
+from saanphaen.engine import Task, UnitOfWork
+from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.organization.positions.capacities import filter_filled_positions
+from saanphaen.workflows.organization.roles import group
+from saanphaen.workflows.organization.units import units_below
+from saanphaen.workflows.plans.content.call.intake import find_intake, get_calling_plan, open_intake
+from saanphaen.workflows.plans.content.call.process import INVITATION, PROPOSE_PROJECTS
+from saanphaen.workflows.plans.content.errors import ContentRefused
+from saanphaen.workflows.plans.content.models import ContentAssignment
+from saanphaen.workflows.plans.content.ownership.assigned_parts import NO_POSITION, PROPOSER_ROLES
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.rules.process_contracts import COLLECT_PROPOSALS
+from saanphaen.workflows.plans.states import intake_key
+from saanphaen.workflows.processes.bindings.binding import ActionEffects, Binding
 
 _CLOSED_REASON: Final = "ปิดรับข้อเสนอโครงการแล้ว"
 _INVITED_AGAIN_REASON: Final = "เจ้าหน้าที่แผนเชิญให้เสนอโครงการใหม่"

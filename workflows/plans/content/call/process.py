@@ -6,19 +6,19 @@ from typing import Final
 
 from sqlalchemy import select
 
-import engine
-from workflows.core.database.handler_context import ActorContext
-from workflows.organization.assignees import PROJECT_CALL
-from workflows.organization.roles import split_group
-from workflows.plans.content.call.errors import DraftsUnsent
-from workflows.plans.content.models import ContentAssignment, Offer
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.ownership.office_shares import proposing_office
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.editions.lifecycle import plan_behind
-from workflows.plans.models import Document
-from workflows.processes.bindings.binding import ActionEffects, Binding
-from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
+from saanphaen import engine
+from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.organization.assignees import PROJECT_CALL
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.plans.content.call.errors import DraftsUnsent
+from saanphaen.workflows.plans.content.models import ContentAssignment, Offer
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.ownership.office_shares import proposing_office
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.editions.lifecycle import plan_behind
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.processes.bindings.binding import ActionEffects, Binding
+from saanphaen.workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
 
 PROPOSE_PROJECTS: Final = Action("call.propose", "propose_projects")
 _PROPOSING: Final = Reason(

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from engine import UnitOfWork
-from workflows.plans.content.call.intake import find_intake
-from workflows.plans.content.call.invitations import invitations_of
-from workflows.plans.content.call.process import INVITATION
-from workflows.plans.content.models import Offer
-from workflows.plans.content.offers.events import Side
-from workflows.plans.content.offers.record import load_proposals
-from workflows.plans.models import Document
-from workflows.plans.states import FINAL_STATES
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.plans.content.call.intake import find_intake
+from saanphaen.workflows.plans.content.call.invitations import invitations_of
+from saanphaen.workflows.plans.content.call.process import INVITATION
+from saanphaen.workflows.plans.content.models import Offer
+from saanphaen.workflows.plans.content.offers.events import Side
+from saanphaen.workflows.plans.content.offers.record import load_proposals
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.states import FINAL_STATES
 
 
 class CallStatus(NamedTuple):

@@ -12,11 +12,11 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.new_plan.dated_tables import read_applicable_rows
-from workflows.plans.content.objects.kinds import Body, Issue, Project
-from workflows.plans.content.objects.tree import Content, Item, PlanFrame
-from workflows.plans.references.models import TreeNode, TreeVersion
-from workflows.plans.references.trees import Trees, search_nodes, trees_for
+from saanphaen.workflows.plans.content.new_plan.dated_tables import read_applicable_rows
+from saanphaen.workflows.plans.content.objects.kinds import Body, Issue, Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
+from saanphaen.workflows.plans.references.models import TreeNode, TreeVersion
+from saanphaen.workflows.plans.references.trees import Trees, search_nodes, trees_for
 
 _MAX_COMPARED: Final = 1_000  # nodes of one tree
 
@@ -44,7 +44,7 @@ def suggested_nodes(
     session: Session, content: Content, item: Item[Body], versions: Iterable[TreeVersion]
 ) -> list[tuple[TreeVersion, TreeNode]]:
     """Return the nodes that an object seems to serve and is not linked to yet. A person has to confirm them."""
-    from workflows.plans.references.suggestions import similar_nodes
+    from saanphaen.workflows.plans.references.suggestions import similar_nodes
 
     body = item.body
     descriptions = [body.objectives] if isinstance(body, Issue | Project) else []

@@ -14,27 +14,27 @@ from typing import Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from engine import Actor, Prepared, UnitOfWork
-from workflows.core.database.read_cache import once_per_reading
-from workflows.core.errors import N_, DomainError
-from workflows.organization.safeguards.last_administrator import lock_administration
-from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
-from workflows.plans.content.checks.alignment import load_reference_trees
-from workflows.plans.content.checks.cited_baselines import baseline_findings
-from workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, ContentFinding, Gap, all_findings
-from workflows.plans.content.checks.funding_findings import funding_findings
-from workflows.plans.content.checks.lesson_findings import lesson_findings
-from workflows.plans.content.checks.live_findings import live_findings
-from workflows.plans.content.editing.comments import CommentsOpen, open_comments
-from workflows.plans.content.errors import ImageUnavailable, SealBroken
-from workflows.plans.content.models import FindingRule
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.offers.merged import find_stray_offer_parts
-from workflows.plans.content.queries import EditionContent, content_file
-from workflows.plans.content.storage.images import ensure_images_intact
-from workflows.plans.content.storage.sealing import read_content_bytes
-from workflows.plans.editions.required_files import (
+from saanphaen.engine import Actor, Prepared, UnitOfWork
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.organization.safeguards.last_administrator import lock_administration
+from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from saanphaen.workflows.plans.content.checks.alignment import load_reference_trees
+from saanphaen.workflows.plans.content.checks.cited_baselines import baseline_findings
+from saanphaen.workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, ContentFinding, Gap, all_findings
+from saanphaen.workflows.plans.content.checks.funding_findings import funding_findings
+from saanphaen.workflows.plans.content.checks.lesson_findings import lesson_findings
+from saanphaen.workflows.plans.content.checks.live_findings import live_findings
+from saanphaen.workflows.plans.content.editing.comments import CommentsOpen, open_comments
+from saanphaen.workflows.plans.content.errors import ImageUnavailable, SealBroken
+from saanphaen.workflows.plans.content.models import FindingRule
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.offers.merged import find_stray_offer_parts
+from saanphaen.workflows.plans.content.queries import EditionContent, content_file
+from saanphaen.workflows.plans.content.storage.images import ensure_images_intact
+from saanphaen.workflows.plans.content.storage.sealing import read_content_bytes
+from saanphaen.workflows.plans.editions.required_files import (
     ACTION_PLAN_RESOLUTION_STEP,
     PLAN_MEETING_STEP,
     RANK_PROJECTS_STEP,
@@ -45,8 +45,8 @@ from workflows.plans.editions.required_files import (
     SendingStep,
     signing_step_for,
 )
-from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.states import EditionState
+from saanphaen.workflows.plans.models import Document, Edition, PlanFile
+from saanphaen.workflows.plans.states import EditionState
 
 SUBMISSION_STEPS: Final = (*SENDING_STEPS, PLAN_MEETING_STEP, ACTION_PLAN_RESOLUTION_STEP)
 MISPRINTS: Final = (

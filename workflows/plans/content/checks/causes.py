@@ -9,10 +9,15 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
-from workflows.plans.content.checks.finding_types import GAPS_AFFECTING_TOTAL, PLAN_LEVEL_GAPS, ContentFinding, Gap
-from workflows.plans.content.objects.kinds import Activity
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.unmatched_names import TARGET_KINDS
+from saanphaen.workflows.plans.content.checks.finding_types import (
+    GAPS_AFFECTING_TOTAL,
+    PLAN_LEVEL_GAPS,
+    ContentFinding,
+    Gap,
+)
+from saanphaen.workflows.plans.content.objects.kinds import Activity
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.objects.unmatched_names import TARGET_KINDS
 
 _UNRESOLVED: Final = (Gap.UNMATCHED, Gap.LINK_BROKEN)
 _NO_ISSUES: Final = (Gap.PLAN_ONLY_PROJECTS, Gap.PLAN_WITHOUT_ISSUE)

@@ -13,18 +13,18 @@ from functools import lru_cache
 from typing import Final
 from weakref import WeakKeyDictionary
 
-from engine import Cache
-from workflows.core.numbers import format_trimmed
-from workflows.core.richtext.blocks import Block, Row, Table
-from workflows.core.richtext.numbering import CAPTION_LABELS, number_book
-from workflows.core.richtext.walk import cell_text, once_per_row, run_text, texts
-from workflows.core.thai import canonical, shortened, tidy
-from workflows.imports.readers.personal_numbers import PLACEHOLDERS, find_personal_number
-from workflows.plans.content.checks.finding_types import ContentFinding, Gap
-from workflows.plans.content.document_reader.captions import is_unit_line
-from workflows.plans.content.document_reader.mentions import Label, Mention, doubtful_mentions, mentions_in
-from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.tree import Content, PlanFrame
+from saanphaen.engine import Cache
+from saanphaen.workflows.core.numbers import format_trimmed
+from saanphaen.workflows.core.richtext.blocks import Block, Row, Table
+from saanphaen.workflows.core.richtext.numbering import CAPTION_LABELS, number_book
+from saanphaen.workflows.core.richtext.walk import cell_text, once_per_row, run_text, texts
+from saanphaen.workflows.core.thai import canonical, shortened, tidy
+from saanphaen.workflows.imports.readers.personal_numbers import PLACEHOLDERS, find_personal_number
+from saanphaen.workflows.plans.content.checks.finding_types import ContentFinding, Gap
+from saanphaen.workflows.plans.content.document_reader.captions import is_unit_line
+from saanphaen.workflows.plans.content.document_reader.mentions import Label, Mention, doubtful_mentions, mentions_in
+from saanphaen.workflows.plans.content.objects.kinds import Section
+from saanphaen.workflows.plans.content.objects.tree import Content, PlanFrame
 
 _MAX_NAME_LENGTH: Final = 60
 _LONG_NUMBER: Final = re.compile(
@@ -87,7 +87,7 @@ def _wrong_totals(
 
     A merged amount counts once, but a merged heading applies to each of its columns.
     """
-    from workflows.plans.content.document_reader.totals import wrong_totals
+    from saanphaen.workflows.plans.content.document_reader.totals import wrong_totals
 
     column_indexes = {column: index for index, column in enumerate(columns)}
     cells = [[""] * len(columns) for _row in rows]

@@ -12,10 +12,10 @@ from dataclasses import replace
 
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of
-from workflows.data.expiry import DEFAULT_DELAY_DAYS
-from workflows.data.periods import last_day, shift_period
-from workflows.plans.content.baselines.catalogue import (
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.data.expiry import DEFAULT_DELAY_DAYS
+from saanphaen.workflows.data.periods import last_day, shift_period
+from saanphaen.workflows.plans.content.baselines.catalogue import (
     CatalogueValue,
     calculated_values,
     catalogues_for,
@@ -24,12 +24,12 @@ from workflows.plans.content.baselines.catalogue import (
     latest_values,
     part_year_citations,
 )
-from workflows.plans.content.baselines.choices import fit_values_to_indicators
-from workflows.plans.content.checks.finding_types import ContentFinding, Gap
-from workflows.plans.content.objects.citations import CITATION_FIELD
-from workflows.plans.content.objects.kinds import Indicator
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Citation
+from saanphaen.workflows.plans.content.baselines.choices import fit_values_to_indicators
+from saanphaen.workflows.plans.content.checks.finding_types import ContentFinding, Gap
+from saanphaen.workflows.plans.content.objects.citations import CITATION_FIELD
+from saanphaen.workflows.plans.content.objects.kinds import Indicator
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Citation
 
 BaselineUpdates = dict[ContentFinding, CatalogueValue | None]
 """Findings, each with the value that would replace its baseline."""

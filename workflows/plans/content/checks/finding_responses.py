@@ -12,23 +12,23 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from workflows.core.calendar import BANGKOK
-from workflows.core.errors import N_, DomainError
-from workflows.plans.content.checks.alignment import alignment_ratings_for, load_reference_trees
-from workflows.plans.content.checks.cited_baselines import baseline_findings
-from workflows.plans.content.checks.findings import ContentFinding, all_findings
-from workflows.plans.content.checks.funding_findings import funding_findings
-from workflows.plans.content.checks.lesson_findings import lesson_findings
-from workflows.plans.content.checks.live_findings import live_findings
-from workflows.plans.content.commands import version_digest
-from workflows.plans.content.objects.kinds import Body
-from workflows.plans.content.objects.values import Alignment, Answer, Likeness
-from workflows.plans.content.offers.merged import find_stray_offer_parts
-from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy
-from workflows.plans.errors import PlanNotFound, ReasonRequired
+from saanphaen.workflows.core.calendar import BANGKOK
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.plans.content.checks.alignment import alignment_ratings_for, load_reference_trees
+from saanphaen.workflows.plans.content.checks.cited_baselines import baseline_findings
+from saanphaen.workflows.plans.content.checks.findings import ContentFinding, all_findings
+from saanphaen.workflows.plans.content.checks.funding_findings import funding_findings
+from saanphaen.workflows.plans.content.checks.lesson_findings import lesson_findings
+from saanphaen.workflows.plans.content.checks.live_findings import live_findings
+from saanphaen.workflows.plans.content.commands import version_digest
+from saanphaen.workflows.plans.content.objects.kinds import Body
+from saanphaen.workflows.plans.content.objects.values import Alignment, Answer, Likeness
+from saanphaen.workflows.plans.content.offers.merged import find_stray_offer_parts
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy
+from saanphaen.workflows.plans.errors import PlanNotFound, ReasonRequired
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 class FindingGone(DomainError):

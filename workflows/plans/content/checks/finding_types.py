@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
-from workflows.plans.content.objects.values import Answer, Kind, Likeness
+from saanphaen.workflows.plans.content.objects.values import Answer, Kind, Likeness
 
 NO_YEARS: Final = "sum_mismatch.no_years"
 """The cause of a mismatch when a project has a total but no yearly amounts."""

@@ -12,14 +12,19 @@ from dataclasses import replace
 from itertools import chain, pairwise
 from typing import Final, cast
 
-from workflows.core.money import format_fixed_baht
-from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, would_lose_digits
-from workflows.imports.readers.values.years import read_year
-from workflows.plans.content.checks.causes import mark_consequences
-from workflows.plans.content.checks.chapter_findings import chapter_findings
-from workflows.plans.content.checks.finding_types import GAPS_AFFECTING_TOTAL, PLAN_LEVEL_GAPS, ContentFinding, Gap
-from workflows.plans.content.checks.indicator_targets import latest_measurement, surpassed_targets
-from workflows.plans.content.objects.kinds import (
+from saanphaen.workflows.core.money import format_fixed_baht
+from saanphaen.workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, would_lose_digits
+from saanphaen.workflows.imports.readers.values.years import read_year
+from saanphaen.workflows.plans.content.checks.causes import mark_consequences
+from saanphaen.workflows.plans.content.checks.chapter_findings import chapter_findings
+from saanphaen.workflows.plans.content.checks.finding_types import (
+    GAPS_AFFECTING_TOTAL,
+    PLAN_LEVEL_GAPS,
+    ContentFinding,
+    Gap,
+)
+from saanphaen.workflows.plans.content.checks.indicator_targets import latest_measurement, surpassed_targets
+from saanphaen.workflows.plans.content.objects.kinds import (
     Activity,
     Body,
     Guideline,
@@ -31,15 +36,15 @@ from workflows.plans.content.objects.kinds import (
     Section,
     Target,
 )
-from workflows.plans.content.objects.linked_goals import find_alignment_chapter
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Direction, Kind, Likeness, Place, Stage, Typed
-from workflows.plans.content.projects.coordinates import format_coordinates, is_swapped
-from workflows.plans.content.projects.served_provinces import provinces_served
-from workflows.plans.content.similarity.across_plans import find_similar_offered_projects
-from workflows.plans.content.similarity.similar_pairs import find_similar_pairs
-from workflows.plans.references.trees import Trees
-from workflows.plans.states import is_action_key
+from saanphaen.workflows.plans.content.objects.linked_goals import find_alignment_chapter
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Direction, Kind, Likeness, Place, Stage, Typed
+from saanphaen.workflows.plans.content.projects.coordinates import format_coordinates, is_swapped
+from saanphaen.workflows.plans.content.projects.served_provinces import provinces_served
+from saanphaen.workflows.plans.content.similarity.across_plans import find_similar_offered_projects
+from saanphaen.workflows.plans.content.similarity.similar_pairs import find_similar_pairs
+from saanphaen.workflows.plans.references.trees import Trees
+from saanphaen.workflows.plans.states import is_action_key
 
 __all__ = [
     "GAPS_AFFECTING_TOTAL",

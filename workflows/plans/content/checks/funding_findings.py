@@ -6,24 +6,29 @@ from typing import Final, NamedTuple
 
 from sqlalchemy.orm import Session
 
-from workflows.core.database.read_cache import once_per_reading
-from workflows.core.money import format_baht
-from workflows.plans.content.annual.requests import requested_amount
-from workflows.plans.content.checks.finding_types import ContentFinding, Gap
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.linking.planned_projects import find_development_plan, planned_projects
-from workflows.plans.content.objects.funders import Funder, funded_amounts, satang_of
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.name_matching import matching_key
-from workflows.plans.content.objects.tree import Content, PlanFrame
-from workflows.plans.content.offers.events import ACCEPTING_ACTS, Act, Requested, Side
-from workflows.plans.content.offers.funding import PlanRequests
-from workflows.plans.content.offers.record import OpenDisagreement, Position, open_disagreements, proposals_in_period
-from workflows.plans.content.similarity.similar_pairs import project_name_key
-from workflows.plans.data_requests.inputs import is_signed
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import Document
-from workflows.plans.states import VOID_STATES, is_action_key
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.core.money import format_baht
+from saanphaen.workflows.plans.content.annual.requests import requested_amount
+from saanphaen.workflows.plans.content.checks.finding_types import ContentFinding, Gap
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.linking.planned_projects import find_development_plan, planned_projects
+from saanphaen.workflows.plans.content.objects.funders import Funder, funded_amounts, satang_of
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.name_matching import matching_key
+from saanphaen.workflows.plans.content.objects.tree import Content, PlanFrame
+from saanphaen.workflows.plans.content.offers.events import ACCEPTING_ACTS, Act, Requested, Side
+from saanphaen.workflows.plans.content.offers.funding import PlanRequests
+from saanphaen.workflows.plans.content.offers.record import (
+    OpenDisagreement,
+    Position,
+    open_disagreements,
+    proposals_in_period,
+)
+from saanphaen.workflows.plans.content.similarity.similar_pairs import project_name_key
+from saanphaen.workflows.plans.data_requests.inputs import is_signed
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.states import VOID_STATES, is_action_key
 
 FUNDING_GAPS: Final = frozenset({Gap.IN_CLUSTER_PLAN, Gap.ABOVE_PLAN})
 

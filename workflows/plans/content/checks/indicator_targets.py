@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from decimal import Decimal
 
-from workflows.plans.content.objects.kinds import Indicator
-from workflows.plans.content.objects.values import Direction
+from saanphaen.workflows.plans.content.objects.kinds import Indicator
+from saanphaen.workflows.plans.content.objects.values import Direction
 
 
 def latest_measurement(indicator: Indicator) -> tuple[int, Decimal] | None:

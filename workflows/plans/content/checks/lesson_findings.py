@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.checks.finding_types import ContentFinding, Gap
-from workflows.plans.content.new_plan.previous_results import open_lessons, results_chapter
-from workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.checks.finding_types import ContentFinding, Gap
+from saanphaen.workflows.plans.content.new_plan.previous_results import open_lessons, results_chapter
+from saanphaen.workflows.plans.content.objects.tree import Content
 
 
 def lesson_findings(session: Session, content: Content) -> list[ContentFinding]:

@@ -8,15 +8,15 @@ from __future__ import annotations
 
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import BANGKOK
-from workflows.core.richtext.blocks import Live
-from workflows.plans.content.checks.finding_types import ContentFinding, Gap
-from workflows.plans.content.live.building import UNAVAILABLE, period_text
-from workflows.plans.content.live.datasets import CitedMeasure, cited_measures
-from workflows.plans.content.live.plan_blocks import PLAN_QUERIES, has_lost_issue
-from workflows.plans.content.live.resolving import queried_measure_id, released_result
-from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.core.calendar import BANGKOK
+from saanphaen.workflows.core.richtext.blocks import Live
+from saanphaen.workflows.plans.content.checks.finding_types import ContentFinding, Gap
+from saanphaen.workflows.plans.content.live.building import UNAVAILABLE, period_text
+from saanphaen.workflows.plans.content.live.datasets import CitedMeasure, cited_measures
+from saanphaen.workflows.plans.content.live.plan_blocks import PLAN_QUERIES, has_lost_issue
+from saanphaen.workflows.plans.content.live.resolving import queried_measure_id, released_result
+from saanphaen.workflows.plans.content.objects.kinds import Section
+from saanphaen.workflows.plans.content.objects.tree import Content
 
 
 def live_findings(session: Session, content: Content, *, sealed: bool = False) -> list[ContentFinding]:

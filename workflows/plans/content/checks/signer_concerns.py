@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from workflows.plans.content.checks.finding_types import CITATION_GAPS, PLAN_LEVEL_GAPS, ContentFinding, Gap
+from saanphaen.workflows.plans.content.checks.finding_types import CITATION_GAPS, PLAN_LEVEL_GAPS, ContentFinding, Gap
 
 _GAPS_AFFECTING_TARGETS: Final = frozenset(
     {*PLAN_LEVEL_GAPS, *CITATION_GAPS, Gap.TARGET_GOES_BACK, Gap.TARGET_SURPASSED}

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Final
 
-from workflows.core.charts import from_json, render
-from workflows.core.richtext.blocks import Block, Cell, Table
-from workflows.core.richtext.grid import build_table
-from workflows.core.richtext.walk import cell_text, images, texts
+from saanphaen.workflows.core.charts import from_json, render
+from saanphaen.workflows.core.richtext.blocks import Block, Cell, Table
+from saanphaen.workflows.core.richtext.grid import build_table
+from saanphaen.workflows.core.richtext.walk import cell_text, images, texts
 
 SHORT_HASH_LENGTH: Final = 8
 

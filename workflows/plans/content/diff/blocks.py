@@ -12,10 +12,10 @@ from difflib import SequenceMatcher
 from itertools import zip_longest
 from typing import NamedTuple
 
-from workflows.core.richtext.blocks import TEXT_KINDS, Block, Cell, Image, Table
-from workflows.core.richtext.grid import grid, iter_placed_cells
-from workflows.core.richtext.walk import cell_text, run_text
-from workflows.plans.content.diff.block_text import row_text, table_in
+from saanphaen.workflows.core.richtext.blocks import TEXT_KINDS, Block, Cell, Image, Table
+from saanphaen.workflows.core.richtext.grid import grid, iter_placed_cells
+from saanphaen.workflows.core.richtext.walk import cell_text, run_text
+from saanphaen.workflows.plans.content.diff.block_text import row_text, table_in
 
 # An item's index in the old and in the new version, or None where it is missing.
 _IndexPair = tuple[int | None, int | None]

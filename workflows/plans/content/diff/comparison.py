@@ -7,10 +7,10 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from difflib import SequenceMatcher
 
-from workflows.plans.content.new_plan.copying import shift_years
-from workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet
-from workflows.plans.content.objects.tree import Content, ContentNode, Item
-from workflows.plans.content.storage.working_copy import ChangeAction
+from saanphaen.workflows.plans.content.new_plan.copying import shift_years
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet
+from saanphaen.workflows.plans.content.objects.tree import Content, ContentNode, Item
+from saanphaen.workflows.plans.content.storage.working_copy import ChangeAction
 
 _Snapshot = list[tuple[str | None, Body]]
 

@@ -9,12 +9,12 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from typing import Final, NamedTuple
 
-from workflows.plans.content.diff.comparison import ObjectChange, changes_between, moved_between
-from workflows.plans.content.objects.kinds import BODIES, Activity, Body
-from workflows.plans.content.objects.rows import RawEntry, item_from_entry, split_entries
-from workflows.plans.content.objects.tree import Content, Item, by_parent, walk
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.projects.budget_totals import may_have_omitted_amounts, requested_in_entries
+from saanphaen.workflows.plans.content.diff.comparison import ObjectChange, changes_between, moved_between
+from saanphaen.workflows.plans.content.objects.kinds import BODIES, Activity, Body
+from saanphaen.workflows.plans.content.objects.rows import RawEntry, item_from_entry, split_entries
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, by_parent, walk
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.projects.budget_totals import may_have_omitted_amounts, requested_in_entries
 
 _EMPTY_BODIES: Final = {str(kind): body() for kind, body in BODIES.items()}
 

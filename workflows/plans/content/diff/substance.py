@@ -8,22 +8,22 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from engine import fold
-from workflows.core.richtext.walk import cell_text
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.plans.content.diff.comparison import ObjectChange, period_shift_years
-from workflows.plans.content.diff.file_comparison import ContentComparison
-from workflows.plans.content.new_plan.copying import shift_years
-from workflows.plans.content.objects.kinds import Body, Indicator, Project, Section
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Kind, YearValue
-from workflows.plans.content.storage.sealing import find_content_file
-from workflows.plans.content.storage.working_copy import ChangeAction
-from workflows.plans.editions.lifecycle import find_edition, get_edition
-from workflows.plans.handover.file_copies import edition_in_force
-from workflows.plans.models import Document, Edition
-from workflows.plans.records import EDITIONS, consultations, standing_decisions
-from workflows.plans.states import CONSENTING_OUTCOMES, DecisionSubject, EditionState
+from saanphaen.engine import fold
+from saanphaen.workflows.core.richtext.walk import cell_text
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.plans.content.diff.comparison import ObjectChange, period_shift_years
+from saanphaen.workflows.plans.content.diff.file_comparison import ContentComparison
+from saanphaen.workflows.plans.content.new_plan.copying import shift_years
+from saanphaen.workflows.plans.content.objects.kinds import Body, Indicator, Project, Section
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Kind, YearValue
+from saanphaen.workflows.plans.content.storage.sealing import find_content_file
+from saanphaen.workflows.plans.content.storage.working_copy import ChangeAction
+from saanphaen.workflows.plans.editions.lifecycle import find_edition, get_edition
+from saanphaen.workflows.plans.handover.file_copies import edition_in_force
+from saanphaen.workflows.plans.models import Document, Edition
+from saanphaen.workflows.plans.records import EDITIONS, consultations, standing_decisions
+from saanphaen.workflows.plans.states import CONSENTING_OUTCOMES, DecisionSubject, EditionState
 
 PLAN_INDICATOR_PARENTS: Final = frozenset({Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE})
 """The parents of plan-level indicators. Other indicators are background data or belong to a project."""

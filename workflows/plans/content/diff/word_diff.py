@@ -15,7 +15,7 @@ from itertools import groupby, takewhile
 from pathlib import Path
 from typing import Final
 
-from engine import fold
+from saanphaen.engine import fold
 
 _THAI: Final = "[ก-ฮะ-\u0e3aเ-ๅ\u0e47-\u0e4e]+"
 _TOKEN: Final = re.compile(rf"({_THAI})|\d+(?:[.,]\d+)*|[A-Za-z]+|\s+|.")

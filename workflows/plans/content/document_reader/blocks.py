@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from workflows.core.richtext.blocks import Block, BlockKind
-from workflows.imports.readers.formats.docx.body import is_too_large
-from workflows.imports.readers.formats.docx.grid import as_paragraphs
-from workflows.imports.readers.formats.docx.list_items import with_automatic_numbering
-from workflows.imports.readers.formats.docx.passages import Passage
-from workflows.plans.content.document_reader.captions import with_captions
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind
+from saanphaen.workflows.imports.readers.formats.docx.body import is_too_large
+from saanphaen.workflows.imports.readers.formats.docx.grid import as_paragraphs
+from saanphaen.workflows.imports.readers.formats.docx.list_items import with_automatic_numbering
+from saanphaen.workflows.imports.readers.formats.docx.passages import Passage
+from saanphaen.workflows.plans.content.document_reader.captions import with_captions
 
 
 def chapter_blocks(passages: Sequence[Passage], *, top_level: int = 0, paragraphs: Collection[str] = ()) -> list[Block]:

@@ -6,9 +6,9 @@ from collections import Counter, defaultdict
 from collections.abc import Sequence
 from itertools import pairwise
 
-from workflows.imports.readers.formats.docx.passages import Look, PassageKind, RawPassage
-from workflows.plans.content.document_reader.captions import CAPTION, is_source_or_unit
-from workflows.plans.content.document_reader.heading_clues import MAX_PLAIN_HEADING_LENGTH, is_bold, line_text
+from saanphaen.workflows.imports.readers.formats.docx.passages import Look, PassageKind, RawPassage
+from saanphaen.workflows.plans.content.document_reader.captions import CAPTION, is_source_or_unit
+from saanphaen.workflows.plans.content.document_reader.heading_clues import MAX_PLAIN_HEADING_LENGTH, is_bold, line_text
 
 
 def bold_line_levels(passages: Sequence[RawPassage], body_size: int) -> dict[int, int]:

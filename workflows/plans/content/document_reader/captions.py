@@ -12,11 +12,11 @@ from collections.abc import Collection, Iterable
 from dataclasses import replace
 from typing import Final
 
-from workflows.core.richtext.blocks import Align, Block, BlockKind, Cell
-from workflows.core.richtext.walk import images, map_cells, run_text
-from workflows.core.thai import tidy
-from workflows.imports.readers.formats.docx.chart_data import FROM_CHART
-from workflows.imports.readers.formats.docx.passages import CAPTION_STYLE, MISSING_FIGURE, flat_text
+from saanphaen.workflows.core.richtext.blocks import Align, Block, BlockKind, Cell
+from saanphaen.workflows.core.richtext.walk import images, map_cells, run_text
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.imports.readers.formats.docx.chart_data import FROM_CHART
+from saanphaen.workflows.imports.readers.formats.docx.passages import CAPTION_STYLE, MISSING_FIGURE, flat_text
 
 CAPTION: Final = re.compile(
     r"(?:(?P<table>ตาราง(?:ภาคผนวก|ผนวก)?|table)|(?:รูป|แผน)?ภาพ(?:ประกอบ)?|รูป|แผนภูมิ|แผนที่|แผนผัง|กราฟ|figure|fig\.)"

@@ -8,8 +8,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
-from workflows.core.thai import tidy
-from workflows.imports.readers.formats.docx.passages import Look, Passage, RawPassage
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.imports.readers.formats.docx.passages import Look, Passage, RawPassage
 
 NUMBER: Final = re.compile(
     r"(?:(?P<word>บท|ส่วน|ตอน|หมวด|ภาค)ที่ ?|(?P<english>chapter|part) )(?P<count>\d{1,2})(?!\.?\d)[.:]? ?[:–-]? ?"

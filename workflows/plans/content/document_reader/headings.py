@@ -10,8 +10,8 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
-from workflows.core.richtext.blocks import Block
-from workflows.imports.readers.formats.docx.passages import (
+from saanphaen.workflows.core.richtext.blocks import Block
+from saanphaen.workflows.imports.readers.formats.docx.passages import (
     MAX_HEADINGS,
     OutlineConflict,
     Passage,
@@ -19,11 +19,11 @@ from workflows.imports.readers.formats.docx.passages import (
     RawPassage,
     TextFragment,
 )
-from workflows.imports.readers.formats.docx.runs import merge_pieces
-from workflows.imports.readers.formats.docx.styles import WORD_LEVEL_COUNT
-from workflows.plans.content.document_reader.bold_lines import bold_line_levels
-from workflows.plans.content.document_reader.captions import CAPTION
-from workflows.plans.content.document_reader.heading_clues import (
+from saanphaen.workflows.imports.readers.formats.docx.runs import merge_pieces
+from saanphaen.workflows.imports.readers.formats.docx.styles import WORD_LEVEL_COUNT
+from saanphaen.workflows.plans.content.document_reader.bold_lines import bold_line_levels
+from saanphaen.workflows.plans.content.document_reader.captions import CAPTION
+from saanphaen.workflows.plans.content.document_reader.heading_clues import (
     MAX_HEADING_LENGTH,
     MAX_PLAIN_HEADING_LENGTH,
     NUMBER,
@@ -36,8 +36,12 @@ from workflows.plans.content.document_reader.heading_clues import (
     look_of,
     parse_numbering,
 )
-from workflows.plans.content.document_reader.numbered_levels import Placement, place_by_number, resumed_numbers
-from workflows.plans.content.document_reader.styled_lines import place_by_style, usual_traits
+from saanphaen.workflows.plans.content.document_reader.numbered_levels import (
+    Placement,
+    place_by_number,
+    resumed_numbers,
+)
+from saanphaen.workflows.plans.content.document_reader.styled_lines import place_by_style, usual_traits
 
 _JOINING_WORDS: Final = ("และ", "หรือ", "เพื่อ", " ของ", " and", " of")
 _MAX_TITLE_LINES: Final = 4

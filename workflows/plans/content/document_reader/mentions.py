@@ -7,10 +7,10 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Final, NamedTuple
 
-from workflows.core.richtext.blocks import Block, NumberFormat
-from workflows.core.richtext.numbering import CAPTION_LABELS, Caption, format_number
-from workflows.core.richtext.walk import run_text
-from workflows.core.thai import canonical
+from saanphaen.workflows.core.richtext.blocks import Block, NumberFormat
+from saanphaen.workflows.core.richtext.numbering import CAPTION_LABELS, Caption, format_number
+from saanphaen.workflows.core.richtext.walk import run_text
+from saanphaen.workflows.core.thai import canonical
 
 _NUMBER: Final = r"(?P<number>(?:[ก-ฮ][-.]?)?\d{1,3}(?:[-–.]\d{1,3}){0,3})(?!\d|[-–.:]\d|,\d{3})"
 _MENTION: Final = re.compile(

@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from workflows.imports.readers.formats.docx.passages import OutlineConflict
-from workflows.plans.content.document_reader.heading_clues import HeadingNumber
+from saanphaen.workflows.imports.readers.formats.docx.passages import OutlineConflict
+from saanphaen.workflows.plans.content.document_reader.heading_clues import HeadingNumber
 
 
 class Placement(NamedTuple):

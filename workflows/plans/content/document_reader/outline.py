@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import Final
 
-from workflows.imports.readers.formats.docx.passages import (
+from saanphaen.workflows.imports.readers.formats.docx.passages import (
     MAX_HEADINGS,
     Look,
     NoteCode,
@@ -20,10 +20,10 @@ from workflows.imports.readers.formats.docx.passages import (
     RawPassage,
     Text,
 )
-from workflows.imports.readers.formats.docx.styles import WORD_LEVEL_COUNT
-from workflows.imports.readers.pipeline.validation import InvalidChoice
-from workflows.plans.content.document_reader.heading_clues import MAX_HEADING_LENGTH, heading_without_number
-from workflows.plans.content.document_reader.headings import with_level
+from saanphaen.workflows.imports.readers.formats.docx.styles import WORD_LEVEL_COUNT
+from saanphaen.workflows.imports.readers.pipeline.validation import InvalidChoice
+from saanphaen.workflows.plans.content.document_reader.heading_clues import MAX_HEADING_LENGTH, heading_without_number
+from saanphaen.workflows.plans.content.document_reader.headings import with_level
 
 _MAX_POSSIBLE_HEADINGS: Final = 200
 

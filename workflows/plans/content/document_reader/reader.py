@@ -17,16 +17,16 @@ from functools import partial
 from itertools import groupby
 from typing import Final
 
-from workflows.core.numbers import format_trimmed
-from workflows.core.richtext.blocks import Align, Block, BlockKind
-from workflows.core.richtext.walk import images, texts
-from workflows.core.thai import canonical, shortened, tidy
-from workflows.imports.readers.errors import FileUnreadable, SizeLimit, UnreadableReason, too_large
-from workflows.imports.readers.formats.docx.body import DocumentBodyReader, open_body
-from workflows.imports.readers.formats.docx.bookmarks import PART, line_mark, parse_chapter_mark
-from workflows.imports.readers.formats.docx.drawings import Drawings
-from workflows.imports.readers.formats.docx.linked_parts import links_of, page_headers, read_annotations
-from workflows.imports.readers.formats.docx.passages import (
+from saanphaen.workflows.core.numbers import format_trimmed
+from saanphaen.workflows.core.richtext.blocks import Align, Block, BlockKind
+from saanphaen.workflows.core.richtext.walk import images, texts
+from saanphaen.workflows.core.thai import canonical, shortened, tidy
+from saanphaen.workflows.imports.readers.errors import FileUnreadable, SizeLimit, UnreadableReason, too_large
+from saanphaen.workflows.imports.readers.formats.docx.body import DocumentBodyReader, open_body
+from saanphaen.workflows.imports.readers.formats.docx.bookmarks import PART, line_mark, parse_chapter_mark
+from saanphaen.workflows.imports.readers.formats.docx.drawings import Drawings
+from saanphaen.workflows.imports.readers.formats.docx.linked_parts import links_of, page_headers, read_annotations
+from saanphaen.workflows.imports.readers.formats.docx.passages import (
     EMPTY_PASSAGE,
     LOST_PICTURES,
     MAX_HEADINGS,
@@ -39,15 +39,15 @@ from workflows.imports.readers.formats.docx.passages import (
     TextFragment,
     flat_text,
 )
-from workflows.imports.readers.formats.docx.runs import RunReader, merge_pieces
-from workflows.imports.readers.formats.format_detection import decode_if_text, is_xls
-from workflows.imports.readers.formats.xlsx import related_parts
-from workflows.imports.readers.formats.zip_archives import ZipPackage
-from workflows.imports.readers.personal_numbers import find_personal_number
-from workflows.plans.content.document_reader.headings import with_headings, with_styled_headings
-from workflows.plans.content.document_reader.outline import outline_questions, skipped_levels
-from workflows.plans.content.document_reader.totals import wrong_totals
-from workflows.plans.content.document_reader.typed_contents import with_typed_contents
+from saanphaen.workflows.imports.readers.formats.docx.runs import RunReader, merge_pieces
+from saanphaen.workflows.imports.readers.formats.format_detection import decode_if_text, is_xls
+from saanphaen.workflows.imports.readers.formats.xlsx import related_parts
+from saanphaen.workflows.imports.readers.formats.zip_archives import ZipPackage
+from saanphaen.workflows.imports.readers.personal_numbers import find_personal_number
+from saanphaen.workflows.plans.content.document_reader.headings import with_headings, with_styled_headings
+from saanphaen.workflows.plans.content.document_reader.outline import outline_questions, skipped_levels
+from saanphaen.workflows.plans.content.document_reader.totals import wrong_totals
+from saanphaen.workflows.plans.content.document_reader.typed_contents import with_typed_contents
 
 _DASHED_PAGE_NUMBER: Final = re.compile(r"[-–—](?:(?:หน้า)?\d{1,3}|[ก-ฮ])[-–—]")
 _BARE_PAGE_NUMBER: Final = re.compile(r"(?:หน้า(?:ที่)?)?\(?\d{1,3}\)?(?:(?:/|จาก)\d{1,3})?")

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from dataclasses import replace
 
-from workflows.core.richtext.blocks import Block, Cell
-from workflows.core.richtext.walk import images, map_cells
-from workflows.imports.readers.formats.docx.passages import MISSING_FIGURE, NoteCode, PassageNote, Text
+from saanphaen.workflows.core.richtext.blocks import Block, Cell
+from saanphaen.workflows.core.richtext.walk import images, map_cells
+from saanphaen.workflows.imports.readers.formats.docx.passages import MISSING_FIGURE, NoteCode, PassageNote, Text
 
 
 def without_images(text: Text, hashes: Collection[str]) -> Text:

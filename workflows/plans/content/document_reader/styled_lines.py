@@ -6,9 +6,9 @@ from collections import defaultdict
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
-from workflows.imports.readers.formats.docx.passages import OutlineConflict, RawPassage
-from workflows.plans.content.document_reader.captions import CAPTION
-from workflows.plans.content.document_reader.heading_clues import (
+from saanphaen.workflows.imports.readers.formats.docx.passages import OutlineConflict, RawPassage
+from saanphaen.workflows.plans.content.document_reader.captions import CAPTION
+from saanphaen.workflows.plans.content.document_reader.heading_clues import (
     MAX_HEADING_LENGTH,
     MAX_PLAIN_HEADING_LENGTH,
     UNNUMBERED,
@@ -16,7 +16,7 @@ from workflows.plans.content.document_reader.heading_clues import (
     line_text,
     parse_numbering,
 )
-from workflows.plans.content.document_reader.numbered_levels import Placement, number_contradicts_style
+from saanphaen.workflows.plans.content.document_reader.numbered_levels import Placement, number_contradicts_style
 
 _MAX_STYLED_HEADING_LENGTH: Final = 300
 _CLUES_THAT_CONTRADICT_A_STYLE: Final = 2

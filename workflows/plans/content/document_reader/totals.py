@@ -9,11 +9,11 @@ from decimal import Decimal
 from functools import lru_cache
 from typing import Final, NamedTuple
 
-from workflows.core.money import SATANG_PER_BAHT
-from workflows.core.thai import canonical
-from workflows.imports.readers.formats.docx.grid import flatten_cell_text
-from workflows.imports.readers.non_data_rows import TOTAL
-from workflows.imports.readers.values.amounts import is_blank_cell, named_scale, read_number
+from saanphaen.workflows.core.money import SATANG_PER_BAHT
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.formats.docx.grid import flatten_cell_text
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, named_scale, read_number
 
 # Headings of percentages, averages, rates and indexes.
 _NOT_SUMMABLE: Final = re.compile(r"ร้อยละ|%|เฉลี่ย|อัตรา|สัดส่วน|หนาแน่น|ดัชนี|ต่อ(?:คน|หัว|ไร่|หน่วย|ครัวเรือน)|/ ?[ก-ฮเ-ไ]")

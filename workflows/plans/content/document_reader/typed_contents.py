@@ -11,8 +11,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.imports.readers.formats.docx.passages import PassageKind, RawPassage
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.formats.docx.passages import PassageKind, RawPassage
 
 _TITLE: Final = re.compile(
     r"ส[าำ]รบั[ญน](?:ตาราง|(?:รูป|แผน)?ภาพ|รูป|แผนภูมิ|แผนที่|เรื่อง|เนื้อหา)?(?:\(?ต่อ\)?)?(?:หน้า(?:ที่)?)?|(?:tableof)?contents"

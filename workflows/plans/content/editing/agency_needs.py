@@ -9,17 +9,17 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.personal_data.masking import PUBLIC_ANSWER
-from workflows.core.thai import tidy
-from workflows.plans.content.models import ContentObject
-from workflows.plans.content.objects.kinds import Need
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Kind, NeedSource
-from workflows.plans.content.storage.working_copy import derive_uid, edit_working_copy
-from workflows.plans.models import DataReturn, Document
+from saanphaen.workflows.core.personal_data.masking import PUBLIC_ANSWER
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.plans.content.models import ContentObject
+from saanphaen.workflows.plans.content.objects.kinds import Need
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Kind, NeedSource
+from saanphaen.workflows.plans.content.storage.working_copy import derive_uid, edit_working_copy
+from saanphaen.workflows.plans.models import DataReturn, Document
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _LIST_MARK: Final = re.compile(r"^(?:[-–•*]|\(?\d{1,2}[.)](?!\d))\s*")
 

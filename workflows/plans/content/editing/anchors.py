@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from workflows.core.errors import N_, DomainError
-from workflows.core.richtext.blocks import Block
-from workflows.core.richtext.grid import cell_key, grid
-from workflows.plans.content.diff.blocks import TableAxis, TableIndex
-from workflows.plans.content.objects.kinds import Body, Section
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.richtext.blocks import Block
+from saanphaen.workflows.core.richtext.grid import cell_key, grid
+from saanphaen.workflows.plans.content.diff.blocks import TableAxis, TableIndex
+from saanphaen.workflows.plans.content.objects.kinds import Body, Section
 
 
 class AnchorRefused(DomainError):

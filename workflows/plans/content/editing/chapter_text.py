@@ -11,15 +11,21 @@ from typing import Final
 
 import orjson
 
-from engine import mended
-from workflows.core.richtext.blocks import Block, Cell, Row, Run
-from workflows.core.richtext.plain_text import blocks_to_lines, describe_block, lines_to_blocks
-from workflows.core.richtext.validation import is_safe_link
-from workflows.core.richtext.walk import once_per_row
-from workflows.plans.content.diff.word_diff import redline
-from workflows.plans.content.errors import ChapterTooLarge, ContentRefused
-from workflows.plans.content.objects.codec import MAX_BYTES, checked_blocks, clean_content_text, from_plain, to_json
-from workflows.plans.content.objects.kinds import Section
+from saanphaen.engine import mended
+from saanphaen.workflows.core.richtext.blocks import Block, Cell, Row, Run
+from saanphaen.workflows.core.richtext.plain_text import blocks_to_lines, describe_block, lines_to_blocks
+from saanphaen.workflows.core.richtext.validation import is_safe_link
+from saanphaen.workflows.core.richtext.walk import once_per_row
+from saanphaen.workflows.plans.content.diff.word_diff import redline
+from saanphaen.workflows.plans.content.errors import ChapterTooLarge, ContentRefused
+from saanphaen.workflows.plans.content.objects.codec import (
+    MAX_BYTES,
+    checked_blocks,
+    clean_content_text,
+    from_plain,
+    to_json,
+)
+from saanphaen.workflows.plans.content.objects.kinds import Section
 
 # One person's side of an editing conflict: blocks, a field's text, or None if it was removed.
 Version = Block | tuple[Block, ...] | str | None

@@ -16,26 +16,26 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import ColumnElement, select, true, update
 from sqlalchemy.orm import Session
 
-from engine import Actor, NotAuthorized
-from workflows.core.errors import N_, DomainError
-from workflows.core.thai import shortened
-from workflows.notifications.approval_requests import settle_proposal
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.organization.positions.capacities import Holder, holders_of_any, may_act_in
-from workflows.plans.content.editing.anchors import AnchorRefused, find_anchor
-from workflows.plans.content.models import ContentComment, ContentObject
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.ownership.assigned_parts import assigned_parts
-from workflows.plans.content.ownership.office_shares import OfficeShare
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.working_copy import POLICY
-from workflows.plans.editions.lifecycle import ensure_plan_in_progress, get_document, planner_group_of
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Document
+from saanphaen.engine import Actor, NotAuthorized
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.thai import shortened
+from saanphaen.workflows.notifications.approval_requests import settle_proposal
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.organization.positions.capacities import Holder, holders_of_any, may_act_in
+from saanphaen.workflows.plans.content.editing.anchors import AnchorRefused, find_anchor
+from saanphaen.workflows.plans.content.models import ContentComment, ContentObject
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.ownership.assigned_parts import assigned_parts
+from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.working_copy import POLICY
+from saanphaen.workflows.plans.editions.lifecycle import ensure_plan_in_progress, get_document, planner_group_of
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import Document
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 MAX_COMMENT_LENGTH: Final = 2_000
 MAX_QUOTE_LENGTH: Final = 300

@@ -13,21 +13,21 @@ from dataclasses import replace
 from decimal import Decimal
 from typing import Any, Final
 
-from engine import mended
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.numbers import format_trimmed
-from workflows.core.thai import tidy
-from workflows.core.typed_values.numbers import parse_bare_number, parse_indicator_value
-from workflows.core.typed_values.years import parse_year
-from workflows.imports.readers.values.amounts import is_blank_cell
-from workflows.imports.readers.values.areas import thai_area_name
-from workflows.plans.content.imports.lines import TARGETS, VALUES
-from workflows.plans.content.objects.citations import without_source
-from workflows.plans.content.objects.codec import clean_content_text, from_plain, is_storable_number, to_plain
-from workflows.plans.content.objects.issue_numbers import without_number
-from workflows.plans.content.objects.kinds import Body, Indicator, Need
-from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
-from workflows.plans.content.objects.values import Baseline, Kind, Link, Party, YearValue
+from saanphaen.engine import mended
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.numbers import format_trimmed
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.core.typed_values.numbers import parse_bare_number, parse_indicator_value
+from saanphaen.workflows.core.typed_values.years import parse_year
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.plans.content.imports.lines import TARGETS, VALUES
+from saanphaen.workflows.plans.content.objects.citations import without_source
+from saanphaen.workflows.plans.content.objects.codec import clean_content_text, from_plain, is_storable_number, to_plain
+from saanphaen.workflows.plans.content.objects.issue_numbers import without_number
+from saanphaen.workflows.plans.content.objects.kinds import Body, Indicator, Need
+from saanphaen.workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
+from saanphaen.workflows.plans.content.objects.values import Baseline, Kind, Link, Party, YearValue
 
 BLOCKS: Final = "blocks"
 BASELINE_FIELDS: Final = ("baseline", "baseline_year", "baseline_provisional")

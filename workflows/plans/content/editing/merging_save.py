@@ -13,19 +13,19 @@ from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 import orjson
 
-from workflows.plans.content.editing import chapter_text, form_fields
-from workflows.plans.content.editing.form_fields import BLOCKS
-from workflows.plans.content.errors import ContentRefused
-from workflows.plans.content.objects.citations import without_stale_citation
-from workflows.plans.content.objects.issue_numbers import without_number
-from workflows.plans.content.objects.kinds import Body, Indicator, Section
-from workflows.plans.content.objects.merging import Clash, merge
-from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy_or_share
+from saanphaen.workflows.plans.content.editing import chapter_text, form_fields
+from saanphaen.workflows.plans.content.editing.form_fields import BLOCKS
+from saanphaen.workflows.plans.content.errors import ContentRefused
+from saanphaen.workflows.plans.content.objects.citations import without_stale_citation
+from saanphaen.workflows.plans.content.objects.issue_numbers import without_number
+from saanphaen.workflows.plans.content.objects.kinds import Body, Indicator, Section
+from saanphaen.workflows.plans.content.objects.merging import Clash, merge
+from saanphaen.workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy_or_share
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 T = TypeVar("T")
 LINES: Final = "lines"
@@ -129,7 +129,7 @@ def _merge_fields(uow: UnitOfWork, copy: WorkingCopy, body: Body, form: Submitte
 
 
 def _merge_chapter_text(body: Section, form: SubmittedForm, outcome: SaveOutcome) -> Section:
-    from workflows.plans.content.objects.text_merge import merge_text
+    from saanphaen.workflows.plans.content.objects.text_merge import merge_text
 
     base, yours = (chapter_text.from_json(side[BLOCKS]) for side in (form.base, form.values))
     theirs = tuple(chapter_text.tidied(body.blocks))

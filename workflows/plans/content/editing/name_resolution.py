@@ -12,14 +12,14 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
-from workflows.imports.readers.values.areas import thai_area_name
-from workflows.organization.geography import provinces_overlapping
-from workflows.organization.structure.offices import offices_by_name
-from workflows.plans.content.objects.issue_numbers import item_label, stored_name
-from workflows.plans.content.objects.kinds import BODIES, Issue
-from workflows.plans.content.objects.name_matching import NameIndex, OfficeAndAreaMatcher
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.unmatched_names import (
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.organization.structure.offices import offices_by_name
+from saanphaen.workflows.plans.content.objects.issue_numbers import item_label, stored_name
+from saanphaen.workflows.plans.content.objects.kinds import BODIES, Issue
+from saanphaen.workflows.plans.content.objects.name_matching import NameIndex, OfficeAndAreaMatcher
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.unmatched_names import (
     OFFICE_FIELD,
     PLACE_FIELD,
     TARGET_KINDS,
@@ -31,12 +31,12 @@ from workflows.plans.content.objects.unmatched_names import (
     with_object,
     with_office,
 )
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.projects.project_issues import issue_ids_of
-from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy, new_uid
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.projects.project_issues import issue_ids_of
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy, new_uid
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 CREATE_PREFIX: Final = "new:"
 """The prefix of a choice that creates an object. The ID of the parent issue follows, if there is one."""

@@ -9,20 +9,24 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.hooks import Hook
-from workflows.organization.geography import provinces_overlapping
-from workflows.organization.roles import UnitKind
-from workflows.organization.structure.office_listener import announce_offices
-from workflows.organization.structure.office_names import province_named, read_office
-from workflows.organization.structure.similar_offices import similar_offices
-from workflows.plans.content.editing.name_resolution import find_certain_matches, match_candidates, resolve_names
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.unmatched_names import OFFICE_FIELD, list_unmatched_names
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.working_copy import get_writable_plan
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.office_listener import announce_offices
+from saanphaen.workflows.organization.structure.office_names import province_named, read_office
+from saanphaen.workflows.organization.structure.similar_offices import similar_offices
+from saanphaen.workflows.plans.content.editing.name_resolution import (
+    find_certain_matches,
+    match_candidates,
+    resolve_names,
+)
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.objects.unmatched_names import OFFICE_FIELD, list_unmatched_names
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 REGISTER: Final = "register"
 """The choice that adds a typed office to the register."""

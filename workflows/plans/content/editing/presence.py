@@ -11,13 +11,13 @@ from typing import TYPE_CHECKING, Any, Final
 from sqlalchemy import Executable, Text, bindparam, func, literal_column, select, union_all, update
 from sqlalchemy.orm import Session, aliased
 
-from workflows.organization.models import Person
-from workflows.plans.content.editing.comments import IS_OPEN
-from workflows.plans.content.models import ContentChange, ContentComment, ContentPresence
-from workflows.plans.content.storage.working_copy import ChangeAction
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.plans.content.editing.comments import IS_OPEN
+from saanphaen.workflows.plans.content.models import ContentChange, ContentComment, ContentPresence
+from saanphaen.workflows.plans.content.storage.working_copy import ChangeAction
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 PRESENCE_TIMEOUT: Final = dt.timedelta(seconds=60)
 """How long a user counts as present after their page's last heartbeat, which it sends every 20 seconds."""

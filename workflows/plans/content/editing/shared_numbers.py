@@ -12,27 +12,27 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from typing import Final
 
-from engine import UnitOfWork
-from workflows.plans.content.editing.name_resolution import CREATE_PREFIX, resolve_names
-from workflows.plans.content.editing.office_registration import register_and_match
-from workflows.plans.content.objects.issue_numbers import (
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.plans.content.editing.name_resolution import CREATE_PREFIX, resolve_names
+from saanphaen.workflows.plans.content.editing.office_registration import register_and_match
+from saanphaen.workflows.plans.content.objects.issue_numbers import (
     issue_at_position,
     numbered_issues,
     stored_name,
     title_key,
     typed_number,
 )
-from workflows.plans.content.objects.kinds import Issue
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.unmatched_names import (
+from saanphaen.workflows.plans.content.objects.kinds import Issue
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.objects.unmatched_names import (
     TypedName,
     is_only_issue_number,
     issue_number,
     typed_names_in_plan_order,
 )
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.queries import working_copy
-from workflows.plans.content.storage.working_copy import edit_working_copy
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.queries import working_copy
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
 
 _SUFFIX: Final = re.compile(r"\s*\([^()]*\)\s*$")
 

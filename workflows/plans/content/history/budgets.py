@@ -10,14 +10,18 @@ from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
-from workflows.plans.content.history.change_units import ChangeUnits, body_from_change_units, split_into_change_units
-from workflows.plans.content.models import ContentChange
-from workflows.plans.content.objects.codec import to_plain
-from workflows.plans.content.objects.kinds import Activity, Body, Project
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.values import Stage
-from workflows.plans.content.storage.change_log import Entry, Log
-from workflows.plans.content.storage.working_copy import ChangeAction
+from saanphaen.workflows.plans.content.history.change_units import (
+    ChangeUnits,
+    body_from_change_units,
+    split_into_change_units,
+)
+from saanphaen.workflows.plans.content.models import ContentChange
+from saanphaen.workflows.plans.content.objects.codec import to_plain
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.objects.values import Stage
+from saanphaen.workflows.plans.content.storage.change_log import Entry, Log
+from saanphaen.workflows.plans.content.storage.working_copy import ChangeAction
 
 # `typed` holds amounts that could not be parsed
 _AMOUNT_FIELDS: Final = ("money", "typed")

@@ -9,11 +9,11 @@ from collections import Counter
 from collections.abc import Mapping
 from typing import Any, Final
 
-from workflows.plans.content.objects.annual_values import Request
-from workflows.plans.content.objects.codec import from_plain, to_plain
-from workflows.plans.content.objects.kinds import BODIES, Body
-from workflows.plans.content.objects.merging import Clash, merge, merged_order
-from workflows.plans.content.objects.values import Block, Kind
+from saanphaen.workflows.plans.content.objects.annual_values import Request
+from saanphaen.workflows.plans.content.objects.codec import from_plain, to_plain
+from saanphaen.workflows.plans.content.objects.kinds import BODIES, Body
+from saanphaen.workflows.plans.content.objects.merging import Clash, merge, merged_order
+from saanphaen.workflows.plans.content.objects.values import Block, Kind
 
 ChangeUnits = dict[str, Any]
 """JSON values keyed by `field`, or by `field/identity/occurrence` for the elements of a list."""
@@ -89,7 +89,7 @@ def revert_pieces(
 
     Return the result that keeps later changes, the result that overwrites them, and the conflicts.
     """
-    from workflows.plans.content.objects.text_merge import merge_candidates
+    from saanphaen.workflows.plans.content.objects.text_merge import merge_candidates
 
     keeping = merge(new, old, present)
     overwriting = merge(new, old, present, {conflict.choice("yours") for conflict in keeping.clashes})

@@ -15,17 +15,17 @@ from typing import Any, Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.imports.lines import MONEY, TARGETS, VALUES
-from workflows.plans.content.models import ContentChange
-from workflows.plans.content.objects.codec import from_plain
-from workflows.plans.content.objects.kinds import Indicator, Project
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.ownership.budget_cuts import asked_by_year
-from workflows.plans.content.ownership.office_shares import OfficeShare
-from workflows.plans.content.storage.change_log import Entry, Log, has_action
-from workflows.plans.content.storage.working_copy import ChangeAction
-from workflows.plans.models import Document
+from saanphaen.workflows.plans.content.imports.lines import MONEY, TARGETS, VALUES
+from saanphaen.workflows.plans.content.models import ContentChange
+from saanphaen.workflows.plans.content.objects.codec import from_plain
+from saanphaen.workflows.plans.content.objects.kinds import Indicator, Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.ownership.budget_cuts import asked_by_year
+from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
+from saanphaen.workflows.plans.content.storage.change_log import Entry, Log, has_action
+from saanphaen.workflows.plans.content.storage.working_copy import ChangeAction
+from saanphaen.workflows.plans.models import Document
 
 _MAX_ENTRIES: Final = 2_000
 

@@ -14,12 +14,12 @@ from typing import Any, Final
 from sqlalchemy import ColumnElement, func, select
 from sqlalchemy.orm import Session
 
-from engine import Actor
-from workflows.plans.content.history.change_units import ChangeUnits, changed_cells, split_into_change_units
-from workflows.plans.content.models import ContentChange
-from workflows.plans.content.storage.change_log import Entry, Log
-from workflows.plans.content.storage.working_copy import ChangeAction
-from workflows.plans.models import Document
+from saanphaen.engine import Actor
+from saanphaen.workflows.plans.content.history.change_units import ChangeUnits, changed_cells, split_into_change_units
+from saanphaen.workflows.plans.content.models import ContentChange
+from saanphaen.workflows.plans.content.storage.change_log import Entry, Log
+from saanphaen.workflows.plans.content.storage.working_copy import ChangeAction
+from saanphaen.workflows.plans.models import Document
 
 _PAGE_SIZE: Final = 60
 _MAX_ENTRIES_PER_STEP: Final = 12

@@ -9,13 +9,13 @@ from typing import Any, cast
 import orjson
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.models import ContentChange, ContentObject
-from workflows.plans.content.objects.codec import dumps
-from workflows.plans.content.objects.rows import STORED_ROWS_QUERY, StoredRow, in_plan_order, load_plan_frame
-from workflows.plans.content.storage.change_log import Log
-from workflows.plans.content.storage.sealing import draft_file
-from workflows.plans.content.storage.working_copy import ChangeAction
-from workflows.plans.models import Document
+from saanphaen.workflows.plans.content.models import ContentChange, ContentObject
+from saanphaen.workflows.plans.content.objects.codec import dumps
+from saanphaen.workflows.plans.content.objects.rows import STORED_ROWS_QUERY, StoredRow, in_plan_order, load_plan_frame
+from saanphaen.workflows.plans.content.storage.change_log import Log
+from saanphaen.workflows.plans.content.storage.sealing import draft_file
+from saanphaen.workflows.plans.content.storage.working_copy import ChangeAction
+from saanphaen.workflows.plans.models import Document
 
 
 def content_file_at(session: Session, document: Document, moment: dt.datetime) -> bytes:

@@ -16,28 +16,33 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from engine import Actor
-from workflows.plans.content.history.budgets import budget_of, budgets_before, conflicting_projects, with_budget
-from workflows.plans.content.history.change_units import (
+from saanphaen.engine import Actor
+from saanphaen.workflows.plans.content.history.budgets import (
+    budget_of,
+    budgets_before,
+    conflicting_projects,
+    with_budget,
+)
+from saanphaen.workflows.plans.content.history.change_units import (
     ChangeUnits,
     body_from_change_units,
     revert_pieces,
     split_into_change_units,
 )
-from workflows.plans.content.history.own_changes import written_by_actor
-from workflows.plans.content.models import ContentChange
-from workflows.plans.content.objects.codec import to_plain
-from workflows.plans.content.objects.kinds import Activity, Body, Project
-from workflows.plans.content.objects.rows import item_from_entry
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.offers.queries import is_removed_copy_obsolete, offers_to
-from workflows.plans.content.ownership.assigned_parts import assigned_parts
-from workflows.plans.content.storage.change_log import Entry, Log, parse_action
-from workflows.plans.content.storage.working_copy import ChangeAction, WorkingCopy, edit_working_copy_or_share
+from saanphaen.workflows.plans.content.history.own_changes import written_by_actor
+from saanphaen.workflows.plans.content.models import ContentChange
+from saanphaen.workflows.plans.content.objects.codec import to_plain
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
+from saanphaen.workflows.plans.content.objects.rows import item_from_entry
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.offers.queries import is_removed_copy_obsolete, offers_to
+from saanphaen.workflows.plans.content.ownership.assigned_parts import assigned_parts
+from saanphaen.workflows.plans.content.storage.change_log import Entry, Log, parse_action
+from saanphaen.workflows.plans.content.storage.working_copy import ChangeAction, WorkingCopy, edit_working_copy_or_share
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 KEEP_LATER = "sparing"
 OVERWRITE_LATER = "over"

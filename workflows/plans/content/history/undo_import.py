@@ -16,37 +16,37 @@ from sqlalchemy import Executable, func, null, select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import NotAuthorized
-from workflows.imports.codec import dump
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.undo import (
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.imports.codec import dump
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.undo import (
     ContentRecord,
     Dependency,
     NothingToUndo,
     Use,
 )
-from workflows.organization.approvals.differences import ApprovalDifference, text
-from workflows.organization.approvals.undo import UndoImport, load_undo_record, undo_label_cell
-from workflows.plans.content.history.undo import ConflictKind, Reversal, UndoConflict
-from workflows.plans.content.models import ContentChange, ContentComment, Offer
-from workflows.plans.content.objects.rows import item_from_entry, load_plan_frame
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.offers.queries import OfferState
-from workflows.plans.content.ownership.assigned_parts import assigned_parts
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.change_log import Entry, Log, has_action
-from workflows.plans.content.storage.working_copy import (
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, text
+from saanphaen.workflows.organization.approvals.undo import UndoImport, load_undo_record, undo_label_cell
+from saanphaen.workflows.plans.content.history.undo import ConflictKind, Reversal, UndoConflict
+from saanphaen.workflows.plans.content.models import ContentChange, ContentComment, Offer
+from saanphaen.workflows.plans.content.objects.rows import item_from_entry, load_plan_frame
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.offers.queries import OfferState
+from saanphaen.workflows.plans.content.ownership.assigned_parts import assigned_parts
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.change_log import Entry, Log, has_action
+from saanphaen.workflows.plans.content.storage.working_copy import (
     ChangeAction,
     WorkingCopy,
     edit_working_copy_or_share,
     get_writable_plan_and_share,
 )
-from workflows.plans.editions.lifecycle import plan_behind
-from workflows.plans.models import Consultation, Document, Edition, Effect, OpinionGroup
-from workflows.plans.states import EditionState
+from saanphaen.workflows.plans.editions.lifecycle import plan_behind
+from saanphaen.workflows.plans.models import Consultation, Document, Edition, Effect, OpinionGroup
+from saanphaen.workflows.plans.states import EditionState
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 # For the preview: what the import did, and what the undo will do.
 _LABELS: Final = {ChangeAction.ADDED: ("added", "removed"), ChangeAction.REMOVED: ("deleted", "restored")}

@@ -15,20 +15,20 @@ from typing import TYPE_CHECKING, ClassVar
 from sqlalchemy import select
 from typing_extensions import override
 
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.undo import Dependency, NothingToUndo, TreeRecord, Use
-from workflows.organization.approvals.differences import ApprovalDifference, text
-from workflows.organization.approvals.undo import UndoImport, load_undo_record, undo_label_cell
-from workflows.plans.content.models import ContentObject
-from workflows.plans.content.objects.rows import load_plan_frame
-from workflows.plans.models import Document
-from workflows.plans.references.importing import current_version, nodes_of, withdraw_version
-from workflows.plans.references.models import TreeVersion
-from workflows.plans.references.stored_imports import load_tree, lock_trees, tree_key
-from workflows.plans.references.trees import trees_for
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.imports.undo import Dependency, NothingToUndo, TreeRecord, Use
+from saanphaen.workflows.organization.approvals.differences import ApprovalDifference, text
+from saanphaen.workflows.organization.approvals.undo import UndoImport, load_undo_record, undo_label_cell
+from saanphaen.workflows.plans.content.models import ContentObject
+from saanphaen.workflows.plans.content.objects.rows import load_plan_frame
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.references.importing import current_version, nodes_of, withdraw_version
+from saanphaen.workflows.plans.references.models import TreeVersion
+from saanphaen.workflows.plans.references.stored_imports import load_tree, lock_trees, tree_key
+from saanphaen.workflows.plans.references.trees import trees_for
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
-from workflows.plans.content.imports.lines import (
+from saanphaen.workflows.plans.content.imports.lines import (
     MONEY,
     TOTAL,
     Doubt,
@@ -21,15 +21,15 @@ from workflows.plans.content.imports.lines import (
     Value,
     comparable_text,
 )
-from workflows.plans.content.imports.project_money import EXPENSE, money_cells, with_money
-from workflows.plans.content.imports.projects import ProjectRowMatcher, place_name
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.name_matching import matching_key
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Stage
-from workflows.plans.content.projects.amounts import requested_amounts, requested_total
-from workflows.plans.content.projects.lead_offices import lead_offices_in, office_name
-from workflows.plans.content.storage.working_copy import new_uid
+from saanphaen.workflows.plans.content.imports.project_money import EXPENSE, money_cells, with_money
+from saanphaen.workflows.plans.content.imports.projects import ProjectRowMatcher, place_name
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.name_matching import matching_key
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Stage
+from saanphaen.workflows.plans.content.projects.amounts import requested_amounts, requested_total
+from saanphaen.workflows.plans.content.projects.lead_offices import lead_offices_in, office_name
+from saanphaen.workflows.plans.content.storage.working_copy import new_uid
 
 PROJECT: Final = "project"
 

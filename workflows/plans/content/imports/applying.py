@@ -10,27 +10,27 @@ from collections.abc import Collection
 from functools import partial
 from typing import TYPE_CHECKING
 
-from workflows.imports.errors import require_answered
-from workflows.imports.readers.findings import RowLocation
-from workflows.imports.readers.formats.docx.passages import Text
-from workflows.plans.content.imports.edits import ManualEdits
-from workflows.plans.content.imports.lines import ParsedList
-from workflows.plans.content.imports.preview import ListImportProposal, propose_list_import
-from workflows.plans.content.imports.strategies import load_strategies
-from workflows.plans.content.linking.planned_projects import PROPOSAL_LINKER
-from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
-from workflows.plans.content.objects.rows import load_plan_frame
-from workflows.plans.content.objects.tree import PlanFrame
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.working_copy import (
+from saanphaen.workflows.imports.errors import require_answered
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.formats.docx.passages import Text
+from saanphaen.workflows.plans.content.imports.edits import ManualEdits
+from saanphaen.workflows.plans.content.imports.lines import ParsedList
+from saanphaen.workflows.plans.content.imports.preview import ListImportProposal, propose_list_import
+from saanphaen.workflows.plans.content.imports.strategies import load_strategies
+from saanphaen.workflows.plans.content.linking.planned_projects import PROPOSAL_LINKER
+from saanphaen.workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
+from saanphaen.workflows.plans.content.objects.rows import load_plan_frame
+from saanphaen.workflows.plans.content.objects.tree import PlanFrame
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.working_copy import (
     edit_working_copy_or_share,
     get_writable_plan,
     get_writable_plan_and_share,
 )
 
 if TYPE_CHECKING:
-    from engine import Actor, UnitOfWork
-    from workflows.plans.content.imports.chapters import TextImportChoices, TextProposal
+    from saanphaen.engine import Actor, UnitOfWork
+    from saanphaen.workflows.plans.content.imports.chapters import TextImportChoices, TextProposal
 
 
 def frame_for_list(read: UnitOfWork, plan_key: str) -> PlanFrame:
@@ -114,8 +114,8 @@ def preview_text(
 
     Raises the same errors as `get_writable_plan`.
     """
-    from workflows.plans.content.imports.chapters import propose_text
-    from workflows.plans.content.imports.edited_book import text_as_printed
+    from saanphaen.workflows.plans.content.imports.chapters import propose_text
+    from saanphaen.workflows.plans.content.imports.edited_book import text_as_printed
 
     document, share = get_writable_plan_and_share(read, plan_key, actor=actor)
     as_printed = partial(text_as_printed, read.session, document.id)
@@ -124,8 +124,8 @@ def preview_text(
 
 def apply_text_import(uow: UnitOfWork, plan_key: str, text: Text, choices: TextImportChoices) -> TextProposal:
     """Import a document and return the changes. Raises the same errors as `apply_list_import`."""
-    from workflows.plans.content.imports.chapters import propose_text
-    from workflows.plans.content.imports.edited_book import text_as_printed
+    from saanphaen.workflows.plans.content.imports.chapters import propose_text
+    from saanphaen.workflows.plans.content.imports.edited_book import text_as_printed
 
     with edit_working_copy_or_share(uow, plan_key) as copy:
         as_printed = partial(text_as_printed, uow.session, copy.document.id)

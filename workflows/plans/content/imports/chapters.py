@@ -16,25 +16,34 @@ from functools import cache, partial
 from itertools import count, takewhile
 from typing import Final
 
-from workflows.core.richtext.blocks import Block, BlockKind
-from workflows.core.richtext.numbering import Caption, number_book
-from workflows.core.richtext.walk import has_content
-from workflows.imports.readers.formats.docx.bookmarks import DEEPEST_CHAPTER, PrintedChapter, digest, parse_chapter_mark
-from workflows.imports.readers.formats.docx.passages import EMPTY_PASSAGE, LOSSES, Passage, Text, TextFragment
-from workflows.plans.content.document_reader.blocks import chapter_blocks
-from workflows.plans.content.document_reader.heading_clues import heading_without_number
-from workflows.plans.content.document_reader.mentions import Label, mentions_in
-from workflows.plans.content.errors import ContentRefused
-from workflows.plans.content.imports.edited_book import blocks_of_book, make_chapter_bookmark, merge_book_edits
-from workflows.plans.content.imports.lines import ImportOutcomeState
-from workflows.plans.content.imports.near_headings import NearHeadings, heading_key
-from workflows.plans.content.imports.paragraphs import RewrittenText, blocks_from_passages, merge_paragraphs
-from workflows.plans.content.new_plan.default_chapters import chapters_for, numbered_chapters
-from workflows.plans.content.objects.codec import clean_content_text, validated_body
-from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.tree import Content, Item, by_parent, walk
-from workflows.plans.content.ownership.office_shares import OfficeShare
-from workflows.plans.content.storage.working_copy import derive_uid
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind
+from saanphaen.workflows.core.richtext.numbering import Caption, number_book
+from saanphaen.workflows.core.richtext.walk import has_content
+from saanphaen.workflows.imports.readers.formats.docx.bookmarks import (
+    DEEPEST_CHAPTER,
+    PrintedChapter,
+    digest,
+    parse_chapter_mark,
+)
+from saanphaen.workflows.imports.readers.formats.docx.passages import EMPTY_PASSAGE, LOSSES, Passage, Text, TextFragment
+from saanphaen.workflows.plans.content.document_reader.blocks import chapter_blocks
+from saanphaen.workflows.plans.content.document_reader.heading_clues import heading_without_number
+from saanphaen.workflows.plans.content.document_reader.mentions import Label, mentions_in
+from saanphaen.workflows.plans.content.errors import ContentRefused
+from saanphaen.workflows.plans.content.imports.edited_book import (
+    blocks_of_book,
+    make_chapter_bookmark,
+    merge_book_edits,
+)
+from saanphaen.workflows.plans.content.imports.lines import ImportOutcomeState
+from saanphaen.workflows.plans.content.imports.near_headings import NearHeadings, heading_key
+from saanphaen.workflows.plans.content.imports.paragraphs import RewrittenText, blocks_from_passages, merge_paragraphs
+from saanphaen.workflows.plans.content.new_plan.default_chapters import chapters_for, numbered_chapters
+from saanphaen.workflows.plans.content.objects.codec import clean_content_text, validated_body
+from saanphaen.workflows.plans.content.objects.kinds import Section
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, by_parent, walk
+from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
+from saanphaen.workflows.plans.content.storage.working_copy import derive_uid
 
 NEW_CHAPTER: Final = "new"
 _MAX_NEW_CHAPTER_DEPTH: Final = 2

@@ -18,24 +18,43 @@ from urllib.parse import unquote
 
 from sqlalchemy.orm import Session
 
-from workflows.core.richtext.blocks import TEXT_KINDS, Align, Block, BlockKind, Cell, Column, NumberFormat, Table
-from workflows.core.richtext.digits import block_in_digits, text_in_digits
-from workflows.core.richtext.grid import fit_table, iter_placed_cells
-from workflows.core.richtext.walk import all_blocks, full_text, has_content, run_text
-from workflows.core.thai import canonical, tidy
-from workflows.imports.readers.formats.docx.bookmarks import DEEPEST_CHAPTER, PrintedChapter, digest, live_block_mark
-from workflows.imports.readers.formats.docx.grid import row_as_text
-from workflows.imports.readers.formats.docx.passages import MISSING_FIGURE, Passage, TextFragment
-from workflows.imports.readers.formats.docx.runs import merge_pieces
-from workflows.plans.content.document_reader.blocks import chapter_blocks
-from workflows.plans.content.document_reader.heading_clues import heading_without_number
-from workflows.plans.content.imports.paragraphs import RewrittenText, describe_rewrite, non_empty_blocks, with_ids
-from workflows.plans.content.objects.codec import dumps, from_plain, to_plain
-from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.merging import by_id, merge, merged_order
-from workflows.plans.content.objects.text_merge import merge_candidates
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.storage.chapter_log import text_changes
+from saanphaen.workflows.core.richtext.blocks import (
+    TEXT_KINDS,
+    Align,
+    Block,
+    BlockKind,
+    Cell,
+    Column,
+    NumberFormat,
+    Table,
+)
+from saanphaen.workflows.core.richtext.digits import block_in_digits, text_in_digits
+from saanphaen.workflows.core.richtext.grid import fit_table, iter_placed_cells
+from saanphaen.workflows.core.richtext.walk import all_blocks, full_text, has_content, run_text
+from saanphaen.workflows.core.thai import canonical, tidy
+from saanphaen.workflows.imports.readers.formats.docx.bookmarks import (
+    DEEPEST_CHAPTER,
+    PrintedChapter,
+    digest,
+    live_block_mark,
+)
+from saanphaen.workflows.imports.readers.formats.docx.grid import row_as_text
+from saanphaen.workflows.imports.readers.formats.docx.passages import MISSING_FIGURE, Passage, TextFragment
+from saanphaen.workflows.imports.readers.formats.docx.runs import merge_pieces
+from saanphaen.workflows.plans.content.document_reader.blocks import chapter_blocks
+from saanphaen.workflows.plans.content.document_reader.heading_clues import heading_without_number
+from saanphaen.workflows.plans.content.imports.paragraphs import (
+    RewrittenText,
+    describe_rewrite,
+    non_empty_blocks,
+    with_ids,
+)
+from saanphaen.workflows.plans.content.objects.codec import dumps, from_plain, to_plain
+from saanphaen.workflows.plans.content.objects.kinds import Section
+from saanphaen.workflows.plans.content.objects.merging import by_id, merge, merged_order
+from saanphaen.workflows.plans.content.objects.text_merge import merge_candidates
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.storage.chapter_log import text_changes
 
 _MAX_HEADING_LEVEL: Final = 2
 _LOOK_AHEAD: Final = 20

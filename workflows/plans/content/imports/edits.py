@@ -14,7 +14,7 @@ from typing import Any, Final
 from sqlalchemy import ColumnElement
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.imports.lines import (
+from saanphaen.workflows.plans.content.imports.lines import (
     MONEY,
     TARGETS,
     TOTAL,
@@ -24,16 +24,16 @@ from workflows.plans.content.imports.lines import (
     RowOutcome,
     comparable_text,
 )
-from workflows.plans.content.imports.strategies import STRATEGY_TREE
-from workflows.plans.content.models import ContentChange
-from workflows.plans.content.objects.codec import from_plain
-from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
-from workflows.plans.content.objects.name_matching import is_link_target
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Kind, Part, Place, Stage
-from workflows.plans.content.project_reader.headings import POINT, STRATEGY
-from workflows.plans.content.storage.change_log import Entry, Log
-from workflows.plans.content.storage.working_copy import ChangeAction
+from saanphaen.workflows.plans.content.imports.strategies import STRATEGY_TREE
+from saanphaen.workflows.plans.content.models import ContentChange
+from saanphaen.workflows.plans.content.objects.codec import from_plain
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
+from saanphaen.workflows.plans.content.objects.name_matching import is_link_target
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Kind, Part, Place, Stage
+from saanphaen.workflows.plans.content.project_reader.headings import POINT, STRATEGY
+from saanphaen.workflows.plans.content.storage.change_log import Entry, Log
+from saanphaen.workflows.plans.content.storage.working_copy import ChangeAction
 
 _MAX_ENTRIES: Final = 5_000
 _CELLS_BY_FIELD: Final = {"name": ("name", "measure"), "places": ("place", POINT), "stated_total": (TOTAL,)}

@@ -13,8 +13,8 @@ from dataclasses import replace
 from decimal import Decimal
 from typing import Final
 
-from workflows.imports.readers.findings import Code
-from workflows.plans.content.imports.lines import (
+from saanphaen.workflows.imports.readers.findings import Code
+from saanphaen.workflows.plans.content.imports.lines import (
     TARGETS,
     VALUES,
     Doubt,
@@ -24,14 +24,14 @@ from workflows.plans.content.imports.lines import (
     Value,
     comparable_text,
 )
-from workflows.plans.content.imports.projects import place_name
-from workflows.plans.content.linking.issues import find_issue, placed_under_issue
-from workflows.plans.content.objects.codec import is_storable_number
-from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
-from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher, matching_key
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Baseline, Kind, Link, Place, YearValue
-from workflows.plans.content.storage.working_copy import new_uid
+from saanphaen.workflows.plans.content.imports.projects import place_name
+from saanphaen.workflows.plans.content.linking.issues import find_issue, placed_under_issue
+from saanphaen.workflows.plans.content.objects.codec import is_storable_number
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
+from saanphaen.workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher, matching_key
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Baseline, Kind, Link, Place, YearValue
+from saanphaen.workflows.plans.content.storage.working_copy import new_uid
 
 # the code of a province, district or subdistrict
 _AREA: Final = re.compile(r"TH-\d\d|\d{4}|\d{6}")

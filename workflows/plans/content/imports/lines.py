@@ -13,15 +13,15 @@ from decimal import Decimal
 from enum import StrEnum
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.imports.readers.findings import ReaderFinding, RowLocation
-from workflows.imports.readers.interpretation.model import Interpretation
-from workflows.imports.readers.sheets import normalize_full_width
-from workflows.plans.content.objects.codec import clean_content_text, to_plain
-from workflows.plans.content.objects.kinds import Body
-from workflows.plans.content.objects.name_matching import matching_key
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Typed
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.findings import ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.model import Interpretation
+from saanphaen.workflows.imports.readers.sheets import normalize_full_width
+from saanphaen.workflows.plans.content.objects.codec import clean_content_text, to_plain
+from saanphaen.workflows.plans.content.objects.kinds import Body
+from saanphaen.workflows.plans.content.objects.name_matching import matching_key
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Typed
 
 Value = str | int | Decimal | None
 """A cell's value. Money is in satang, a figure is a decimal, and an unreadable value is the typed text."""

@@ -7,10 +7,10 @@ from collections.abc import Collection
 from difflib import SequenceMatcher
 from typing import Final
 
-from engine import fold
-from workflows.plans.content.document_reader.heading_clues import heading_without_number
-from workflows.plans.content.new_plan.dated_tables import read_applicable_rows
-from workflows.plans.content.objects.tree import PlanFrame
+from saanphaen.engine import fold
+from saanphaen.workflows.plans.content.document_reader.heading_clues import heading_without_number
+from saanphaen.workflows.plans.content.new_plan.dated_tables import read_applicable_rows
+from saanphaen.workflows.plans.content.objects.tree import PlanFrame
 
 _MIN_SIMILARITY: Final = 0.85
 _GENERIC_SUFFIX: Final = re.compile(

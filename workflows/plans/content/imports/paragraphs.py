@@ -14,15 +14,15 @@ from functools import partial
 
 import orjson
 
-from workflows.core.richtext.blocks import TEXT_KINDS, Block, BlockKind, Run
-from workflows.core.richtext.numbering import Caption
-from workflows.core.richtext.walk import cell_text, full_text, has_content, images, map_blocks, run_text
-from workflows.core.thai import canonical
-from workflows.imports.readers.formats.docx.passages import Passage
-from workflows.plans.content.document_reader.blocks import chapter_blocks
-from workflows.plans.content.document_reader.mentions import Label, renumbered
-from workflows.plans.content.objects.codec import dump_bytes, from_plain, to_plain
-from workflows.plans.content.objects.merging import by_id, merged_order
+from saanphaen.workflows.core.richtext.blocks import TEXT_KINDS, Block, BlockKind, Run
+from saanphaen.workflows.core.richtext.numbering import Caption
+from saanphaen.workflows.core.richtext.walk import cell_text, full_text, has_content, images, map_blocks, run_text
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.formats.docx.passages import Passage
+from saanphaen.workflows.plans.content.document_reader.blocks import chapter_blocks
+from saanphaen.workflows.plans.content.document_reader.mentions import Label, renumbered
+from saanphaen.workflows.plans.content.objects.codec import dump_bytes, from_plain, to_plain
+from saanphaen.workflows.plans.content.objects.merging import by_id, merged_order
 
 
 @dataclass(frozen=True, slots=True)

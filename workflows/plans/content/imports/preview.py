@@ -16,16 +16,16 @@ from functools import partial
 from itertools import islice
 from typing import Any, Final, Protocol, cast
 
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.plans.content.imports.activities import (
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.plans.content.imports.activities import (
     ActivityRowMatcher,
     activity_cells,
     non_activity_rows,
     unallocated_budgets,
 )
-from workflows.plans.content.imports.edits import ManualEdits, keep_manual_edits
-from workflows.plans.content.imports.indicators import IndicatorRowMatcher, indicator_cells
-from workflows.plans.content.imports.lines import (
+from saanphaen.workflows.plans.content.imports.edits import ManualEdits, keep_manual_edits
+from saanphaen.workflows.plans.content.imports.indicators import IndicatorRowMatcher, indicator_cells
+from saanphaen.workflows.plans.content.imports.lines import (
     REMOVE,
     SKIPPING_DOUBTS,
     TOTAL,
@@ -39,19 +39,19 @@ from workflows.plans.content.imports.lines import (
     Value,
     comparable_text,
 )
-from workflows.plans.content.imports.projects import ProjectRowMatcher, place_name, project_cells
-from workflows.plans.content.imports.row_stamps import (
+from saanphaen.workflows.plans.content.imports.projects import ProjectRowMatcher, place_name, project_cells
+from saanphaen.workflows.plans.content.imports.row_stamps import (
     changed_since,
     conflicting_years,
     matches_stamp,
     refresh_unedited_cells,
 )
-from workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet
-from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.ownership.office_shares import OfficeShare
-from workflows.plans.references.models import TreeNode
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet
+from saanphaen.workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
+from saanphaen.workflows.plans.references.models import TreeNode
 
 NAME_CELLS: Final = {ListKind.PROJECTS: "name", ListKind.INDICATORS: "measure", ListKind.ACTIVITIES: "name"}
 """The cell that holds the name, for each kind of row."""

@@ -10,13 +10,21 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Final
 
-from workflows.core.money import format_fixed_baht
-from workflows.core.numbers import without_exponent
-from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, would_lose_digits
-from workflows.plans.content.imports.lines import MONEY, TOTAL, Doubt, ListRow, RowOutcome, Value, comparable_text
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import AMOUNTS, Money, Stage
+from saanphaen.workflows.core.money import format_fixed_baht
+from saanphaen.workflows.core.numbers import without_exponent
+from saanphaen.workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, would_lose_digits
+from saanphaen.workflows.plans.content.imports.lines import (
+    MONEY,
+    TOTAL,
+    Doubt,
+    ListRow,
+    RowOutcome,
+    Value,
+    comparable_text,
+)
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import AMOUNTS, Money, Stage
 
 SOURCE: Final = "source"
 EXPENSE: Final = "expense"

@@ -15,26 +15,39 @@ from itertools import chain, islice
 from operator import itemgetter
 from typing import Any, Final, TypeVar
 
-from workflows.imports.readers.findings import Code
-from workflows.plans.content.imports.lines import MONEY, Doubt, Guess, ListRow, RowOutcome, Value, comparable_text
-from workflows.plans.content.imports.project_money import money_cells, with_money
-from workflows.plans.content.imports.strategies import STRATEGY_TREE, StrategyMatcher
-from workflows.plans.content.objects.kinds import BODIES, Activity, Project, ProjectSet
-from workflows.plans.content.objects.name_matching import NameIndex, OfficeAndAreaMatcher, is_link_target, matching_key
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.unmatched_names import link_targets_for
-from workflows.plans.content.objects.values import Kind, Link, Part, Party, Place
-from workflows.plans.content.project_reader.duplicates import comparable_yearly_amounts
-from workflows.plans.content.project_reader.headings import BRIEF_FIELDS, POINT, STRATEGY
-from workflows.plans.content.projects.coordinates import format_coordinates, read_point
-from workflows.plans.content.similarity.similar_names import (
+from saanphaen.workflows.imports.readers.findings import Code
+from saanphaen.workflows.plans.content.imports.lines import (
+    MONEY,
+    Doubt,
+    Guess,
+    ListRow,
+    RowOutcome,
+    Value,
+    comparable_text,
+)
+from saanphaen.workflows.plans.content.imports.project_money import money_cells, with_money
+from saanphaen.workflows.plans.content.imports.strategies import STRATEGY_TREE, StrategyMatcher
+from saanphaen.workflows.plans.content.objects.kinds import BODIES, Activity, Project, ProjectSet
+from saanphaen.workflows.plans.content.objects.name_matching import (
+    NameIndex,
+    OfficeAndAreaMatcher,
+    is_link_target,
+    matching_key,
+)
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.unmatched_names import link_targets_for
+from saanphaen.workflows.plans.content.objects.values import Kind, Link, Part, Party, Place
+from saanphaen.workflows.plans.content.project_reader.duplicates import comparable_yearly_amounts
+from saanphaen.workflows.plans.content.project_reader.headings import BRIEF_FIELDS, POINT, STRATEGY
+from saanphaen.workflows.plans.content.projects.coordinates import format_coordinates, read_point
+from saanphaen.workflows.plans.content.similarity.similar_names import (
     extract_trigrams,
     may_be_renamed,
     mention_different_villages,
     trigram_bitmap,
 )
-from workflows.plans.content.storage.working_copy import new_uid
-from workflows.plans.references.models import TreeNode
+from saanphaen.workflows.plans.content.storage.working_copy import new_uid
+from saanphaen.workflows.plans.references.models import TreeNode
 
 T = TypeVar("T")
 B = TypeVar("B", Project, Activity)

@@ -13,21 +13,21 @@ from contextlib import suppress
 from dataclasses import replace
 from itertools import takewhile
 
-from workflows.core.money import to_baht
-from workflows.data.imports.measure_choices import with_measure_choices
-from workflows.data.imports.reader import read_indicators
-from workflows.imports.readers.columns import ColumnFields
-from workflows.imports.readers.errors import FileUnreadable, UnreadableReason, no_table
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.sheets import OpenedFile, format_cell_value, join_truncated
-from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, would_lose_digits
-from workflows.imports.readers.values.areas import AreaLookup, thai_area_name
-from workflows.imports.readers.vocabulary.budget_headings import is_budget_extract
-from workflows.organization.geography import provinces_overlapping
-from workflows.organization.staff_import.reader import read_staff
-from workflows.plans.content.imports.lines import (
+from saanphaen.workflows.core.money import to_baht
+from saanphaen.workflows.data.imports.measure_choices import with_measure_choices
+from saanphaen.workflows.data.imports.reader import read_indicators
+from saanphaen.workflows.imports.readers.columns import ColumnFields
+from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason, no_table
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.readers.interpretation.choices import Choices
+from saanphaen.workflows.imports.readers.sheets import OpenedFile, format_cell_value, join_truncated
+from saanphaen.workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, would_lose_digits
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup, thai_area_name
+from saanphaen.workflows.imports.readers.vocabulary.budget_headings import is_budget_extract
+from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.organization.staff_import.reader import read_staff
+from saanphaen.workflows.plans.content.imports.lines import (
     FILE_KINDS,
     MONEY,
     TARGETS,
@@ -38,11 +38,11 @@ from workflows.plans.content.imports.lines import (
     ParsedList,
     Value,
 )
-from workflows.plans.content.imports.workbook import is_exported_workbook, read_workbook
-from workflows.plans.content.objects.tree import PlanFrame
-from workflows.plans.content.project_reader import read_projects
-from workflows.plans.content.project_reader.records import ProjectLine
-from workflows.plans.states import is_action_key
+from saanphaen.workflows.plans.content.imports.workbook import is_exported_workbook, read_workbook
+from saanphaen.workflows.plans.content.objects.tree import PlanFrame
+from saanphaen.workflows.plans.content.project_reader import read_projects
+from saanphaen.workflows.plans.content.project_reader.records import ProjectLine
+from saanphaen.workflows.plans.states import is_action_key
 
 _TEXT_FIELDS = ("set", "name", "issue", "programme", "indicator", "unit", "place", "source")
 _CHOICE_CODES = (Code.QUESTION, Code.ASSUMED)

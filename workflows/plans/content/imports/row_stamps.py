@@ -10,9 +10,9 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Final
 
-from workflows.plans.content.imports.lines import MONEY, TOTAL, ListRow, Value, comparable_text
-from workflows.plans.content.objects.codec import dumps
-from workflows.plans.content.objects.merging import years_conflict
+from saanphaen.workflows.plans.content.imports.lines import MONEY, TOTAL, ListRow, Value, comparable_text
+from saanphaen.workflows.plans.content.objects.codec import dumps
+from saanphaen.workflows.plans.content.objects.merging import years_conflict
 
 _ROW_HASH_LENGTH = 12
 _NAME_HASH_LENGTH = 4

@@ -14,12 +14,12 @@ from typing import Final, NamedTuple
 
 from sqlalchemy.orm import Session
 
-from engine import fold
-from workflows.plans.content.objects.tree import PlanFrame
-from workflows.plans.content.objects.values import Alignment
-from workflows.plans.references.models import TreeNode
-from workflows.plans.references.shipped import shipped_trees
-from workflows.plans.references.trees import search_nodes, trees_for
+from saanphaen.engine import fold
+from saanphaen.workflows.plans.content.objects.tree import PlanFrame
+from saanphaen.workflows.plans.content.objects.values import Alignment
+from saanphaen.workflows.plans.references.models import TreeNode
+from saanphaen.workflows.plans.references.shipped import shipped_trees
+from saanphaen.workflows.plans.references.trees import search_nodes, trees_for
 
 STRATEGY_TREE: Final = "strategy"
 _MAX_NODES: Final = 500

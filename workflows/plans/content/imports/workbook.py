@@ -13,18 +13,18 @@ from decimal import Decimal
 from itertools import zip_longest
 from typing import Final
 
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.money import to_baht
-from workflows.core.thai import canonical
-from workflows.imports.readers.cells.preparation import prepare_exported
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.sheets import OpenedFile, Sheet, column_to_letters, format_cell_value
-from workflows.imports.readers.values.amounts import is_blank_cell, read_amount, read_number
-from workflows.imports.readers.values.scales import in_unit
-from workflows.imports.readers.values.years import read_year
-from workflows.plans.content.imports.activities import PROJECT, activity_cells
-from workflows.plans.content.imports.indicators import indicator_cells
-from workflows.plans.content.imports.lines import (
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.money import to_baht
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.cells.preparation import prepare_exported
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.sheets import OpenedFile, Sheet, column_to_letters, format_cell_value
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_amount, read_number
+from saanphaen.workflows.imports.readers.values.scales import in_unit
+from saanphaen.workflows.imports.readers.values.years import read_year
+from saanphaen.workflows.plans.content.imports.activities import PROJECT, activity_cells
+from saanphaen.workflows.plans.content.imports.indicators import indicator_cells
+from saanphaen.workflows.plans.content.imports.lines import (
     MONEY,
     REMOVAL_WORDS,
     REMOVE,
@@ -36,9 +36,9 @@ from workflows.plans.content.imports.lines import (
     ParsedList,
     Value,
 )
-from workflows.plans.content.imports.projects import project_cells
-from workflows.plans.content.imports.row_stamps import matches_stamp, row_stamp
-from workflows.plans.content.objects.kinds import (
+from saanphaen.workflows.plans.content.imports.projects import project_cells
+from saanphaen.workflows.plans.content.imports.row_stamps import matches_stamp, row_stamp
+from saanphaen.workflows.plans.content.objects.kinds import (
     Activity,
     Body,
     Guideline,
@@ -48,9 +48,9 @@ from workflows.plans.content.objects.kinds import (
     Project,
     ProjectSet,
 )
-from workflows.plans.content.objects.name_matching import is_link_target
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.project_reader.headings import POINT, STRATEGY
+from saanphaen.workflows.plans.content.objects.name_matching import is_link_target
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.project_reader.headings import POINT, STRATEGY
 
 _UID = "uid"
 _STAMP = "stamp"

@@ -12,17 +12,17 @@ from dataclasses import replace
 from functools import lru_cache
 from typing import Final
 
-from workflows.plans.content.objects.issue_numbers import (
+from saanphaen.workflows.plans.content.objects.issue_numbers import (
     ISSUE_WORD,
     listed_issue_uid,
     numbered_issues,
     split_number,
     title_key,
 )
-from workflows.plans.content.objects.kinds import Body, Indicator, Issue
-from workflows.plans.content.objects.tree import Content, Item, by_parent, walk
-from workflows.plans.content.objects.unmatched_names import is_only_issue_number, issue_number
-from workflows.plans.content.objects.values import Kind, Link
+from saanphaen.workflows.plans.content.objects.kinds import Body, Indicator, Issue
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, by_parent, walk
+from saanphaen.workflows.plans.content.objects.unmatched_names import is_only_issue_number, issue_number
+from saanphaen.workflows.plans.content.objects.values import Kind, Link
 
 _FURTHER_NUMBER: Final = re.compile(rf"^(?:[\s,;/&+]|และ)*\d\d?(?!\w)|[\s,;]\d\d?[.)]\s*[^\d\s]|{ISSUE_WORD}\d")
 

@@ -8,11 +8,11 @@ from dataclasses import replace
 from sqlalchemy import select
 from sqlalchemy.orm import Session, aliased
 
-from workflows.organization.geography import provinces_overlapping
-from workflows.organization.models import Unit
-from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Party
+from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Party
 
 
 def find_office_merges(session: Session, unit: str) -> list[tuple[Unit, Unit]]:

@@ -9,11 +9,11 @@ from typing import NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session, aliased
 
-from workflows.organization.geography import province_of, provinces
-from workflows.organization.models import RegisterCorrection, Unit
-from workflows.organization.structure.office_names import unique_office_key
-from workflows.organization.structure.undone_imports import is_undone_office
-from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
+from saanphaen.workflows.organization.geography import province_of, provinces
+from saanphaen.workflows.organization.models import RegisterCorrection, Unit
+from saanphaen.workflows.organization.structure.office_names import unique_office_key
+from saanphaen.workflows.organization.structure.undone_imports import is_undone_office
+from saanphaen.workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
 
 
 class OfficeChanges(NamedTuple):

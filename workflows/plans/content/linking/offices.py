@@ -13,22 +13,22 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.database.command_context import Context
-from workflows.core.hooks import Hook
-from workflows.organization.geography import cluster_of, provinces_overlapping
-from workflows.organization.models import RegisterCorrection, Unit
-from workflows.plans.content.linking.merged_offices import with_merged_offices
-from workflows.plans.content.linking.office_codes import find_office_changes
-from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Part, Party
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.working_copy import WorkingCopy
-from workflows.plans.models import Document, Edition
-from workflows.plans.states import FINAL_STATES, EditionState
+from saanphaen.workflows.core.database.command_context import Context
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.organization.geography import cluster_of, provinces_overlapping
+from saanphaen.workflows.organization.models import RegisterCorrection, Unit
+from saanphaen.workflows.plans.content.linking.merged_offices import with_merged_offices
+from saanphaen.workflows.plans.content.linking.office_codes import find_office_changes
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Part, Party
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy
+from saanphaen.workflows.plans.models import Document, Edition
+from saanphaen.workflows.plans.states import FINAL_STATES, EditionState
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 LEDGER_LINKER: Final = Hook[Callable[[Context, Collection[str], Collection[int]], None]]("ledger linker")
 """Links the budget years of some units. It also takes the fiscal years whose plan has just been superseded."""

@@ -14,29 +14,29 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import bindparam, exists, select
 from sqlalchemy.orm import Session
 
-from workflows.core.database.read_cache import once_per_reading
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.hooks import Hook
-from workflows.plans.content.annual.requests import requested_funder
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.linking.source_editions import NOT_IN_FORCE, source_for_year
-from workflows.plans.content.models import ContentObject
-from workflows.plans.content.objects.funders import Funder, funded_amounts, satang_of
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.objects.tree import Content, Item, PlanFrame
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.projects.amounts import requested_amounts
-from workflows.plans.content.similarity.similar_pairs import project_name_key
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.sealing import sealed_bytes
-from workflows.plans.data_requests.inputs import is_signed
-from workflows.plans.models import Cycle, Document
-from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.plans.content.annual.requests import requested_funder
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.linking.source_editions import NOT_IN_FORCE, source_for_year
+from saanphaen.workflows.plans.content.models import ContentObject
+from saanphaen.workflows.plans.content.objects.funders import Funder, funded_amounts, satang_of
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.projects.amounts import requested_amounts
+from saanphaen.workflows.plans.content.similarity.similar_pairs import project_name_key
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
+from saanphaen.workflows.plans.data_requests.inputs import is_signed
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
-    from workflows.plans.content.storage.working_copy import WorkingCopy
+    from saanphaen.engine import UnitOfWork
+    from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy
 
 PROPOSAL_LINKER: Final = Hook[Callable[["UnitOfWork", "WorkingCopy", Collection[str]], None]]("proposal linker")
 """Completes the typed or imported proposals among some new objects of an action plan from the development plan."""

@@ -8,14 +8,14 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.linking.issues import with_derived_issues
-from workflows.plans.content.linking.offices import with_linked_offices
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.storage.sealing import sealed_bytes
-from workflows.plans.models import Cycle, Document, Edition, PlanFile
-from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import VOID_STATES, DocumentState, EditionState, FileRole
+from saanphaen.workflows.plans.content.linking.issues import with_derived_issues
+from saanphaen.workflows.plans.content.linking.offices import with_linked_offices
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
+from saanphaen.workflows.plans.models import Cycle, Document, Edition, PlanFile
+from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
+from saanphaen.workflows.plans.states import VOID_STATES, DocumentState, EditionState, FileRole
 
 NOT_IN_FORCE: Final = (DocumentState.REJECTED, *VOID_STATES, DocumentState.UNCHANGED)
 

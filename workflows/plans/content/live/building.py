@@ -9,11 +9,11 @@ from collections.abc import Sequence
 from enum import StrEnum
 from typing import Final, NamedTuple
 
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.richtext.blocks import Align, Block, Cell, Live, Parameter, Run, Table
-from workflows.core.richtext.grid import build_cell, build_table
-from workflows.core.thai import SHORT_MONTHS
-from workflows.data.periods import is_fiscal
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.richtext.blocks import Align, Block, Cell, Live, Parameter, Run, Table
+from saanphaen.workflows.core.richtext.grid import build_cell, build_table
+from saanphaen.workflows.core.thai import SHORT_MONTHS
+from saanphaen.workflows.data.periods import is_fiscal
 
 MAX_ROWS: Final = 500
 MAX_BARS: Final = 35

@@ -12,16 +12,16 @@ from dataclasses import dataclass
 from decimal import Decimal
 from typing import Final
 
-from workflows.core.charts import Area, AreaMap, Bar, BarChart, Break, Chart, Line, LineChart, Point, to_json
-from workflows.core.numbers import format_trimmed
-from workflows.core.richtext.blocks import Live, Table
-from workflows.data.imports.conversion import REPEAT_DIMENSION
-from workflows.data.periods import first_day, last_day
-from workflows.data.releases.models import ReleasedSeries
-from workflows.data.releases.queries import PublicValue
-from workflows.data.releases.suppression import HIDDEN
-from workflows.data.states import Missing, Status
-from workflows.plans.content.live.building import (
+from saanphaen.workflows.core.charts import Area, AreaMap, Bar, BarChart, Break, Chart, Line, LineChart, Point, to_json
+from saanphaen.workflows.core.numbers import format_trimmed
+from saanphaen.workflows.core.richtext.blocks import Live, Table
+from saanphaen.workflows.data.imports.conversion import REPEAT_DIMENSION
+from saanphaen.workflows.data.periods import first_day, last_day
+from saanphaen.workflows.data.releases.models import ReleasedSeries
+from saanphaen.workflows.data.releases.queries import PublicValue
+from saanphaen.workflows.data.releases.suppression import HIDDEN
+from saanphaen.workflows.data.states import Missing, Status
+from saanphaen.workflows.plans.content.live.building import (
     MAX_ROWS,
     UNAVAILABLE,
     LiveResult,
@@ -33,9 +33,9 @@ from workflows.plans.content.live.building import (
     period_text,
     span_text,
 )
-from workflows.plans.content.live.datasets import Dataset
-from workflows.plans.content.live.series import main_series, series_to_compare, views_for
-from workflows.plans.content.live.yearly_figures import calculated_dataset
+from saanphaen.workflows.plans.content.live.datasets import Dataset
+from saanphaen.workflows.plans.content.live.series import main_series, series_to_compare, views_for
+from saanphaen.workflows.plans.content.live.yearly_figures import calculated_dataset
 
 _MAX_PERIODS_BY_VIEW: Final[Mapping[str, int]] = {View.LINE: 36, View.TABLE: 5}
 _SCOPES: Final = {"districts": "รายอำเภอ", "nearby": "เปรียบเทียบกับพื้นที่อื่น", "provinces": "รายจังหวัด"}

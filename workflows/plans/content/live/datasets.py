@@ -14,14 +14,14 @@ from typing import NamedTuple
 from sqlalchemy import ColumnElement, func, select
 from sqlalchemy.orm import Session
 
-from workflows.data.errors import InvalidField
-from workflows.data.models import Measure
-from workflows.data.releases.description import ReleaseDescription
-from workflows.data.releases.errors import NothingToRelease, ReleaseTooLarge, RowsAreIndividuals
-from workflows.data.releases.models import Release, ReleasedSeries
-from workflows.data.releases.preview import MAX_VALUES, default_terms, preview_release
-from workflows.data.releases.queries import PublicValue, list_series, released_values
-from workflows.organization.geography import cluster_of
+from saanphaen.workflows.data.errors import InvalidField
+from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.data.releases.description import ReleaseDescription
+from saanphaen.workflows.data.releases.errors import NothingToRelease, ReleaseTooLarge, RowsAreIndividuals
+from saanphaen.workflows.data.releases.models import Release, ReleasedSeries
+from saanphaen.workflows.data.releases.preview import MAX_VALUES, default_terms, preview_release
+from saanphaen.workflows.data.releases.queries import PublicValue, list_series, released_values
+from saanphaen.workflows.organization.geography import cluster_of
 
 
 class Dataset(NamedTuple):

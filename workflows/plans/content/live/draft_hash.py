@@ -11,13 +11,13 @@ import hashlib
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.organization.geography import provinces_overlapping
-from workflows.plans.content.models import ContentObject
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.storage.sealing import LIVE_MARK, find_content_file, read_content_bytes
-from workflows.plans.editions.lifecycle import last_edition, lock_edition, update_draft_hash
-from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.states import FINAL_STATES, EditionState
+from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.plans.content.models import ContentObject
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.storage.sealing import LIVE_MARK, find_content_file, read_content_bytes
+from saanphaen.workflows.plans.editions.lifecycle import last_edition, lock_edition, update_draft_hash
+from saanphaen.workflows.plans.models import Document, Edition, PlanFile
+from saanphaen.workflows.plans.states import FINAL_STATES, EditionState
 
 
 def follow_release(session: Session, catalogue: str, now: dt.datetime) -> None:

@@ -12,22 +12,22 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from sqlalchemy import ColumnElement, func, select
 
-from workflows.core.richtext.blocks import Block, BlockKind
-from workflows.data.models import Measure, Series, SeriesValue, is_current
-from workflows.imports.readers.values.areas import PROVINCE
-from workflows.organization.geography import provinces_overlapping
-from workflows.plans.content.live.building import View, build_live_query
-from workflows.plans.content.live.datasets import Dataset, cited_measures, current_dataset, list_measures
-from workflows.plans.content.live.resolving import queried_measure_id
-from workflows.plans.content.live.series import available_queries, main_series
-from workflows.plans.content.live.task_answers import unused_answer_blocks
-from workflows.plans.content.new_plan.dated_tables import read_applicable_rows
-from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.tree import Content, Item, PlanFrame
-from workflows.plans.content.storage.working_copy import WorkingCopy, derive_uid, edit_working_copy
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind
+from saanphaen.workflows.data.models import Measure, Series, SeriesValue, is_current
+from saanphaen.workflows.imports.readers.values.areas import PROVINCE
+from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.plans.content.live.building import View, build_live_query
+from saanphaen.workflows.plans.content.live.datasets import Dataset, cited_measures, current_dataset, list_measures
+from saanphaen.workflows.plans.content.live.resolving import queried_measure_id
+from saanphaen.workflows.plans.content.live.series import available_queries, main_series
+from saanphaen.workflows.plans.content.live.task_answers import unused_answer_blocks
+from saanphaen.workflows.plans.content.new_plan.dated_tables import read_applicable_rows
+from saanphaen.workflows.plans.content.objects.kinds import Section
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, derive_uid, edit_working_copy
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 MAX_MEASURES: Final = 40
 _MIN_TREND_POINTS: Final = 3

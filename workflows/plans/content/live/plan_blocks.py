@@ -12,14 +12,14 @@ from dataclasses import dataclass, field
 from decimal import Decimal
 from typing import Final
 
-from workflows.core.charts import Area, AreaMap, Bar, BarChart, to_json
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.money import format_baht, to_baht
-from workflows.core.richtext.blocks import Align, Live, Table
-from workflows.core.richtext.grid import build_table
-from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, thai_area_name
-from workflows.organization.geography import provinces
-from workflows.plans.content.live.building import (
+from saanphaen.workflows.core.charts import Area, AreaMap, Bar, BarChart, to_json
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.money import format_baht, to_baht
+from saanphaen.workflows.core.richtext.blocks import Align, Live, Table
+from saanphaen.workflows.core.richtext.grid import build_table
+from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE, thai_area_name
+from saanphaen.workflows.organization.geography import provinces
+from saanphaen.workflows.plans.content.live.building import (
     MAX_BARS,
     MAX_ROWS,
     UNAVAILABLE,
@@ -31,12 +31,12 @@ from workflows.plans.content.live.building import (
     span_text,
     text_cell,
 )
-from workflows.plans.content.objects.issue_numbers import item_label
-from workflows.plans.content.objects.kinds import Activity, Issue, Project
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Part, Stage
-from workflows.plans.content.projects.budget_totals import unread_amounts
-from workflows.plans.content.projects.project_issues import issue_ids_of, issues_of
+from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Issue, Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Part, Stage
+from saanphaen.workflows.plans.content.projects.budget_totals import unread_amounts
+from saanphaen.workflows.plans.content.projects.project_issues import issue_ids_of, issues_of
 
 PLAN_QUERIES: Final[Mapping[str, tuple[View, ...]]] = {
     "money_by_issue": (View.TABLE, View.BARS),

@@ -16,19 +16,19 @@ from typing import Final, cast
 import orjson
 from sqlalchemy.orm import Session
 
-from engine import Cache
-from workflows.core.richtext.blocks import Block, Live
-from workflows.plans.content.live.building import UNAVAILABLE, LiveResult, View, id_parameter
-from workflows.plans.content.live.datasets import CitedMeasure, cited_measures, released_dataset
-from workflows.plans.content.live.plan_blocks import PLAN_QUERIES, plan_result
-from workflows.plans.content.live.series import DATA_QUERIES
-from workflows.plans.content.models import ContentObject
-from workflows.plans.content.objects.codec import dumps, from_plain, to_plain
-from workflows.plans.content.objects.kinds import Body, Section
-from workflows.plans.content.objects.rows import StoredRow, item_from_row
-from workflows.plans.content.objects.tree import Content, Item, PlanFrame
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.storage.sealing import has_live_blocks
+from saanphaen.engine import Cache
+from saanphaen.workflows.core.richtext.blocks import Block, Live
+from saanphaen.workflows.plans.content.live.building import UNAVAILABLE, LiveResult, View, id_parameter
+from saanphaen.workflows.plans.content.live.datasets import CitedMeasure, cited_measures, released_dataset
+from saanphaen.workflows.plans.content.live.plan_blocks import PLAN_QUERIES, plan_result
+from saanphaen.workflows.plans.content.live.series import DATA_QUERIES
+from saanphaen.workflows.plans.content.models import ContentObject
+from saanphaen.workflows.plans.content.objects.codec import dumps, from_plain, to_plain
+from saanphaen.workflows.plans.content.objects.kinds import Body, Section
+from saanphaen.workflows.plans.content.objects.rows import StoredRow, item_from_row
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.storage.sealing import has_live_blocks
 
 # Every save hashes the resolved file. The keys contain the hash of the data, so no entry can become stale.
 _result_cache: Final = Cache[tuple[str, str, Live], LiveResult](
@@ -98,7 +98,7 @@ def resolve_rows(
 
 def released_result(session: Session, unit: str, live: Live, cited: CitedMeasure | None) -> LiveResult:
     """Run a catalogue query on the measure's public release."""
-    from workflows.plans.content.live.data_blocks import data_result
+    from saanphaen.workflows.plans.content.live.data_blocks import data_result
 
     if cited is None or (release := cited.release) is None:
         return UNAVAILABLE

@@ -9,12 +9,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from workflows.data.queries.series import wider_areas
-from workflows.data.releases.models import ReleasedSeries
-from workflows.imports.readers.values.areas import DISTRICT, PROVINCE
-from workflows.organization.geography import CAPITAL, cluster_of, provinces, provinces_overlapping
-from workflows.plans.content.live.building import MAX_BARS, View
-from workflows.plans.content.live.datasets import Dataset
+from saanphaen.workflows.data.queries.series import wider_areas
+from saanphaen.workflows.data.releases.models import ReleasedSeries
+from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE
+from saanphaen.workflows.organization.geography import CAPITAL, cluster_of, provinces, provinces_overlapping
+from saanphaen.workflows.plans.content.live.building import MAX_BARS, View
+from saanphaen.workflows.plans.content.live.datasets import Dataset
 
 MAX_LINES: Final = 6
 DATA_QUERIES: Final[Mapping[str, tuple[View, ...]]] = {
@@ -28,7 +28,7 @@ DATA_QUERIES: Final[Mapping[str, tuple[View, ...]]] = {
 
 def series_by_relevance(dataset: Dataset, unit: str) -> list[ReleasedSeries]:
     """Return all series, beginning with those of the unit and then those inside it."""
-    from workflows.data.imports.conversion import REPEAT_DIMENSION
+    from saanphaen.workflows.data.imports.conversion import REPEAT_DIMENSION
 
     inside = tuple(code.removeprefix("TH-") for code in provinces_overlapping(unit))
     # Series from imported rows that repeat the labels of another row come last.

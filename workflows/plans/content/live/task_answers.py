@@ -7,16 +7,16 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
-from workflows.core.form_values import mapping, number, split_into_points, text, without_marker
-from workflows.core.richtext.blocks import Align, Block, BlockKind, Cell, Run
-from workflows.core.richtext.grid import build_cell, build_table
-from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.storage.working_copy import derive_uid
-from workflows.plans.models import Document
+from saanphaen.workflows.core.form_values import mapping, number, split_into_points, text, without_marker
+from saanphaen.workflows.core.richtext.blocks import Align, Block, BlockKind, Cell, Run
+from saanphaen.workflows.core.richtext.grid import build_cell, build_table
+from saanphaen.workflows.plans.content.objects.kinds import Section
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.storage.working_copy import derive_uid
+from saanphaen.workflows.plans.models import Document
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 SWOT: Final = {"strengths": "จุดแข็ง", "weaknesses": "จุดอ่อน", "opportunities": "โอกาส", "threats": "อุปสรรค"}
 _MAX_AUDIT_ENTRIES: Final = 1_000

@@ -12,14 +12,14 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Cache
-from workflows.core.richtext.blocks import Block
-from workflows.data.releases.models import Release
-from workflows.plans.content.live.building import UNAVAILABLE
-from workflows.plans.content.live.resolving import fill_block, queried_measure_id
-from workflows.plans.content.objects.kinds import Body, Section
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.models import Edition, PlanFile
+from saanphaen.engine import Cache
+from saanphaen.workflows.core.richtext.blocks import Block
+from saanphaen.workflows.data.releases.models import Release
+from saanphaen.workflows.plans.content.live.building import UNAVAILABLE
+from saanphaen.workflows.plans.content.live.resolving import fill_block, queried_measure_id
+from saanphaen.workflows.plans.content.objects.kinds import Body, Section
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.models import Edition, PlanFile
 
 _masked_content_cache: Final = Cache[tuple[str, frozenset[int]], Content](8)
 

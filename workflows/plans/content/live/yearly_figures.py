@@ -10,16 +10,16 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from workflows.data.calculations.arithmetic import Input, InputSeries, calculate
-from workflows.data.calculations.formulas import Formula
-from workflows.data.calculations.queries import formulas_for
-from workflows.data.errors import MeasureNotFound
-from workflows.data.models import Measure, Series
-from workflows.data.periods import YEARLY
-from workflows.data.releases.models import ReleasedSeries
-from workflows.data.releases.queries import PublicValue
-from workflows.data.states import Status
-from workflows.plans.content.live.datasets import Dataset
+from saanphaen.workflows.data.calculations.arithmetic import Input, InputSeries, calculate
+from saanphaen.workflows.data.calculations.formulas import Formula
+from saanphaen.workflows.data.calculations.queries import formulas_for
+from saanphaen.workflows.data.errors import MeasureNotFound
+from saanphaen.workflows.data.models import Measure, Series
+from saanphaen.workflows.data.periods import YEARLY
+from saanphaen.workflows.data.releases.models import ReleasedSeries
+from saanphaen.workflows.data.releases.queries import PublicValue
+from saanphaen.workflows.data.states import Status
+from saanphaen.workflows.plans.content.live.datasets import Dataset
 
 
 def yearly_formulas(dataset: Dataset, measure: Measure, main: ReleasedSeries) -> list[Formula]:

@@ -14,32 +14,32 @@ from typing import TYPE_CHECKING
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of
-from workflows.core.richtext.walk import images
-from workflows.plans.content.baselines.commands import with_latest_baselines
-from workflows.plans.content.errors import ContentBegun
-from workflows.plans.content.linking.issues import find_issue, with_derived_issues
-from workflows.plans.content.linking.merged_offices import with_merged_offices
-from workflows.plans.content.linking.offices import with_linked_offices
-from workflows.plans.content.models import ContentObject
-from workflows.plans.content.new_plan.default_chapters import add_chapters
-from workflows.plans.content.new_plan.previous_results import RESULT_SOURCE, add_results
-from workflows.plans.content.objects.issue_numbers import title_key, without_number
-from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Issue, Project, Section
-from workflows.plans.content.objects.name_matching import matching_key
-from workflows.plans.content.objects.rows import load_plan_frame
-from workflows.plans.content.objects.tree import Content, Item, ObjectOrigin
-from workflows.plans.content.objects.values import Kind, Link, Stage, YearValue
-from workflows.plans.content.queries import edition_content
-from workflows.plans.content.storage.image_uses import inherit_uses
-from workflows.plans.content.storage.sealing import find_content_file
-from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy, new_uid
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.handover.file_copies import last_announced_edition
-from workflows.plans.models import Document
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.richtext.walk import images
+from saanphaen.workflows.plans.content.baselines.commands import with_latest_baselines
+from saanphaen.workflows.plans.content.errors import ContentBegun
+from saanphaen.workflows.plans.content.linking.issues import find_issue, with_derived_issues
+from saanphaen.workflows.plans.content.linking.merged_offices import with_merged_offices
+from saanphaen.workflows.plans.content.linking.offices import with_linked_offices
+from saanphaen.workflows.plans.content.models import ContentObject
+from saanphaen.workflows.plans.content.new_plan.default_chapters import add_chapters
+from saanphaen.workflows.plans.content.new_plan.previous_results import RESULT_SOURCE, add_results
+from saanphaen.workflows.plans.content.objects.issue_numbers import title_key, without_number
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Indicator, Issue, Project, Section
+from saanphaen.workflows.plans.content.objects.name_matching import matching_key
+from saanphaen.workflows.plans.content.objects.rows import load_plan_frame
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, ObjectOrigin
+from saanphaen.workflows.plans.content.objects.values import Kind, Link, Stage, YearValue
+from saanphaen.workflows.plans.content.queries import edition_content
+from saanphaen.workflows.plans.content.storage.image_uses import inherit_uses
+from saanphaen.workflows.plans.content.storage.sealing import find_content_file
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy, new_uid
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.handover.file_copies import last_announced_edition
+from saanphaen.workflows.plans.models import Document
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def can_carry_over(session: Session, document: Document) -> bool:

@@ -5,8 +5,8 @@ from __future__ import annotations
 import csv
 from pathlib import Path
 
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.plans.content.objects.tree import PlanFrame
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.plans.content.objects.tree import PlanFrame
 
 
 def read_applicable_rows(name: str, frame: PlanFrame, **criteria: str) -> list[dict[str, str]]:

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from workflows.plans.content.errors import ContentBegun
-from workflows.plans.content.new_plan.dated_tables import read_applicable_rows
-from workflows.plans.content.new_plan.previous_results import add_results
-from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.tree import Content, Item, PlanFrame
-from workflows.plans.content.storage.working_copy import WorkingCopy, derive_uid, edit_working_copy
+from saanphaen.workflows.plans.content.errors import ContentBegun
+from saanphaen.workflows.plans.content.new_plan.dated_tables import read_applicable_rows
+from saanphaen.workflows.plans.content.new_plan.previous_results import add_results
+from saanphaen.workflows.plans.content.objects.kinds import Section
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, derive_uid, edit_working_copy
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def chapters_for(frame: PlanFrame) -> dict[str, str]:

@@ -9,18 +9,18 @@ from typing import TYPE_CHECKING, Final, NamedTuple, TypeAlias
 
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of
-from workflows.core.hooks import Hook
-from workflows.plans.content.baselines.commands import LatestValue
-from workflows.plans.content.new_plan.dated_tables import read_applicable_rows
-from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.tree import Content, Item, PlanFrame
-from workflows.plans.content.objects.values import Block, BlockKind, Run
-from workflows.plans.content.storage.working_copy import WorkingCopy, derive_uid, edit_working_copy, new_uid
-from workflows.plans.models import Document
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.plans.content.baselines.commands import LatestValue
+from saanphaen.workflows.plans.content.new_plan.dated_tables import read_applicable_rows
+from saanphaen.workflows.plans.content.objects.kinds import Section
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
+from saanphaen.workflows.plans.content.objects.values import Block, BlockKind, Run
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, derive_uid, edit_working_copy, new_uid
+from saanphaen.workflows.plans.models import Document
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 ResultParagraph: TypeAlias = tuple[BlockKind, str]
 

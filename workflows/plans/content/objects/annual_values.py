@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Annotated, Final
 
-from workflows.plans.content.objects.rule_facts import Facts
+from saanphaen.workflows.plans.content.objects.rule_facts import Facts
 
 # the numbered parts of the budget request
 REQUEST_PARTS: Final = range(1, 3)

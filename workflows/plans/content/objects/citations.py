@@ -9,9 +9,9 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Final
 
-from workflows.core.thai import tidy
-from workflows.plans.content.objects.kinds import Indicator
-from workflows.plans.content.objects.values import Baseline, Citation
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.plans.content.objects.kinds import Indicator
+from saanphaen.workflows.plans.content.objects.values import Baseline, Citation
 
 CITATION_FIELD: Final = "measure"
 """The field of the findings about a cited baseline."""

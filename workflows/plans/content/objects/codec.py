@@ -17,13 +17,13 @@ from typing import Annotated, Any, Final, TypeVar, Union, cast, get_args, get_or
 
 import orjson
 
-from engine import Cache
-from workflows.core.richtext.blocks import Block, Cell, Row
-from workflows.core.richtext.validation import InvalidBlocks, TooManyCells, validate
-from workflows.core.richtext.walk import once_per_row
-from workflows.plans.content.errors import ChapterTooLarge, ContentRefused
-from workflows.plans.content.objects.citations import without_stale_citation
-from workflows.plans.content.objects.kinds import Body, Indicator, Section
+from saanphaen.engine import Cache
+from saanphaen.workflows.core.richtext.blocks import Block, Cell, Row
+from saanphaen.workflows.core.richtext.validation import InvalidBlocks, TooManyCells, validate
+from saanphaen.workflows.core.richtext.walk import once_per_row
+from saanphaen.workflows.plans.content.errors import ChapterTooLarge, ContentRefused
+from saanphaen.workflows.plans.content.objects.citations import without_stale_citation
+from saanphaen.workflows.plans.content.objects.kinds import Body, Indicator, Section
 
 T = TypeVar("T")
 B = TypeVar("B", bound=Body)

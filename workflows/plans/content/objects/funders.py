@@ -15,9 +15,9 @@ from enum import StrEnum
 from functools import lru_cache
 from typing import Final, NamedTuple
 
-from workflows.plans.content.objects.kinds import Activity, Body, Project
-from workflows.plans.content.objects.tree import Content, Item, ObjectOrigin, PlanFrame
-from workflows.plans.content.objects.values import Money, Stage
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, ObjectOrigin, PlanFrame
+from saanphaen.workflows.plans.content.objects.values import Money, Stage
 
 ASKED_OF: Final = "ขอประสาน"
 """Begins a source that names the body which a local government asks to pay."""

@@ -14,11 +14,11 @@ from dataclasses import dataclass
 from typing import Final
 from weakref import WeakKeyDictionary
 
-from workflows.plans.content.objects.kinds import Body, Issue
-from workflows.plans.content.objects.name_matching import matching_key
-from workflows.plans.content.objects.tree import Content, Item, PlanFrame
-from workflows.plans.content.objects.unmatched_names import is_only_issue_number, issue_number
-from workflows.plans.states import is_action_key, is_registered_key
+from saanphaen.workflows.plans.content.objects.kinds import Body, Issue
+from saanphaen.workflows.plans.content.objects.name_matching import matching_key
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
+from saanphaen.workflows.plans.content.objects.unmatched_names import is_only_issue_number, issue_number
+from saanphaen.workflows.plans.states import is_action_key, is_registered_key
 
 ISSUE_WORD: Final = r"(?:ประเด็น|ยุทธศาสตร์)+(?:การพัฒนา)?\s*(?:ที่)?\s*"
 _LEADING_NUMBER: Final = re.compile(rf"\s*(?:{ISSUE_WORD})?\(?(\d\d?)(?!\.?\d)[\s.):–-]*")

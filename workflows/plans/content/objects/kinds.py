@@ -8,10 +8,10 @@ from typing import ClassVar, Final, Self
 
 from typing_extensions import override
 
-from workflows.core.richtext.walk import has_content
-from workflows.imports.readers.values.areas import thai_area_name
-from workflows.plans.content.objects.annual_values import Request
-from workflows.plans.content.objects.values import (
+from saanphaen.workflows.core.richtext.walk import has_content
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.plans.content.objects.annual_values import Request
+from saanphaen.workflows.plans.content.objects.values import (
     Alignment,
     Answer,
     Baseline,

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from workflows.plans.content.objects.kinds import Activity, Body, Project, Section
-from workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project, Section
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
 
 _CHAPTER_TITLE_PREFIX: Final = "ความเชื่อมโยง"  # "Linkage", as in book.txt
 

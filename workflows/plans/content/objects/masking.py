@@ -11,8 +11,8 @@ from urllib.parse import unquote_plus
 
 import orjson
 
-from workflows.core.personal_data.masking import PUBLIC_OUTPUT
-from workflows.core.richtext.blocks import Run
+from saanphaen.workflows.core.personal_data.masking import PUBLIC_OUTPUT
+from saanphaen.workflows.core.richtext.blocks import Run
 
 _IDENTIFIERS: Final = frozenset({"id", "uid", "column", "sha256", "source_sha256", "live", "tree", "node"})
 """Fields that are never printed, and whose digits can look like a phone number by chance."""

@@ -10,8 +10,8 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Generic, TypeVar
 
-from workflows.core.richtext.ordering import merged_order as merged_order  # noqa: PLC0414 - re-exported
-from workflows.plans.content.objects.values import Block
+from saanphaen.workflows.core.richtext.ordering import merged_order as merged_order  # noqa: PLC0414 - re-exported
+from saanphaen.workflows.plans.content.objects.values import Block
 
 T = TypeVar("T")
 

@@ -10,15 +10,15 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from engine import fold
-from workflows.imports.readers.findings import Code
-from workflows.imports.readers.values.areas import AREA_PREFIX, AreaLookup, thai_area_name
-from workflows.organization.geography import provinces, provinces_overlapping
-from workflows.organization.structure.office_names import read_office, unique_office_key
-from workflows.organization.structure.offices import office_codes_by_name
-from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Place
+from saanphaen.engine import fold
+from saanphaen.workflows.imports.readers.findings import Code
+from saanphaen.workflows.imports.readers.values.areas import AREA_PREFIX, AreaLookup, thai_area_name
+from saanphaen.workflows.organization.geography import provinces, provinces_overlapping
+from saanphaen.workflows.organization.structure.office_names import read_office, unique_office_key
+from saanphaen.workflows.organization.structure.offices import office_codes_by_name
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Place
 
 _OfficeCodes = Mapping[str, Mapping[str, str]]  # by province and name key
 _NAME_PREFIX: Final = re.compile(

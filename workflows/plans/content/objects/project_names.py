@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from workflows.plans.content.objects.name_matching import matching_key
-from workflows.plans.content.objects.rule_facts import Works
+from saanphaen.workflows.plans.content.objects.name_matching import matching_key
+from saanphaen.workflows.plans.content.objects.rule_facts import Works
 
 _ADMINISTRATION: Final = re.compile("ค่าใช้จ่ายในการบริหารงาน(?:กลุ่ม)?จังหวัด|งบบริหารจัดการ$")
 _STRUCTURE: Final = "ถนน|ทางหลวง|ผิว(?:ทาง|จราจร)|สะพาน|อาคาร|ฝาย|เขื่อน|อ่างเก็บ|คลอง|ท่อ(?!ง)|ภูมิทัศน์|ไหล่ทาง|ช่องจราจร"

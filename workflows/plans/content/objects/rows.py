@@ -17,15 +17,23 @@ import orjson
 from sqlalchemy import ColumnElement, bindparam, select
 from sqlalchemy.orm import Session
 
-from engine import Cache, Prepared
-from workflows.core.database.read_cache import is_reading, once_per_reading
-from workflows.core.fiscal_years import to_common_year
-from workflows.plans.content.models import ContentObject
-from workflows.plans.content.objects.codec import dump_bytes, dumps, from_plain, to_plain
-from workflows.plans.content.objects.kinds import BODIES, Body
-from workflows.plans.content.objects.tree import Content, ContentNode, Item, ObjectOrigin, PlanFrame, by_parent, walk
-from workflows.plans.content.objects.values import Block, Kind, Run
-from workflows.plans.models import Cycle, Document
+from saanphaen.engine import Cache, Prepared
+from saanphaen.workflows.core.database.read_cache import is_reading, once_per_reading
+from saanphaen.workflows.core.fiscal_years import to_common_year
+from saanphaen.workflows.plans.content.models import ContentObject
+from saanphaen.workflows.plans.content.objects.codec import dump_bytes, dumps, from_plain, to_plain
+from saanphaen.workflows.plans.content.objects.kinds import BODIES, Body
+from saanphaen.workflows.plans.content.objects.tree import (
+    Content,
+    ContentNode,
+    Item,
+    ObjectOrigin,
+    PlanFrame,
+    by_parent,
+    walk,
+)
+from saanphaen.workflows.plans.content.objects.values import Block, Kind, Run
+from saanphaen.workflows.plans.models import Cycle, Document
 
 SCHEMA: Final = 2
 """The schema version of the canonical file.

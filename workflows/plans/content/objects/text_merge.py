@@ -10,10 +10,10 @@ from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, fields, replace
 from typing import Any, NamedTuple
 
-from workflows.core.richtext.blocks import TEXT_KINDS, Block, Run
-from workflows.core.richtext.grid import cell_key
-from workflows.core.richtext.plain_text import describe_block
-from workflows.core.richtext.table_merge import (
+from saanphaen.workflows.core.richtext.blocks import TEXT_KINDS, Block, Run
+from saanphaen.workflows.core.richtext.grid import cell_key
+from saanphaen.workflows.core.richtext.plain_text import describe_block
+from saanphaen.workflows.core.richtext.table_merge import (
     Blocks,
     TableMerge,
     merged_by_row,
@@ -21,7 +21,7 @@ from workflows.core.richtext.table_merge import (
     table_layout,
     with_content,
 )
-from workflows.plans.content.objects.merging import Clash, by_id, merge, merged_order
+from saanphaen.workflows.plans.content.objects.merging import Clash, by_id, merge, merged_order
 
 
 @dataclass(frozen=True, slots=True)

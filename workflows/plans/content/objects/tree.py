@@ -13,8 +13,8 @@ from functools import cached_property
 from itertools import count
 from typing import Any, Generic, NamedTuple, Protocol, TypeVar, cast
 
-from workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet, Section
-from workflows.plans.content.objects.values import Link, Stage
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet, Section
+from saanphaen.workflows.plans.content.objects.values import Link, Stage
 
 B_co = TypeVar("B_co", bound=Body, covariant=True)
 B = TypeVar("B", bound=Body)

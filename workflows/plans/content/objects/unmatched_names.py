@@ -15,10 +15,10 @@ from dataclasses import dataclass, replace
 from difflib import SequenceMatcher
 from typing import Any, Final
 
-from workflows.plans.content.objects.kinds import BODIES, Activity, Body, Indicator, Need, Project
-from workflows.plans.content.objects.name_matching import NameIndex, is_link_target, matching_key
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Kind, Link, Place
+from saanphaen.workflows.plans.content.objects.kinds import BODIES, Activity, Body, Indicator, Need, Project
+from saanphaen.workflows.plans.content.objects.name_matching import NameIndex, is_link_target, matching_key
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Kind, Link, Place
 
 OFFICE_FIELD = "unit"
 PLACE_FIELD = "place"

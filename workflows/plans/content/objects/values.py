@@ -11,9 +11,9 @@ from decimal import Decimal
 from enum import StrEnum
 from typing import Annotated, Final
 
-from workflows.core.richtext.blocks import Block as Block  # noqa: PLC0414 - re-exported
-from workflows.core.richtext.blocks import BlockKind as BlockKind  # noqa: PLC0414 - re-exported
-from workflows.core.richtext.blocks import Run as Run  # noqa: PLC0414 - re-exported
+from saanphaen.workflows.core.richtext.blocks import Block as Block  # noqa: PLC0414 - re-exported
+from saanphaen.workflows.core.richtext.blocks import BlockKind as BlockKind  # noqa: PLC0414 - re-exported
+from saanphaen.workflows.core.richtext.blocks import Run as Run  # noqa: PLC0414 - re-exported
 
 YEARS: Final = range(1900, 2200)
 AMOUNTS: Final = range(10**15)

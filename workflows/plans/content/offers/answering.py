@@ -13,15 +13,15 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Final
 
-from workflows.core.calendar import day_of
-from workflows.plans.access.edition_access import Reader, find_readable_editions
-from workflows.plans.content.models import Offer, ProposalEvent
-from workflows.plans.content.new_plan.copying import copies_by_origin
-from workflows.plans.content.objects.funders import CLUSTER_SOURCE
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.tree import Content, ObjectOrigin
-from workflows.plans.content.offers.copies import add_revision, is_unedited, update_project_fields
-from workflows.plans.content.offers.errors import (
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.plans.access.edition_access import Reader, find_readable_editions
+from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
+from saanphaen.workflows.plans.content.new_plan.copying import copies_by_origin
+from saanphaen.workflows.plans.content.objects.funders import CLUSTER_SOURCE
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.tree import Content, ObjectOrigin
+from saanphaen.workflows.plans.content.offers.copies import add_revision, is_unedited, update_project_fields
+from saanphaen.workflows.plans.content.offers.errors import (
     FunderMissing,
     NoAnswerChosen,
     NothingToAnswer,
@@ -31,7 +31,7 @@ from workflows.plans.content.offers.errors import (
     PartOfClusterOffer,
     ReturnDateMissing,
 )
-from workflows.plans.content.offers.events import (
+from saanphaen.workflows.plans.content.offers.events import (
     NO_POSITION,
     POSITION_ACTS,
     Act,
@@ -40,18 +40,18 @@ from workflows.plans.content.offers.events import (
     Side,
     new_event,
 )
-from workflows.plans.content.offers.follow_up import reconcile
-from workflows.plans.content.offers.funding import PlanRequests
-from workflows.plans.content.offers.issues import link_to_named_issue
-from workflows.plans.content.offers.merged import (
+from saanphaen.workflows.plans.content.offers.follow_up import reconcile
+from saanphaen.workflows.plans.content.offers.funding import PlanRequests
+from saanphaen.workflows.plans.content.offers.issues import link_to_named_issue
+from saanphaen.workflows.plans.content.offers.merged import (
     parts_from_offers,
     remnants_of_offer,
     source_province,
     stray_parts_by_project,
     undo_merge,
 )
-from workflows.plans.content.offers.permissions import may_withdraw
-from workflows.plans.content.offers.queries import (
+from saanphaen.workflows.plans.content.offers.permissions import may_withdraw
+from saanphaen.workflows.plans.content.offers.queries import (
     OfferState,
     OfferWithState,
     cluster_project_uids,
@@ -61,22 +61,26 @@ from workflows.plans.content.offers.queries import (
     offers_of_project,
     offers_to,
 )
-from workflows.plans.content.offers.received_editions import received_edition
-from workflows.plans.content.offers.record import STATE_BY_ANSWER, Position, Proposal, load_proposals
-from workflows.plans.content.offers.recording import add_event
-from workflows.plans.content.offers.sending import create_offer, offer_projects, withdraw
-from workflows.plans.content.offers.texts import clean_offer_text, required_reason
-from workflows.plans.content.queries import edition_content
-from workflows.plans.content.storage.offer_notifications import find_source_plan, notify_of_offers, source_plan_key
-from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy
-from workflows.plans.data_requests.inputs import find_cluster, is_signed
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.errors import InputTooLate, PlanNotFound
-from workflows.plans.models import Document
-from workflows.plans.states import PlanLevel
+from saanphaen.workflows.plans.content.offers.received_editions import received_edition
+from saanphaen.workflows.plans.content.offers.record import STATE_BY_ANSWER, Position, Proposal, load_proposals
+from saanphaen.workflows.plans.content.offers.recording import add_event
+from saanphaen.workflows.plans.content.offers.sending import create_offer, offer_projects, withdraw
+from saanphaen.workflows.plans.content.offers.texts import clean_offer_text, required_reason
+from saanphaen.workflows.plans.content.queries import edition_content
+from saanphaen.workflows.plans.content.storage.offer_notifications import (
+    find_source_plan,
+    notify_of_offers,
+    source_plan_key,
+)
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy
+from saanphaen.workflows.plans.data_requests.inputs import find_cluster, is_signed
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.errors import InputTooLate, PlanNotFound
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.states import PlanLevel
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 MAX_FUNDER_LENGTH: Final = 200

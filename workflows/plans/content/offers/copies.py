@@ -9,24 +9,24 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.models import Offer
-from workflows.plans.content.new_plan.copying import add_detached
-from workflows.plans.content.objects.codec import to_json
-from workflows.plans.content.objects.funders import Funder, funder_of, paid_by, source_of_total
-from workflows.plans.content.objects.kinds import Activity, Body, Project
-from workflows.plans.content.objects.tree import Item, ObjectOrigin
-from workflows.plans.content.objects.values import Link
-from workflows.plans.content.offers.errors import NothingToMergeInto
-from workflows.plans.content.offers.events import Act, Side
-from workflows.plans.content.offers.merged import with_project_defaults
-from workflows.plans.content.offers.queries import (
+from saanphaen.workflows.plans.content.models import Offer
+from saanphaen.workflows.plans.content.new_plan.copying import add_detached
+from saanphaen.workflows.plans.content.objects.codec import to_json
+from saanphaen.workflows.plans.content.objects.funders import Funder, funder_of, paid_by, source_of_total
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
+from saanphaen.workflows.plans.content.objects.tree import Item, ObjectOrigin
+from saanphaen.workflows.plans.content.objects.values import Link
+from saanphaen.workflows.plans.content.offers.errors import NothingToMergeInto
+from saanphaen.workflows.plans.content.offers.events import Act, Side
+from saanphaen.workflows.plans.content.offers.merged import with_project_defaults
+from saanphaen.workflows.plans.content.offers.queries import (
     OfferWithState,
     is_from_office,
     offered_content,
 )
-from workflows.plans.content.offers.record import Proposal, load_proposals
-from workflows.plans.content.storage.working_copy import WorkingCopy
-from workflows.plans.states import PlanLevel
+from saanphaen.workflows.plans.content.offers.record import Proposal, load_proposals
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy
+from saanphaen.workflows.plans.states import PlanLevel
 
 _OTHER_SOURCE: Final = "แหล่งอื่น"
 

@@ -6,7 +6,7 @@ import datetime as dt
 from enum import StrEnum
 from typing import Final, NamedTuple
 
-from workflows.plans.content.models import Offer, ProposalEvent
+from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
 
 
 class Side(StrEnum):

@@ -17,25 +17,25 @@ from typing import Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-import engine
-from engine import Prepared, UnitOfWork
-from workflows.core.calendar import day_of
-from workflows.core.database.handler_context import ActorContext
-from workflows.core.database.read_cache import once_per_reading
-from workflows.core.hooks import Hook
-from workflows.core.jobs.scheduled import TimedDuty
-from workflows.organization.assignees import PROPOSAL_FOLLOW_UP
-from workflows.organization.positions.capacities import holders_of_any
-from workflows.organization.structure.calendar_areas import proposed_due_day
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.models import Offer, ProposalEvent, ProposalTask
-from workflows.plans.content.offers.errors import OfferChanged
-from workflows.plans.content.offers.events import ANSWER_ACTS, Act, Report, Requested, Scope, Side
-from workflows.plans.content.offers.funding import AcceptedAmounts, PlanRequests, accepted_amounts
-from workflows.plans.content.offers.later_plans import find_later_plan, is_carried_into
-from workflows.plans.content.offers.permissions import acting_side
-from workflows.plans.content.offers.queries import OfferState, find_offer_holder
-from workflows.plans.content.offers.record import (
+from saanphaen import engine
+from saanphaen.engine import Prepared, UnitOfWork
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.core.jobs.scheduled import TimedDuty
+from saanphaen.workflows.organization.assignees import PROPOSAL_FOLLOW_UP
+from saanphaen.workflows.organization.positions.capacities import holders_of_any
+from saanphaen.workflows.organization.structure.calendar_areas import proposed_due_day
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.models import Offer, ProposalEvent, ProposalTask
+from saanphaen.workflows.plans.content.offers.errors import OfferChanged
+from saanphaen.workflows.plans.content.offers.events import ANSWER_ACTS, Act, Report, Requested, Scope, Side
+from saanphaen.workflows.plans.content.offers.funding import AcceptedAmounts, PlanRequests, accepted_amounts
+from saanphaen.workflows.plans.content.offers.later_plans import find_later_plan, is_carried_into
+from saanphaen.workflows.plans.content.offers.permissions import acting_side
+from saanphaen.workflows.plans.content.offers.queries import OfferState, find_offer_holder
+from saanphaen.workflows.plans.content.offers.record import (
     OpenDisagreement,
     Position,
     Proposal,
@@ -46,18 +46,18 @@ from workflows.plans.content.offers.record import (
     open_disagreements,
     proposals_in_period,
 )
-from workflows.plans.content.offers.recording import add_event, update_revisions
-from workflows.plans.content.offers.relays import missing_relays
-from workflows.plans.content.offers.texts import required_reason
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.offer_notifications import notify_of_offers, position_of
-from workflows.plans.content.storage.removed_offers import OfferFate
-from workflows.plans.data_requests.inputs import is_signed
-from workflows.plans.editions.lifecycle import find_document, get_document, planner_group_of
-from workflows.plans.models import Cycle, Document, Edition
-from workflows.plans.states import FINAL_STATES, VOID_STATES, DocumentState
-from workflows.processes.bindings.binding import ActionEffects, Binding, stop_instance
-from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
+from saanphaen.workflows.plans.content.offers.recording import add_event, update_revisions
+from saanphaen.workflows.plans.content.offers.relays import missing_relays
+from saanphaen.workflows.plans.content.offers.texts import required_reason
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.offer_notifications import notify_of_offers, position_of
+from saanphaen.workflows.plans.content.storage.removed_offers import OfferFate
+from saanphaen.workflows.plans.data_requests.inputs import is_signed
+from saanphaen.workflows.plans.editions.lifecycle import find_document, get_document, planner_group_of
+from saanphaen.workflows.plans.models import Cycle, Document, Edition
+from saanphaen.workflows.plans.states import FINAL_STATES, VOID_STATES, DocumentState
+from saanphaen.workflows.processes.bindings.binding import ActionEffects, Binding, stop_instance
+from saanphaen.workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
 
 
 class TaskKind(StrEnum):

@@ -13,18 +13,18 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from engine import Cache
-from workflows.plans.content.new_plan.copying import copies_by_origin
-from workflows.plans.content.objects.funders import FundedAmount, Funder, funded_amounts, satang_of
-from workflows.plans.content.objects.rows import content_from_file, read_file
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.offers.events import Report, Requested, Scope, Share, Side
-from workflows.plans.content.offers.queries import last_sealed_edition
-from workflows.plans.content.offers.record import Proposal
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.sealing import find_content_file, intact_files, sealed_bytes
-from workflows.plans.data_requests.inputs import is_signed
-from workflows.plans.models import Document
+from saanphaen.engine import Cache
+from saanphaen.workflows.plans.content.new_plan.copying import copies_by_origin
+from saanphaen.workflows.plans.content.objects.funders import FundedAmount, Funder, funded_amounts, satang_of
+from saanphaen.workflows.plans.content.objects.rows import content_from_file, read_file
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.offers.events import Report, Requested, Scope, Share, Side
+from saanphaen.workflows.plans.content.offers.queries import last_sealed_edition
+from saanphaen.workflows.plans.content.offers.record import Proposal
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.sealing import find_content_file, intact_files, sealed_bytes
+from saanphaen.workflows.plans.data_requests.inputs import is_signed
+from saanphaen.workflows.plans.models import Document
 
 AcceptedAmounts = Mapping[tuple[str, str], Sequence[FundedAmount]]
 """The amounts of each proposal's accepted revision, by the proposal's key."""

@@ -7,15 +7,15 @@ from dataclasses import replace
 
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.linking.issues import find_issue
-from workflows.plans.content.objects.kinds import Body, Issue
-from workflows.plans.content.objects.rows import read_file
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Kind, Link
-from workflows.plans.content.offers.record import Proposal
-from workflows.plans.content.projects.project_issues import issues_of
-from workflows.plans.content.storage.sealing import intact_files
-from workflows.plans.content.storage.working_copy import WorkingCopy
+from saanphaen.workflows.plans.content.linking.issues import find_issue
+from saanphaen.workflows.plans.content.objects.kinds import Body, Issue
+from saanphaen.workflows.plans.content.objects.rows import read_file
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Kind, Link
+from saanphaen.workflows.plans.content.offers.record import Proposal
+from saanphaen.workflows.plans.content.projects.project_issues import issues_of
+from saanphaen.workflows.plans.content.storage.sealing import intact_files
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy
 
 
 def issues_by_proposal(session: Session, plan: Content, proposals: Sequence[Proposal]) -> dict[Proposal, set[str]]:

@@ -7,13 +7,13 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.models import ContentObject
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.offers.events import Side
-from workflows.plans.content.offers.record import Proposal
-from workflows.plans.models import Cycle, Document
-from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import VOID_STATES, DocumentState
+from saanphaen.workflows.plans.content.models import ContentObject
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.offers.events import Side
+from saanphaen.workflows.plans.content.offers.record import Proposal
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
+from saanphaen.workflows.plans.states import VOID_STATES, DocumentState
 
 _WITHOUT_EFFECT: Final = (DocumentState.REJECTED, DocumentState.UNCHANGED, *sorted(VOID_STATES))
 

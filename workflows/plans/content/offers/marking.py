@@ -6,21 +6,21 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.objects.funders import Funder, funded_amounts, paid_by
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.offers.errors import OfferChanged
-from workflows.plans.content.offers.events import Disagreement
-from workflows.plans.content.offers.later_plans import find_later_plan
-from workflows.plans.content.offers.record import Position, Proposal, get_proposal
-from workflows.plans.content.storage.working_copy import edit_working_copy
-from workflows.plans.data_requests.inputs import is_signed
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Document
+from saanphaen.workflows.plans.content.objects.funders import Funder, funded_amounts, paid_by
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.offers.errors import OfferChanged
+from saanphaen.workflows.plans.content.offers.events import Disagreement
+from saanphaen.workflows.plans.content.offers.later_plans import find_later_plan
+from saanphaen.workflows.plans.content.offers.record import Position, Proposal, get_proposal
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
+from saanphaen.workflows.plans.data_requests.inputs import is_signed
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import Document
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 def plan_to_mark(session: Session, plan: Document) -> Document:

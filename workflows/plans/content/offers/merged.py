@@ -14,11 +14,11 @@ import orjson
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.models import ContentChange, Offer
-from workflows.plans.content.objects.funders import Funder, paid_by
-from workflows.plans.content.objects.kinds import Activity, Body, Project
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.offers.queries import (
+from saanphaen.workflows.plans.content.models import ContentChange, Offer
+from saanphaen.workflows.plans.content.objects.funders import Funder, paid_by
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.offers.queries import (
     ACCEPTED_OFFER_STATES,
     ANSWERED_OFFER_STATES,
     OfferState,
@@ -26,10 +26,10 @@ from workflows.plans.content.offers.queries import (
     offered_content,
     offers_to,
 )
-from workflows.plans.content.storage.working_copy import ChangeAction, WorkingCopy
-from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import Document
-from workflows.plans.states import PlanLevel
+from saanphaen.workflows.plans.content.storage.working_copy import ChangeAction, WorkingCopy
+from saanphaen.workflows.plans.editions.lifecycle import get_document
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.states import PlanLevel
 
 
 def with_project_defaults(project: Body, part: Item[Body]) -> Item[Body]:

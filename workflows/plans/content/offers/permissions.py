@@ -5,18 +5,18 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import TYPE_CHECKING
 
-from workflows.organization.geography import province_of
-from workflows.organization.roles import IN_PROVINCES, ROLES, split_group
-from workflows.plans.content.offers.events import Side
-from workflows.plans.content.offers.record import Proposal
-from workflows.plans.content.storage.offer_notifications import position_of
-from workflows.plans.content.storage.working_copy import POLICY
-from workflows.plans.editions.lifecycle import planner_group_of
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Document
+from saanphaen.workflows.organization.geography import province_of
+from saanphaen.workflows.organization.roles import IN_PROVINCES, ROLES, split_group
+from saanphaen.workflows.plans.content.offers.events import Side
+from saanphaen.workflows.plans.content.offers.record import Proposal
+from saanphaen.workflows.plans.content.storage.offer_notifications import position_of
+from saanphaen.workflows.plans.content.storage.working_copy import POLICY
+from saanphaen.workflows.plans.editions.lifecycle import planner_group_of
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import Document
 
 if TYPE_CHECKING:
-    from engine import Actor, UnitOfWork
+    from saanphaen.engine import Actor, UnitOfWork
 
 
 def office_among(positions: Collection[str], plan: Document) -> str:

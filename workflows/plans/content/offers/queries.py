@@ -16,18 +16,18 @@ from typing import Final
 from sqlalchemy import ColumnElement, exists, select
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.models import ContentObject, Offer, ProposalEvent, SealedProject
-from workflows.plans.content.new_plan.copying import copies_by_origin
-from workflows.plans.content.objects.kinds import Activity, Body, Project
-from workflows.plans.content.objects.rows import read_file
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.offers.events import Act
-from workflows.plans.content.storage.sealing import sealed_bytes
-from workflows.plans.data_requests.inputs import external_cluster, find_cluster
-from workflows.plans.editions.lifecycle import find_edition, last_edition
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import ClusterInput, Document, Edition
-from workflows.plans.states import FINAL_STATES, EditionState, InputState, PlanLevel
+from saanphaen.workflows.plans.content.models import ContentObject, Offer, ProposalEvent, SealedProject
+from saanphaen.workflows.plans.content.new_plan.copying import copies_by_origin
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
+from saanphaen.workflows.plans.content.objects.rows import read_file
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.offers.events import Act
+from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
+from saanphaen.workflows.plans.data_requests.inputs import external_cluster, find_cluster
+from saanphaen.workflows.plans.editions.lifecycle import find_edition, last_edition
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import ClusterInput, Document, Edition
+from saanphaen.workflows.plans.states import FINAL_STATES, EditionState, InputState, PlanLevel
 
 
 class OfferState(StrEnum):

@@ -9,14 +9,14 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Cache
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.projects.summaries import ProjectSummary, summary_of
-from workflows.plans.content.storage.sealing import sealed_bytes
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Document, PackageKind, ReceivedFile
+from saanphaen.engine import Cache
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.projects.summaries import ProjectSummary, summary_of
+from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import Document, PackageKind, ReceivedFile
 
 _summaries: Final = Cache[str, list[ProjectSummary]](12)
 

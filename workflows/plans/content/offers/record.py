@@ -16,10 +16,10 @@ from typing import Final
 from sqlalchemy import ColumnElement, exists, or_, select
 from sqlalchemy.orm import Session, aliased
 
-from workflows.organization.geography import cluster_of
-from workflows.plans.content.models import Offer, ProposalEvent
-from workflows.plans.content.objects.funders import CLUSTER_SOURCE
-from workflows.plans.content.offers.events import (
+from saanphaen.workflows.organization.geography import cluster_of
+from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
+from saanphaen.workflows.plans.content.objects.funders import CLUSTER_SOURCE
+from saanphaen.workflows.plans.content.offers.events import (
     ACCEPTING_ACTS,
     ANSWER_ACTS,
     POSITION_ACTS,
@@ -32,10 +32,10 @@ from workflows.plans.content.offers.events import (
     Side,
     new_event,
 )
-from workflows.plans.content.offers.queries import OfferState, OfferWithState, is_from_office, offers_to
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Cycle, Document
-from workflows.plans.states import VOID_STATES
+from saanphaen.workflows.plans.content.offers.queries import OfferState, OfferWithState, is_from_office, offers_to
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.states import VOID_STATES
 
 
 class Position(StrEnum):

@@ -5,14 +5,14 @@ from __future__ import annotations
 import uuid
 from typing import TYPE_CHECKING
 
-from workflows.plans.content.models import Offer, ProposalEvent
-from workflows.plans.content.offers.events import ACCEPTING_ACTS, ANSWER_ACTS, Act, Side, new_event
-from workflows.plans.content.offers.queries import OfferState
-from workflows.plans.content.offers.record import STATE_BY_ANSWER, Position, Proposal, ends_acceptance
+from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
+from saanphaen.workflows.plans.content.offers.events import ACCEPTING_ACTS, ANSWER_ACTS, Act, Side, new_event
+from saanphaen.workflows.plans.content.offers.queries import OfferState
+from saanphaen.workflows.plans.content.offers.record import STATE_BY_ANSWER, Position, Proposal, ends_acceptance
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
-    from workflows.core.database.handler_context import ActorContext
+    from saanphaen.engine import UnitOfWork
+    from saanphaen.workflows.core.database.handler_context import ActorContext
 
 
 def add_event(

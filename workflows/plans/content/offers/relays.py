@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from workflows.plans.content.offers.events import Act, Requested, Scope, Side
-from workflows.plans.content.offers.queries import OfferState
-from workflows.plans.content.offers.record import Funding, Position, Proposal, ends_acceptance
+from saanphaen.workflows.plans.content.offers.events import Act, Requested, Scope, Side
+from saanphaen.workflows.plans.content.offers.queries import OfferState
+from saanphaen.workflows.plans.content.offers.record import Funding, Position, Proposal, ends_acceptance
 
 
 def missing_relays(

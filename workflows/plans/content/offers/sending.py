@@ -15,26 +15,26 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import update
 
-from engine import NotAuthorized
-from workflows.core.database.entry_notes.commands import note_withdrawal
-from workflows.organization.geography import cluster_of, province_of, provinces_overlapping
-from workflows.plans.content.models import Offer, ProposalEvent
-from workflows.plans.content.new_plan.copying import detach_with_parts
-from workflows.plans.content.objects.funders import Funder, paid_by
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.rows import file_of_items, read_file
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.offers.errors import (
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.organization.geography import cluster_of, province_of, provinces_overlapping
+from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
+from saanphaen.workflows.plans.content.new_plan.copying import detach_with_parts
+from saanphaen.workflows.plans.content.objects.funders import Funder, paid_by
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.rows import file_of_items, read_file
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.offers.errors import (
     JointBenefitMissing,
     NothingOffered,
     OfferChanged,
     OfferedProjectUnnamed,
     TooManyOffers,
 )
-from workflows.plans.content.offers.events import POSITION_ACTS, Act, Scope, Side
-from workflows.plans.content.offers.follow_up import get_locked_proposal, reconcile
-from workflows.plans.content.offers.permissions import acting_side, may_withdraw
-from workflows.plans.content.offers.queries import (
+from saanphaen.workflows.plans.content.offers.events import POSITION_ACTS, Act, Scope, Side
+from saanphaen.workflows.plans.content.offers.follow_up import get_locked_proposal, reconcile
+from saanphaen.workflows.plans.content.offers.permissions import acting_side, may_withdraw
+from saanphaen.workflows.plans.content.offers.queries import (
     ACCEPTED_OFFER_STATES,
     OfferState,
     OfferWithState,
@@ -42,28 +42,28 @@ from workflows.plans.content.offers.queries import (
     input_texts,
     offers_sent_by,
 )
-from workflows.plans.content.offers.record import Position, Proposal, load_proposals
-from workflows.plans.content.offers.recording import add_event
-from workflows.plans.content.offers.texts import clean_offer_text
-from workflows.plans.content.projects.project_index import index_once
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.offer_notifications import notify_of_offers, position_of
-from workflows.plans.content.storage.sealing import intact_files, store_sealed
-from workflows.plans.content.storage.working_copy import POLICY, get_writable_plan
-from workflows.plans.data_requests.inputs import (
+from saanphaen.workflows.plans.content.offers.record import Position, Proposal, load_proposals
+from saanphaen.workflows.plans.content.offers.recording import add_event
+from saanphaen.workflows.plans.content.offers.texts import clean_offer_text
+from saanphaen.workflows.plans.content.projects.project_index import index_once
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.offer_notifications import notify_of_offers, position_of
+from saanphaen.workflows.plans.content.storage.sealing import intact_files, store_sealed
+from saanphaen.workflows.plans.content.storage.working_copy import POLICY, get_writable_plan
+from saanphaen.workflows.plans.data_requests.inputs import (
     ADDENDUM_MESSAGE,
     add_addendum,
     save_offers_as_input,
     takes_only_addenda,
 )
-from workflows.plans.editions.lifecycle import ensure_plan_in_progress, get_document, latest_edition_status
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Document
+from saanphaen.workflows.plans.editions.lifecycle import ensure_plan_in_progress, get_document, latest_edition_status
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import Document
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
 
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 MAX_OFFERS: Final = 500
 """The limit for one sender and one plan, including offers that were sent again."""

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Final
 
-from workflows.plans.content.errors import ContentRefused
-from workflows.plans.content.objects.codec import clean_content_text
-from workflows.plans.errors import ReasonRequired
+from saanphaen.workflows.plans.content.errors import ContentRefused
+from saanphaen.workflows.plans.content.objects.codec import clean_content_text
+from saanphaen.workflows.plans.errors import ReasonRequired
 
 MAX_TEXT_LENGTH: Final = 5_000
 

@@ -7,9 +7,9 @@ from typing import NamedTuple
 from sqlalchemy import exists, select
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.models import Offer
-from workflows.plans.models import Document
-from workflows.plans.states import intake_key
+from saanphaen.workflows.plans.content.models import Offer
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.states import intake_key
 
 
 class ProposalUsage(NamedTuple):

@@ -11,16 +11,16 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from engine import Task, TaskFilter
-from workflows.organization.roles import UnitKind, split_group
-from workflows.plans.content.models import ContentAssignment, Offer
-from workflows.plans.content.ownership.contract import CONTRACT, SUBMIT_PART
-from workflows.plans.editions.lifecycle import plan_behind
-from workflows.plans.models import Document, PlanStep
-from workflows.processes.bindings.binding import MAX_TASKS, action_of, stop_instance
+from saanphaen.engine import Task, TaskFilter
+from saanphaen.workflows.organization.roles import UnitKind, split_group
+from saanphaen.workflows.plans.content.models import ContentAssignment, Offer
+from saanphaen.workflows.plans.content.ownership.contract import CONTRACT, SUBMIT_PART
+from saanphaen.workflows.plans.editions.lifecycle import plan_behind
+from saanphaen.workflows.plans.models import Document, PlanStep
+from saanphaen.workflows.processes.bindings.binding import MAX_TASKS, action_of, stop_instance
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 MAX_ASSIGNED: Final = 200
 PROPOSE: Final = "propose"

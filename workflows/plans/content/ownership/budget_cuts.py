@@ -9,22 +9,22 @@ from typing import TYPE_CHECKING, Any, Final, cast
 import orjson
 from sqlalchemy import select
 
-from workflows.core.calendar import BANGKOK
-from workflows.core.thai import shortened
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.organization.positions.capacities import holders_of_any
-from workflows.organization.roles import split_group
-from workflows.plans.content.models import ContentAssignment, ContentObject
-from workflows.plans.content.objects.rows import item_from_row
-from workflows.plans.content.objects.tree import Content, Item, PlanFrame
-from workflows.plans.content.objects.values import Kind, Stage
-from workflows.plans.content.ownership.assigned_parts import MAX_ASSIGNED, NO_POSITION, AssignedPart
-from workflows.plans.content.ownership.office_shares import OfficeShare
+from saanphaen.workflows.core.calendar import BANGKOK
+from saanphaen.workflows.core.thai import shortened
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.organization.positions.capacities import holders_of_any
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.plans.content.models import ContentAssignment, ContentObject
+from saanphaen.workflows.plans.content.objects.rows import item_from_row
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
+from saanphaen.workflows.plans.content.objects.values import Kind, Stage
+from saanphaen.workflows.plans.content.ownership.assigned_parts import MAX_ASSIGNED, NO_POSITION, AssignedPart
+from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
-    from workflows.plans.content.objects.kinds import Project
+    from saanphaen.engine import UnitOfWork
+    from saanphaen.workflows.plans.content.objects.kinds import Project
 
 _MAX_NAME_LENGTH: Final = 120
 # The kinds of object that are not needed to decide which office owns a project.

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from workflows.organization.assignees import PART_OF_A_PLAN
-from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
+from saanphaen.workflows.organization.assignees import PART_OF_A_PLAN
+from saanphaen.workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
 
 SUBMIT_PART: Final = Action("part.hand_in", "write_part")
 _WRITING: Final = Reason(

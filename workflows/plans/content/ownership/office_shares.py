@@ -9,13 +9,13 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Final, cast
 
-from workflows.organization.roles import split_group
-from workflows.organization.units import get_unit
-from workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Kind, Link, Part, Party
-from workflows.plans.content.ownership.assigned_parts import AssignedPart
-from workflows.plans.states import is_action_key, is_intake_key
+from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.units import get_unit
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Kind, Link, Part, Party
+from saanphaen.workflows.plans.content.ownership.assigned_parts import AssignedPart
+from saanphaen.workflows.plans.states import is_action_key, is_intake_key
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session

@@ -8,9 +8,9 @@ from typing import Final
 from sqlalchemy import Text, cast, select
 from sqlalchemy.orm import Session
 
-from workflows.core.database.entry_notes.models import EntryNote
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.organization.positions.titles import position_titles
+from saanphaen.workflows.core.database.entry_notes.models import EntryNote
+from saanphaen.workflows.imports.models import ImportKind, StoredImport
+from saanphaen.workflows.organization.positions.titles import position_titles
 
 ASSIGNMENT_ENTRY: Final = "part_assignment"
 PART_SUBMISSION_ENTRY: Final = "part_submission"

@@ -1,5 +1,5 @@
 """Reads lists of projects."""
 
-from workflows.plans.content.project_reader.reader import ProjectLine, ProjectList, read_projects
+from saanphaen.workflows.plans.content.project_reader.reader import ProjectLine, ProjectList, read_projects
 
 __all__ = ["ProjectLine", "ProjectList", "read_projects"]

@@ -12,11 +12,11 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.core.typed_values.numbers import CLOSING_MARK
-from workflows.imports.readers.sheets import Value
-from workflows.imports.readers.values.amounts import read_amount
-from workflows.imports.readers.values.years import YEAR_PREFIX, split_years
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.core.typed_values.numbers import CLOSING_MARK
+from saanphaen.workflows.imports.readers.sheets import Value
+from saanphaen.workflows.imports.readers.values.amounts import read_amount
+from saanphaen.workflows.imports.readers.values.years import YEAR_PREFIX, split_years
 
 # Matches "per year" (`each`), years, an amount, the word "total", or filler words and punctuation.
 _TOKEN: Final = re.compile(

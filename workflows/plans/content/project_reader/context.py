@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.imports.readers.values.areas import DISTRICT, AreaLookup
-from workflows.imports.readers.values.years import split_years
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.values.areas import DISTRICT, AreaLookup
+from saanphaen.workflows.imports.readers.values.years import split_years
 
 _REPORT_OR_REGULATION_DATE: Final = re.compile(
     r"(?:วันที่|ข้อมูล ?ณ|ครั้งที่|ฉบับที่ ?\d+ ?/|ระเบียบ|พระราช)(?:(?!ปี).){0,80}?25\d\d"

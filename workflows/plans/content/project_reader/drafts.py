@@ -9,22 +9,22 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from workflows.core.money import format_whole_baht
-from workflows.imports.readers.figures import PLACE
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.interpretation.choices import CellRef
-from workflows.imports.readers.interpretation.clues import Clue
-from workflows.imports.readers.interpretation.model import Check
-from workflows.imports.readers.values.areas import AREA_PREFIX, AreaLookup, thai_area_name
-from workflows.imports.readers.values.outliers import find_outliers
-from workflows.organization.structure.abbreviations import expand_abbreviations
-from workflows.plans.content.objects.funders import ASKED_OF
-from workflows.plans.content.project_reader import headings
-from workflows.plans.content.project_reader.budgets import RowMoney, sum_row_money
-from workflows.plans.content.project_reader.record_starts import CONTINUED, is_sub_item
-from workflows.plans.content.project_reader.records import ActivityLine, ProjectLine
-from workflows.plans.content.project_reader.row_kinds import ClassifiedRow
-from workflows.plans.content.project_reader.totals import RunningSums, Total
+from saanphaen.workflows.core.money import format_whole_baht
+from saanphaen.workflows.imports.readers.figures import PLACE
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
+from saanphaen.workflows.imports.readers.interpretation.clues import Clue
+from saanphaen.workflows.imports.readers.interpretation.model import Check
+from saanphaen.workflows.imports.readers.values.areas import AREA_PREFIX, AreaLookup, thai_area_name
+from saanphaen.workflows.imports.readers.values.outliers import find_outliers
+from saanphaen.workflows.organization.structure.abbreviations import expand_abbreviations
+from saanphaen.workflows.plans.content.objects.funders import ASKED_OF
+from saanphaen.workflows.plans.content.project_reader import headings
+from saanphaen.workflows.plans.content.project_reader.budgets import RowMoney, sum_row_money
+from saanphaen.workflows.plans.content.project_reader.record_starts import CONTINUED, is_sub_item
+from saanphaen.workflows.plans.content.project_reader.records import ActivityLine, ProjectLine
+from saanphaen.workflows.plans.content.project_reader.row_kinds import ClassifiedRow
+from saanphaen.workflows.plans.content.project_reader.totals import RunningSums, Total
 
 Clues = tuple[Clue, ...]
 """The values that adjacent titles, or the name of a sheet, give for one field. The nearest title comes last."""

@@ -9,11 +9,11 @@ from itertools import chain
 from os.path import commonprefix
 from typing import Final, NamedTuple
 
-from workflows.core.thai import canonical
-from workflows.imports.readers.findings import Code, ReaderFinding
-from workflows.imports.readers.tables import plain_heading
-from workflows.imports.readers.values.areas import AREA_PREFIX, AreaLookup
-from workflows.plans.content.project_reader.records import ProjectLine
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
+from saanphaen.workflows.imports.readers.tables import plain_heading
+from saanphaen.workflows.imports.readers.values.areas import AREA_PREFIX, AreaLookup
+from saanphaen.workflows.plans.content.project_reader.records import ProjectLine
 
 _VILLAGE: Final = re.compile(r"(?:หมู่(?:ที่)?|(?<![ก-๙.])ม\.) ?(\d+(?: ?, ?\d+)*)")
 _AREA: Final = re.compile(rf"(?:{AREA_PREFIX.pattern}) ?[ก-๙]+")

@@ -10,8 +10,8 @@ import re
 from collections.abc import Collection
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.imports.readers.figures import (
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.figures import (
     COMMON_HEADING_PATTERNS,
     OF_DISTRICT,
     OF_PROVINCE,
@@ -20,7 +20,7 @@ from workflows.imports.readers.figures import (
     YEAR,
     field_finder,
 )
-from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
+from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX
 
 NAME = "name"
 # a group of related projects

@@ -12,21 +12,21 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.imports.readers.cells.ticks import are_marks, several_answers, ticked_headings
-from workflows.imports.readers.columns import IGNORE
-from workflows.imports.readers.figures import OF_PROVINCE, PLACE, ROW_NUMBER, YEAR, RowCells, RowReader
-from workflows.imports.readers.findings import ReaderFinding
-from workflows.imports.readers.interpretation.choices import Aspect
-from workflows.imports.readers.owners.names import column_of_provinces
-from workflows.imports.readers.sheets import column_to_letters, format_cell_value
-from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, plain_heading
-from workflows.imports.readers.values.amounts import is_blank_cell, read_number
-from workflows.imports.readers.values.years import split_years
-from workflows.plans.content.project_reader import headings
-from workflows.plans.content.project_reader.budgets import RowMoney, read_several_amounts, read_single_amount
-from workflows.plans.content.project_reader.money_columns import select_money_columns
-from workflows.plans.content.project_reader.suggested_choices import KEEP, TableGuesses
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.cells.ticks import are_marks, several_answers, ticked_headings
+from saanphaen.workflows.imports.readers.columns import IGNORE
+from saanphaen.workflows.imports.readers.figures import OF_PROVINCE, PLACE, ROW_NUMBER, YEAR, RowCells, RowReader
+from saanphaen.workflows.imports.readers.findings import ReaderFinding
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect
+from saanphaen.workflows.imports.readers.owners.names import column_of_provinces
+from saanphaen.workflows.imports.readers.sheets import column_to_letters, format_cell_value
+from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, plain_heading
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_number
+from saanphaen.workflows.imports.readers.values.years import split_years
+from saanphaen.workflows.plans.content.project_reader import headings
+from saanphaen.workflows.plans.content.project_reader.budgets import RowMoney, read_several_amounts, read_single_amount
+from saanphaen.workflows.plans.content.project_reader.money_columns import select_money_columns
+from saanphaen.workflows.plans.content.project_reader.suggested_choices import KEEP, TableGuesses
 
 _NUMBER: Final = re.compile(r"(?:โครงการที่ ?)?\(?(\d{1,6}(?:[.\-/]\d{1,4}){0,5})[.)]?(?: ?\(ต่อ\)|\*+)?")
 _NUMBER_IN_NAME: Final = re.compile(r"(?:โครงการที่ ?)?(\d{1,4}(?:\.\d{1,3}){0,5})(?:[.)](?!\d)|(?<=\.\d) | (?=โครงการ))")

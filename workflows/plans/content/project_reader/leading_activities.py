@@ -10,10 +10,10 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from itertools import groupby
 
-from workflows.imports.readers.interpretation.model import RowRole
-from workflows.imports.readers.subtotals.wording import Rank, rank_of
-from workflows.plans.content.project_reader.row_kinds import PROJECT_PREFIX, ClassifiedRow
-from workflows.plans.content.project_reader.suggested_choices import TableGuesses
+from saanphaen.workflows.imports.readers.interpretation.model import RowRole
+from saanphaen.workflows.imports.readers.subtotals.wording import Rank, rank_of
+from saanphaen.workflows.plans.content.project_reader.row_kinds import PROJECT_PREFIX, ClassifiedRow
+from saanphaen.workflows.plans.content.project_reader.suggested_choices import TableGuesses
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,15 +15,15 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.imports.readers.cells.ticks import are_marks
-from workflows.imports.readers.figures import REMARK
-from workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin
-from workflows.imports.readers.pipeline.equal_headings import have_equal_headings
-from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, plain_heading
-from workflows.imports.readers.values.amounts import named_scale, read_money
-from workflows.imports.readers.values.years import split_years
-from workflows.plans.content.project_reader import headings as known_headings
-from workflows.plans.content.project_reader.suggested_choices import TableGuesses
+from saanphaen.workflows.imports.readers.cells.ticks import are_marks
+from saanphaen.workflows.imports.readers.figures import REMARK
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin
+from saanphaen.workflows.imports.readers.pipeline.equal_headings import have_equal_headings
+from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, plain_heading
+from saanphaen.workflows.imports.readers.values.amounts import named_scale, read_money
+from saanphaen.workflows.imports.readers.values.years import split_years
+from saanphaen.workflows.plans.content.project_reader import headings as known_headings
+from saanphaen.workflows.plans.content.project_reader.suggested_choices import TableGuesses
 
 # The options for a year that has several money columns.
 FIRST = "first"

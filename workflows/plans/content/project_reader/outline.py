@@ -10,28 +10,28 @@ import re
 from collections.abc import Sequence
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.imports.readers.figures import OF_DISTRICT, YEAR
-from workflows.imports.readers.interpretation.choices import CellRef
-from workflows.imports.readers.interpretation.clues import Clue
-from workflows.imports.readers.tables import SheetTable
-from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, read_number
-from workflows.imports.readers.values.areas import AreaLookup
-from workflows.plans.content.project_reader import headings
-from workflows.plans.content.project_reader.context import district_in, year_in
-from workflows.plans.content.project_reader.drafts import Clues, ProjectDraft
-from workflows.plans.content.project_reader.offices import (
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.figures import OF_DISTRICT, YEAR
+from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
+from saanphaen.workflows.imports.readers.interpretation.clues import Clue
+from saanphaen.workflows.imports.readers.tables import SheetTable
+from saanphaen.workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, read_number
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup
+from saanphaen.workflows.plans.content.project_reader import headings
+from saanphaen.workflows.plans.content.project_reader.context import district_in, year_in
+from saanphaen.workflows.plans.content.project_reader.drafts import Clues, ProjectDraft
+from saanphaen.workflows.plans.content.project_reader.offices import (
     describes_rows,
     kind_within,
     office_in,
     office_in_note,
     owner_within,
 )
-from workflows.plans.content.project_reader.record_starts import CONTINUED
-from workflows.plans.content.project_reader.row_kinds import CARRIED_FORWARD, ClassifiedRow
-from workflows.plans.content.project_reader.scope import AREA, SHEET_OFFICE, SHEET_YEAR
-from workflows.plans.content.project_reader.stated_totals import parse_stated_figures
-from workflows.plans.content.project_reader.totals import Span, Total
+from saanphaen.workflows.plans.content.project_reader.record_starts import CONTINUED
+from saanphaen.workflows.plans.content.project_reader.row_kinds import CARRIED_FORWARD, ClassifiedRow
+from saanphaen.workflows.plans.content.project_reader.scope import AREA, SHEET_OFFICE, SHEET_YEAR
+from saanphaen.workflows.plans.content.project_reader.stated_totals import parse_stated_figures
+from saanphaen.workflows.plans.content.project_reader.totals import Span, Total
 
 _ALL: Final = "all"
 _MAX_CLUES: Final = 10

@@ -15,15 +15,15 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
-from workflows.core.money import to_baht
-from workflows.core.thai import tidy
-from workflows.data.imports.garbage_collection import collector_paused
-from workflows.imports.readers.columns import ColumnFields
-from workflows.imports.readers.errors import no_table
-from workflows.imports.readers.figures import ROW_NUMBER, YEAR, figures_table_kind, read_figures
-from workflows.imports.readers.findings import Code, ReaderFinding
-from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.readers.interpretation.choices import (
+from saanphaen.workflows.core.money import to_baht
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.data.imports.garbage_collection import collector_paused
+from saanphaen.workflows.imports.readers.columns import ColumnFields
+from saanphaen.workflows.imports.readers.errors import no_table
+from saanphaen.workflows.imports.readers.figures import ROW_NUMBER, YEAR, figures_table_kind, read_figures
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
+from saanphaen.workflows.imports.readers.formats.format_detection import open_file
+from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
     CellRef,
     ChoiceOrigin,
@@ -31,29 +31,29 @@ from workflows.imports.readers.interpretation.choices import (
     InterpretationChoice,
     reads_hidden,
 )
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import CheckKind, Interpretation
-from workflows.imports.readers.pipeline.driver import Reading, interpret
-from workflows.imports.readers.pipeline.layouts import with_heading_meanings
-from workflows.imports.readers.pipeline.repeated_sheets import (
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import CheckKind, Interpretation
+from saanphaen.workflows.imports.readers.pipeline.driver import Reading, interpret
+from saanphaen.workflows.imports.readers.pipeline.layouts import with_heading_meanings
+from saanphaen.workflows.imports.readers.pipeline.repeated_sheets import (
     SUMMARY_SHEET_NAME,
     repeated_sheets,
     unless_included,
     without_sheets,
 )
-from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
-from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, format_cell_value
-from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, SheetTable, plain_heading
-from workflows.imports.readers.values.amounts import declared_scale, is_blank_cell, named_scale, read_number
-from workflows.imports.readers.values.areas import AreaLookup, thai_area_name
-from workflows.imports.readers.vocabulary.budget_headings import is_budget_extract
-from workflows.plans.content.project_reader import headings
-from workflows.plans.content.project_reader.duplicates import duplicate_findings
-from workflows.plans.content.project_reader.records import ProjectLine
+from saanphaen.workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
+from saanphaen.workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, format_cell_value
+from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, SheetTable, plain_heading
+from saanphaen.workflows.imports.readers.values.amounts import declared_scale, is_blank_cell, named_scale, read_number
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup, thai_area_name
+from saanphaen.workflows.imports.readers.vocabulary.budget_headings import is_budget_extract
+from saanphaen.workflows.plans.content.project_reader import headings
+from saanphaen.workflows.plans.content.project_reader.duplicates import duplicate_findings
+from saanphaen.workflows.plans.content.project_reader.records import ProjectLine
 
 if TYPE_CHECKING:
-    from workflows.plans.content.project_reader.drafts import ProjectDraft
-    from workflows.plans.content.project_reader.totals import Total
+    from saanphaen.workflows.plans.content.project_reader.drafts import ProjectDraft
+    from saanphaen.workflows.plans.content.project_reader.totals import Total
 
 __all__ = ["ProjectLine", "ProjectList", "read_projects"]
 
@@ -198,10 +198,10 @@ def _are_numbered_across_sheets(drafts: Sequence[ProjectDraft]) -> bool:
 
 def _read(opened: OpenedFile, interpreter: Interpreter, *, areas: AreaLookup) -> Reading[ProjectLine]:
     """Read all sheets once. Totals are checked last, because a total can cover several sheets."""
-    from workflows.plans.content.project_reader.outline import ProjectSheetOutline
-    from workflows.plans.content.project_reader.rows import ProjectSheetReader
-    from workflows.plans.content.project_reader.totals import RunningSums
-    from workflows.plans.content.project_reader.units import confirm_units
+    from saanphaen.workflows.plans.content.project_reader.outline import ProjectSheetOutline
+    from saanphaen.workflows.plans.content.project_reader.rows import ProjectSheetReader
+    from saanphaen.workflows.plans.content.project_reader.totals import RunningSums
+    from saanphaen.workflows.plans.content.project_reader.units import confirm_units
 
     drafts: list[ProjectDraft] = []
     totals: list[Total] = []
@@ -327,7 +327,7 @@ def _column_texts(rows: Sequence[SheetRow], index: int) -> list[str]:
 
 def _with_whole_headings(table: SheetTable) -> SheetTable:
     """Move the first rows of a table into its header while they only complete headings, as `(บาท)` or หลัก does."""
-    from workflows.plans.content.project_reader.money_columns import is_schedule
+    from saanphaen.workflows.plans.content.project_reader.money_columns import is_schedule
 
     while len(table.rows) > 1 and table.rows[0].number not in table.sheet.data_rows:
         row = table.rows[0]

@@ -11,13 +11,13 @@ from dataclasses import replace
 from itertools import pairwise
 from typing import Final
 
-from workflows.imports.readers.figures import OF_DISTRICT, PLACE, YEAR
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef
-from workflows.imports.readers.interpretation.model import RowRole
-from workflows.imports.readers.pipeline.flat_tables import are_mostly_sums
-from workflows.plans.content.project_reader import headings
-from workflows.plans.content.project_reader.row_kinds import ACTIVITY_PREFIX, PROJECT_PREFIX, ClassifiedRow
-from workflows.plans.content.project_reader.suggested_choices import TableGuesses
+from saanphaen.workflows.imports.readers.figures import OF_DISTRICT, PLACE, YEAR
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from saanphaen.workflows.imports.readers.interpretation.model import RowRole
+from saanphaen.workflows.imports.readers.pipeline.flat_tables import are_mostly_sums
+from saanphaen.workflows.plans.content.project_reader import headings
+from saanphaen.workflows.plans.content.project_reader.row_kinds import ACTIVITY_PREFIX, PROJECT_PREFIX, ClassifiedRow
+from saanphaen.workflows.plans.content.project_reader.suggested_choices import TableGuesses
 
 # The possible rules: a project begins in every named row, at each running number, or also at each amount.
 ROW = "row"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
-from workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.findings import RowLocation
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

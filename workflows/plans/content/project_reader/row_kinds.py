@@ -12,19 +12,19 @@ from dataclasses import dataclass, field
 from itertools import pairwise, zip_longest
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.core.typed_values.number_words import SPELLED_AMOUNT
-from workflows.imports.readers.figures import OF_DISTRICT, ROW_NUMBER, RowCells, RowReader, unused_row
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.interpretation.model import RowRole
-from workflows.imports.readers.non_data_rows import TOTAL
-from workflows.imports.readers.values.amounts import declared_scale
-from workflows.plans.content.project_reader import headings
-from workflows.plans.content.project_reader.budgets import RowMoney
-from workflows.plans.content.project_reader.context import year_in
-from workflows.plans.content.project_reader.layout import Layout
-from workflows.plans.content.project_reader.offices import office_in, office_prefix
-from workflows.plans.content.project_reader.stated_totals import parse_stated_figures
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.core.typed_values.number_words import SPELLED_AMOUNT
+from saanphaen.workflows.imports.readers.figures import OF_DISTRICT, ROW_NUMBER, RowCells, RowReader, unused_row
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.model import RowRole
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
+from saanphaen.workflows.imports.readers.values.amounts import declared_scale
+from saanphaen.workflows.plans.content.project_reader import headings
+from saanphaen.workflows.plans.content.project_reader.budgets import RowMoney
+from saanphaen.workflows.plans.content.project_reader.context import year_in
+from saanphaen.workflows.plans.content.project_reader.layout import Layout
+from saanphaen.workflows.plans.content.project_reader.offices import office_in, office_prefix
+from saanphaen.workflows.plans.content.project_reader.stated_totals import parse_stated_figures
 
 CARRIED_FORWARD: Final = re.compile(r"(?:รวม|ยอด| )*ยก(?:ยอด)?(?:ไป|มา)(?:$|[ (]|จาก|หน้า)")
 ACTIVITY_PREFIX: Final = re.compile(

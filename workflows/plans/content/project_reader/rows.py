@@ -14,45 +14,58 @@ from dataclasses import replace
 from itertools import groupby, pairwise, zip_longest
 from typing import Final
 
-from workflows.core.money import SATANG_PER_BAHT, format_whole_baht
-from workflows.core.thai import tidy
-from workflows.imports.readers.columns import IGNORE
-from workflows.imports.readers.figures import OF_PROVINCE, PLACE, ROW_NUMBER, YEAR, RowCells, RowReader, unused_row
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef
-from workflows.imports.readers.interpretation.clues import Clue
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import RowRole
-from workflows.imports.readers.merged_cells import horizontal_merges
-from workflows.imports.readers.owners.names import OwnerName, column_of_budget_units, owner_headings
-from workflows.imports.readers.owners.places import provinces_of_places
-from workflows.imports.readers.owners.selection import OwnedRow, OwnerSelection
-from workflows.imports.readers.pipeline.counts import check_running_numbers
-from workflows.imports.readers.sheets import Sheet, SheetRow, format_cell_value
-from workflows.imports.readers.tables import SheetTable, plain_heading
-from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, named_scale, read_money
-from workflows.imports.readers.values.areas import AreaLookup
-from workflows.plans.content.project_reader import headings
-from workflows.plans.content.project_reader.budgets import shifted_field
-from workflows.plans.content.project_reader.drafts import ProjectDraft
-from workflows.plans.content.project_reader.layout import Layout
-from workflows.plans.content.project_reader.leading_activities import with_projects_first
-from workflows.plans.content.project_reader.offices import office_in_note, office_in_source, office_within
-from workflows.plans.content.project_reader.outline import ProjectSheetOutline
-from workflows.plans.content.project_reader.printed_lines import mark_printed_lines
-from workflows.plans.content.project_reader.record_starts import mark_project_starts, unmark_records_if_nested
-from workflows.plans.content.project_reader.records import ProjectLine
-from workflows.plans.content.project_reader.row_kinds import (
+from saanphaen.workflows.core.money import SATANG_PER_BAHT, format_whole_baht
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.imports.readers.columns import IGNORE
+from saanphaen.workflows.imports.readers.figures import (
+    OF_PROVINCE,
+    PLACE,
+    ROW_NUMBER,
+    YEAR,
+    RowCells,
+    RowReader,
+    unused_row,
+)
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from saanphaen.workflows.imports.readers.interpretation.clues import Clue
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import RowRole
+from saanphaen.workflows.imports.readers.merged_cells import horizontal_merges
+from saanphaen.workflows.imports.readers.owners.names import OwnerName, column_of_budget_units, owner_headings
+from saanphaen.workflows.imports.readers.owners.places import provinces_of_places
+from saanphaen.workflows.imports.readers.owners.selection import OwnedRow, OwnerSelection
+from saanphaen.workflows.imports.readers.pipeline.counts import check_running_numbers
+from saanphaen.workflows.imports.readers.sheets import Sheet, SheetRow, format_cell_value
+from saanphaen.workflows.imports.readers.tables import SheetTable, plain_heading
+from saanphaen.workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, named_scale, read_money
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup
+from saanphaen.workflows.plans.content.project_reader import headings
+from saanphaen.workflows.plans.content.project_reader.budgets import shifted_field
+from saanphaen.workflows.plans.content.project_reader.drafts import ProjectDraft
+from saanphaen.workflows.plans.content.project_reader.layout import Layout
+from saanphaen.workflows.plans.content.project_reader.leading_activities import with_projects_first
+from saanphaen.workflows.plans.content.project_reader.offices import office_in_note, office_in_source, office_within
+from saanphaen.workflows.plans.content.project_reader.outline import ProjectSheetOutline
+from saanphaen.workflows.plans.content.project_reader.printed_lines import mark_printed_lines
+from saanphaen.workflows.plans.content.project_reader.record_starts import mark_project_starts, unmark_records_if_nested
+from saanphaen.workflows.plans.content.project_reader.records import ProjectLine
+from saanphaen.workflows.plans.content.project_reader.row_kinds import (
     PROJECT_PREFIX,
     ClassifiedRow,
     RowClassifier,
     is_page_title,
     unit_declared_by,
 )
-from workflows.plans.content.project_reader.scope import assign_context, assign_offices, assign_years, title_value
-from workflows.plans.content.project_reader.subtotals import mark_subtotals
-from workflows.plans.content.project_reader.suggested_choices import TableGuesses, section_subjects
-from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, decide_scales, unit_clues
+from saanphaen.workflows.plans.content.project_reader.scope import (
+    assign_context,
+    assign_offices,
+    assign_years,
+    title_value,
+)
+from saanphaen.workflows.plans.content.project_reader.subtotals import mark_subtotals
+from saanphaen.workflows.plans.content.project_reader.suggested_choices import TableGuesses, section_subjects
+from saanphaen.workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, decide_scales, unit_clues
 
 # a leading zero marks a code rather than an amount
 _CODE: Final = re.compile(r"0\d")

@@ -9,21 +9,21 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Hashable, Mapping, Sequence
 
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.money import SATANG_PER_BAHT
-from workflows.imports.readers.context import titles_of
-from workflows.imports.readers.figures import YEAR
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef
-from workflows.imports.readers.interpretation.clues import CLUES_DIFFER, Clue
-from workflows.imports.readers.pipeline.validation import NONE
-from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
-from workflows.imports.readers.values.areas import AreaLookup
-from workflows.imports.readers.values.years import read_year_cell, short_year_of_sheet, split_years
-from workflows.plans.content.project_reader import headings
-from workflows.plans.content.project_reader.context import names_fiscal_year, single_years_in, year_in
-from workflows.plans.content.project_reader.drafts import Clues, ProjectDraft
-from workflows.plans.content.project_reader.layout import Layout
-from workflows.plans.content.project_reader.offices import AMONG_OTHER_WORDS, is_certain_name, office_clues
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.money import SATANG_PER_BAHT
+from saanphaen.workflows.imports.readers.context import titles_of
+from saanphaen.workflows.imports.readers.figures import YEAR
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from saanphaen.workflows.imports.readers.interpretation.clues import CLUES_DIFFER, Clue
+from saanphaen.workflows.imports.readers.pipeline.validation import NONE
+from saanphaen.workflows.imports.readers.tables import YEAR_FIELD_PREFIX
+from saanphaen.workflows.imports.readers.values.areas import AreaLookup
+from saanphaen.workflows.imports.readers.values.years import read_year_cell, short_year_of_sheet, split_years
+from saanphaen.workflows.plans.content.project_reader import headings
+from saanphaen.workflows.plans.content.project_reader.context import names_fiscal_year, single_years_in, year_in
+from saanphaen.workflows.plans.content.project_reader.drafts import Clues, ProjectDraft
+from saanphaen.workflows.plans.content.project_reader.layout import Layout
+from saanphaen.workflows.plans.content.project_reader.offices import AMONG_OTHER_WORDS, is_certain_name, office_clues
 
 # Keys of a draft's context.
 AREA = "area"

@@ -6,10 +6,10 @@ import re
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.core.typed_values.number_words import SPELLED_AMOUNT
-from workflows.core.typed_values.numbers import CLOSING_MARK
-from workflows.imports.readers.values.amounts import read_money
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.core.typed_values.number_words import SPELLED_AMOUNT
+from saanphaen.workflows.core.typed_values.numbers import CLOSING_MARK
+from saanphaen.workflows.imports.readers.values.amounts import read_money
 
 _COUNT: Final = re.compile(
     r"(?:^|\(|รวม|จำนวน|ทั้งสิ้น|ทั้งหมด|total)[ :]*(\d{1,2},\d{3}|\d{1,4}) ?(?:โครงการ(?![ก-๙])|projects)"

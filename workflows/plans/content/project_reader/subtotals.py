@@ -12,19 +12,19 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
-from workflows.core.money import to_baht
-from workflows.imports.readers.figures import OF_DISTRICT, OF_TAMBON, PLACE, unused_row
-from workflows.imports.readers.findings import Code, ReaderFinding
-from workflows.imports.readers.interpretation.choices import CellRef
-from workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
-from workflows.imports.readers.sheets import format_cell_value
-from workflows.imports.readers.subtotals.finder import may_have_subtotals
-from workflows.imports.readers.subtotals.model import AmountRow, Divider, SubtotalNode
-from workflows.imports.readers.subtotals.wording import Rank, rank_of
-from workflows.plans.content.project_reader import headings
-from workflows.plans.content.project_reader.layout import Layout
-from workflows.plans.content.project_reader.record_starts import is_sub_item, mark_breakdowns
-from workflows.plans.content.project_reader.row_kinds import PROJECT_PREFIX, ClassifiedRow, office_or_district
+from saanphaen.workflows.core.money import to_baht
+from saanphaen.workflows.imports.readers.figures import OF_DISTRICT, OF_TAMBON, PLACE, unused_row
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
+from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
+from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
+from saanphaen.workflows.imports.readers.sheets import format_cell_value
+from saanphaen.workflows.imports.readers.subtotals.finder import may_have_subtotals
+from saanphaen.workflows.imports.readers.subtotals.model import AmountRow, Divider, SubtotalNode
+from saanphaen.workflows.imports.readers.subtotals.wording import Rank, rank_of
+from saanphaen.workflows.plans.content.project_reader import headings
+from saanphaen.workflows.plans.content.project_reader.layout import Layout
+from saanphaen.workflows.plans.content.project_reader.record_starts import is_sub_item, mark_breakdowns
+from saanphaen.workflows.plans.content.project_reader.row_kinds import PROJECT_PREFIX, ClassifiedRow, office_or_district
 
 _DETAIL_FIELDS: Final = frozenset(
     {

@@ -11,11 +11,11 @@ from dataclasses import replace
 from itertools import islice
 from typing import Final
 
-from workflows.core.thai import tidy
-from workflows.imports.readers.context import NO_CONTEXT
-from workflows.imports.readers.figures import RowCells
-from workflows.imports.readers.findings import RowLocation
-from workflows.imports.readers.interpretation.choices import (
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.imports.readers.context import NO_CONTEXT
+from saanphaen.workflows.imports.readers.figures import RowCells
+from saanphaen.workflows.imports.readers.findings import RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import (
     CONTINUED_ROW,
     Aspect,
     CellRef,
@@ -24,15 +24,15 @@ from workflows.imports.readers.interpretation.choices import (
     choice_key,
     get_chosen_value,
 )
-from workflows.imports.readers.interpretation.clues import CLUES_DIFFER, Clue, quote_clues
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import InterpretationQuestion, RowRole
-from workflows.imports.readers.pipeline.layouts import refine_columns
-from workflows.imports.readers.sheets import format_cell_value
-from workflows.imports.readers.subtotals.finder import ask_about_subtotals, find_subtotals
-from workflows.imports.readers.subtotals.model import AmountRow, Divider, SubtotalNode
-from workflows.imports.readers.tables import SheetColumn, SheetTable
-from workflows.imports.readers.values.amounts import is_blank_cell, readings_of_point
+from saanphaen.workflows.imports.readers.interpretation.clues import CLUES_DIFFER, Clue, quote_clues
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion, RowRole
+from saanphaen.workflows.imports.readers.pipeline.layouts import refine_columns
+from saanphaen.workflows.imports.readers.sheets import format_cell_value
+from saanphaen.workflows.imports.readers.subtotals.finder import ask_about_subtotals, find_subtotals
+from saanphaen.workflows.imports.readers.subtotals.model import AmountRow, Divider, SubtotalNode
+from saanphaen.workflows.imports.readers.tables import SheetColumn, SheetTable
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, readings_of_point
 
 SAMPLE_SIZE: Final = 60
 # the option that leaves a cell as it is

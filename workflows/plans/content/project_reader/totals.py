@@ -7,13 +7,13 @@ from dataclasses import dataclass, field, replace
 from decimal import Decimal
 from math import isqrt
 
-from workflows.core.money import SATANG_PER_BAHT
-from workflows.imports.readers.figures import YEAR
-from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.interpretation.choices import CellRef
-from workflows.imports.readers.interpretation.model import Check, CheckKind
-from workflows.plans.content.project_reader.budgets import RowMoney, contribution_to_totals
-from workflows.plans.content.project_reader.stated_totals import StatedFigures
+from saanphaen.workflows.core.money import SATANG_PER_BAHT
+from saanphaen.workflows.imports.readers.figures import YEAR
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.choices import CellRef
+from saanphaen.workflows.imports.readers.interpretation.model import Check, CheckKind
+from saanphaen.workflows.plans.content.project_reader.budgets import RowMoney, contribution_to_totals
+from saanphaen.workflows.plans.content.project_reader.stated_totals import StatedFigures
 
 Span = tuple[int, int]
 """A slice of the projects of a file."""

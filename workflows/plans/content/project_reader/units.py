@@ -16,19 +16,24 @@ from itertools import islice
 from statistics import median_high
 from typing import Final
 
-from workflows.core.money import SATANG_PER_BAHT
-from workflows.core.numbers import format_trimmed
-from workflows.imports.readers.figures import RowCells
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin
-from workflows.imports.readers.interpretation.clues import Clue
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import CheckKind, InterpretationOutcome
-from workflows.imports.readers.sheets import column_to_letters
-from workflows.imports.readers.tables import SheetColumn
-from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, declared_scale, named_scale, read_number
-from workflows.imports.readers.values.scales import MONEY_UNITS, in_unit
-from workflows.plans.content.project_reader.suggested_choices import SAMPLE_SIZE, TableGuesses
-from workflows.plans.content.project_reader.totals import Total
+from saanphaen.workflows.core.money import SATANG_PER_BAHT
+from saanphaen.workflows.core.numbers import format_trimmed
+from saanphaen.workflows.imports.readers.figures import RowCells
+from saanphaen.workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin
+from saanphaen.workflows.imports.readers.interpretation.clues import Clue
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import CheckKind, InterpretationOutcome
+from saanphaen.workflows.imports.readers.sheets import column_to_letters
+from saanphaen.workflows.imports.readers.tables import SheetColumn
+from saanphaen.workflows.imports.readers.values.amounts import (
+    MIN_PROJECT_SATANG,
+    declared_scale,
+    named_scale,
+    read_number,
+)
+from saanphaen.workflows.imports.readers.values.scales import MONEY_UNITS, in_unit
+from saanphaen.workflows.plans.content.project_reader.suggested_choices import SAMPLE_SIZE, TableGuesses
+from saanphaen.workflows.plans.content.project_reader.totals import Total
 
 IMPOSSIBLE_BAHT: Final = 10_000_000_000
 """A province's own yearly budget is a few hundred million baht, so no project of its plan is likely to cost this."""

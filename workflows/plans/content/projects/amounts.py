@@ -6,9 +6,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from fractions import Fraction
 
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Money, Stage
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Money, Stage
 
 Activities = Sequence[Item[Activity]]
 

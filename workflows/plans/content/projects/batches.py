@@ -7,15 +7,15 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from sqlalchemy import func, select
 
-from workflows.plans.content.models import ContentChange
-from workflows.plans.content.objects.kinds import Body
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.change_log import Log
-from workflows.plans.content.storage.working_copy import WorkingCopy, get_writable_plan_and_share
+from saanphaen.workflows.plans.content.models import ContentChange
+from saanphaen.workflows.plans.content.objects.kinds import Body
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.content.storage.change_log import Log
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, get_writable_plan_and_share
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 class SavedStep(NamedTuple):

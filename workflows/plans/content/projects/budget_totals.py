@@ -15,21 +15,21 @@ from typing import Any, Final
 import orjson
 from sqlalchemy.orm import Session
 
-from engine import Cache
-from workflows.core.richtext.blocks import Block
-from workflows.core.richtext.walk import has_content
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.objects.codec import from_plain
-from workflows.plans.content.objects.funders import stated_source
-from workflows.plans.content.objects.issue_numbers import item_label, numbered_issues
-from workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Kind, Stage
-from workflows.plans.content.projects.amounts import requested_amounts
-from workflows.plans.content.projects.project_issues import issues_of
-from workflows.plans.content.storage.sealing import read_content_bytes
-from workflows.plans.models import PlanFile
+from saanphaen.engine import Cache
+from saanphaen.workflows.core.richtext.blocks import Block
+from saanphaen.workflows.core.richtext.walk import has_content
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.objects.codec import from_plain
+from saanphaen.workflows.plans.content.objects.funders import stated_source
+from saanphaen.workflows.plans.content.objects.issue_numbers import item_label, numbered_issues
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Kind, Stage
+from saanphaen.workflows.plans.content.projects.amounts import requested_amounts
+from saanphaen.workflows.plans.content.projects.project_issues import issues_of
+from saanphaen.workflows.plans.content.storage.sealing import read_content_bytes
+from saanphaen.workflows.plans.models import PlanFile
 
 _MAX_CACHED_TOTALS: Final = 2_000
 _YEAR_FIELD_PREFIX: Final = "money."

@@ -13,14 +13,14 @@ from enum import Enum, auto
 from fractions import Fraction
 from typing import TYPE_CHECKING, TypeVar, cast
 
-from engine import NotAuthorized
-from workflows.core.numbers import format_plain
-from workflows.plans.content.errors import ContentRefused
-from workflows.plans.content.objects.kinds import Activity, Body, Issue, Project, ProjectSet
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Kind, Link, Party, Stage
-from workflows.plans.content.ownership.office_shares import OfficeShare
-from workflows.plans.content.projects.amounts import (
+from saanphaen.engine import NotAuthorized
+from saanphaen.workflows.core.numbers import format_plain
+from saanphaen.workflows.plans.content.errors import ContentRefused
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Issue, Project, ProjectSet
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Kind, Link, Party, Stage
+from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
+from saanphaen.workflows.plans.content.projects.amounts import (
     Activities,
     requested_amounts,
     requested_total,
@@ -28,11 +28,11 @@ from workflows.plans.content.projects.amounts import (
     with_stated_total,
     with_totals,
 )
-from workflows.plans.content.projects.batches import ProjectBatch, SavedStep
-from workflows.plans.content.projects.lead_offices import reassign_lead_offices
+from saanphaen.workflows.plans.content.projects.batches import ProjectBatch, SavedStep
+from saanphaen.workflows.plans.content.projects.lead_offices import reassign_lead_offices
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 B = TypeVar("B", Project, Activity)
 

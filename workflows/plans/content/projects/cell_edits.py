@@ -9,28 +9,32 @@ from enum import Enum, auto
 from functools import cache
 from typing import TYPE_CHECKING, Final, cast
 
-from workflows.core.money import SATANG_PER_BAHT, is_implausible
-from workflows.core.typed_values.numbers import parse_baht
-from workflows.imports.readers.values.amounts import is_blank_cell
-from workflows.plans.content.objects.codec import clean_content_text
-from workflows.plans.content.objects.kinds import Activity, Body, Project
-from workflows.plans.content.objects.merging import years_conflict
-from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import YEARS, Money, Party
-from workflows.plans.content.projects.amounts import (
+from saanphaen.workflows.core.money import SATANG_PER_BAHT, is_implausible
+from saanphaen.workflows.core.typed_values.numbers import parse_baht
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
+from saanphaen.workflows.plans.content.objects.codec import clean_content_text
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Project
+from saanphaen.workflows.plans.content.objects.merging import years_conflict
+from saanphaen.workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import YEARS, Money, Party
+from saanphaen.workflows.plans.content.projects.amounts import (
     Activities,
     requested_amounts,
     requested_total,
     with_stated_total,
     with_totals,
 )
-from workflows.plans.content.projects.batches import ProjectBatch, SavedStep
-from workflows.plans.content.projects.lead_offices import office_name, project_lead_offices, reassign_lead_offices
-from workflows.plans.content.storage.working_copy import new_uid
+from saanphaen.workflows.plans.content.projects.batches import ProjectBatch, SavedStep
+from saanphaen.workflows.plans.content.projects.lead_offices import (
+    office_name,
+    project_lead_offices,
+    reassign_lead_offices,
+)
+from saanphaen.workflows.plans.content.storage.working_copy import new_uid
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 OFFICE: Final = "office"
 _YEARS: Final = {str(year): year for year in YEARS}

@@ -6,9 +6,9 @@ import re
 from decimal import Decimal
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.plans.content.objects.codec import to_plain
-from workflows.plans.content.objects.values import Place
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.plans.content.objects.codec import to_plain
+from saanphaen.workflows.plans.content.objects.values import Place
 
 _DEGREES: Final = r"(-?[0-9]{1,3}(?:\.[0-9]{1,20})?)°? ?"
 _POINT: Final = re.compile(rf"\(?{_DEGREES}N?[ ,;]+{_DEGREES}E?\)?")

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Part, Party
-from workflows.plans.content.projects.amounts import Activities
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Part, Party
+from saanphaen.workflows.plans.content.projects.amounts import Activities
 
 
 def office_key(party: Party) -> str:

@@ -18,9 +18,9 @@ from enum import StrEnum
 from sqlalchemy import ColumnElement, case, func, null, select
 from sqlalchemy.orm import aliased
 
-from workflows.plans.content.models import SealedAmount
-from workflows.plans.content.objects.funders import Funder
-from workflows.plans.content.projects.project_goals import Goal
+from saanphaen.workflows.plans.content.models import SealedAmount
+from saanphaen.workflows.plans.content.objects.funders import Funder
+from saanphaen.workflows.plans.content.projects.project_goals import Goal
 
 
 class Omission(StrEnum):

@@ -11,20 +11,20 @@ import orjson
 from sqlalchemy import delete, insert, select
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.models import ContentFile, SealedAmount, SealedProject
-from workflows.plans.content.objects.codec import from_plain
-from workflows.plans.content.objects.funders import funded_amounts
-from workflows.plans.content.objects.issue_numbers import item_label
-from workflows.plans.content.objects.kinds import Project, ProjectSet
-from workflows.plans.content.objects.rows import item_from_entry
-from workflows.plans.content.objects.tree import Content, Item, PlanFrame
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.projects.project_goals import encode_goals, goals_of
-from workflows.plans.content.projects.project_issues import issues_of
-from workflows.plans.content.projects.summaries import summary_of
-from workflows.plans.content.storage.sealing import seal_content, sealed_bytes
-from workflows.plans.models import PlanFile
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.models import ContentFile, SealedAmount, SealedProject
+from saanphaen.workflows.plans.content.objects.codec import from_plain
+from saanphaen.workflows.plans.content.objects.funders import funded_amounts
+from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
+from saanphaen.workflows.plans.content.objects.kinds import Project, ProjectSet
+from saanphaen.workflows.plans.content.objects.rows import item_from_entry
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.projects.project_goals import encode_goals, goals_of
+from saanphaen.workflows.plans.content.projects.project_issues import issues_of
+from saanphaen.workflows.plans.content.projects.summaries import summary_of
+from saanphaen.workflows.plans.content.storage.sealing import seal_content, sealed_bytes
+from saanphaen.workflows.plans.models import PlanFile
 
 
 def seal_and_index(session: Session, file: PlanFile) -> None:

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from workflows.plans.content.objects.kinds import Body, Issue
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Kind, Link
+from saanphaen.workflows.plans.content.objects.kinds import Body, Issue
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Kind, Link
 
 
 def issues_of(content: Content, project: Item[Body]) -> list[Item[Body] | str]:

@@ -16,31 +16,31 @@ from typing import Any, Final, NamedTuple
 from sqlalchemy import ColumnElement, and_, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
-from engine import Cache, sought_words
-from workflows.imports.readers.values.areas import DISTRICT, PROVINCE
-from workflows.organization.geography import province_of, provinces_overlapping
-from workflows.plans.access.edition_access import READERS_BY_STAGE, PlanMilestones, classify_reader
-from workflows.plans.access.visibility import Sight
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.models import ContentFile, SealedAmount, SealedProject
-from workflows.plans.content.objects.funders import Funder
-from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
-from workflows.plans.content.projects.budget_totals import (
+from saanphaen.engine import Cache, sought_words
+from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE
+from saanphaen.workflows.organization.geography import province_of, provinces_overlapping
+from saanphaen.workflows.plans.access.edition_access import READERS_BY_STAGE, PlanMilestones, classify_reader
+from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.models import ContentFile, SealedAmount, SealedProject
+from saanphaen.workflows.plans.content.objects.funders import Funder
+from saanphaen.workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
+from saanphaen.workflows.plans.content.projects.budget_totals import (
     OMITTED_AMOUNT_MARKERS,
     load_file_totals,
     omitted_amounts_in_file,
 )
-from workflows.plans.content.projects.national_totals import (
+from saanphaen.workflows.plans.content.projects.national_totals import (
     CountedMoney,
     GoalTotals,
     omission_of_amount,
     totals_by_goal,
 )
-from workflows.plans.content.projects.project_goals import Goal, decode_goals, goal_marker
-from workflows.plans.content.storage.sealing import sealed_bytes
-from workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Edition, PlanFile
-from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import VOID_STATES, EditionState, FileRole, PlanLevel
+from saanphaen.workflows.plans.content.projects.project_goals import Goal, decode_goals, goal_marker
+from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
+from saanphaen.workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Edition, PlanFile
+from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
+from saanphaen.workflows.plans.states import VOID_STATES, EditionState, FileRole, PlanLevel
 
 MAX_POINTS: Final = 2_000
 _MAX_WORDS: Final = 8

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 from functools import lru_cache
 
-from workflows.imports.readers.values.areas import PROVINCE
-from workflows.organization.geography import provinces_overlapping
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.states import PlanLevel
+from saanphaen.workflows.imports.readers.values.areas import PROVINCE
+from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.states import PlanLevel
 
 
 def provinces_served(content: Content, uid: str) -> list[str]:

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
-from engine import fold
-from workflows.imports.readers.values.areas import thai_area_name
-from workflows.plans.content.objects.codec import to_plain
-from workflows.plans.content.objects.funders import Funder, funded_amounts
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Part
+from saanphaen.engine import fold
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.plans.content.objects.codec import to_plain
+from saanphaen.workflows.plans.content.objects.funders import Funder, funded_amounts
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Part
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

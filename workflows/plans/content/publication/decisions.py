@@ -9,22 +9,22 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from typing import TYPE_CHECKING, Final
 
-from engine import Actor, NotAuthorized
-from workflows.core.files.kinds import DOCX, ODT, PDF
-from workflows.organization.approvals.commands import Attachment
-from workflows.organization.assignees import REGISTRATION
-from workflows.plans.content.publication.errors import CopyInvalid, NoPictureChosen, PublicationChanged
-from workflows.plans.content.publication.models import PublicationDecision, Ruling
-from workflows.plans.content.publication.queries import reviewable_files
-from workflows.plans.content.publication.rule import Book, Hold, decisions_in_force, private_pictures
-from workflows.plans.content.publication.searches import queue_search
-from workflows.plans.content.publication.tasks import lock_plan, update_task
-from workflows.plans.editions.lifecycle import get_document, planner_group_of
-from workflows.plans.errors import ReasonRequired
-from workflows.plans.models import Document
+from saanphaen.engine import Actor, NotAuthorized
+from saanphaen.workflows.core.files.kinds import DOCX, ODT, PDF
+from saanphaen.workflows.organization.approvals.commands import Attachment
+from saanphaen.workflows.organization.assignees import REGISTRATION
+from saanphaen.workflows.plans.content.publication.errors import CopyInvalid, NoPictureChosen, PublicationChanged
+from saanphaen.workflows.plans.content.publication.models import PublicationDecision, Ruling
+from saanphaen.workflows.plans.content.publication.queries import reviewable_files
+from saanphaen.workflows.plans.content.publication.rule import Book, Hold, decisions_in_force, private_pictures
+from saanphaen.workflows.plans.content.publication.searches import queue_search
+from saanphaen.workflows.plans.content.publication.tasks import lock_plan, update_task
+from saanphaen.workflows.plans.editions.lifecycle import get_document, planner_group_of
+from saanphaen.workflows.plans.errors import ReasonRequired
+from saanphaen.workflows.plans.models import Document
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 # The kinds of audit entry.
 DECIDED: Final = "publication_decided"

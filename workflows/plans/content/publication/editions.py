@@ -7,15 +7,15 @@ from typing import Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from engine import Cache
-from workflows.plans.content.live.withdrawals import without_withdrawn
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.storage.sealing import sealed_bytes
-from workflows.plans.editions.lifecycle import files_of, find_edition
-from workflows.plans.models import Cycle, Decision, Document, Edition, PlanFile
-from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import DocumentState, EditionState, FileRole
+from saanphaen.engine import Cache
+from saanphaen.workflows.plans.content.live.withdrawals import without_withdrawn
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.storage.sealing import sealed_bytes
+from saanphaen.workflows.plans.editions.lifecycle import files_of, find_edition
+from saanphaen.workflows.plans.models import Cycle, Decision, Document, Edition, PlanFile
+from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
+from saanphaen.workflows.plans.states import DocumentState, EditionState, FileRole
 
 _MAX_CACHE_BYTES: Final = 8_000_000
 """The size of the cache, in bytes of content files."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from http import HTTPStatus
 
-from workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.errors import N_, DomainError
 
 
 class PublicationChanged(DomainError):

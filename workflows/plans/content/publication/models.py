@@ -8,9 +8,9 @@ from typing import Any
 from sqlalchemy import JSON, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
-from engine import Base
-from workflows.core.database.columns import BIG, Key, Moment, Ref, Txt
-from workflows.core.personal_data.documents import DocumentCheck, PersonalDataFinding
+from saanphaen.engine import Base
+from saanphaen.workflows.core.database.columns import BIG, Key, Moment, Ref, Txt
+from saanphaen.workflows.core.personal_data.documents import DocumentCheck, PersonalDataFinding
 
 
 class FileSearch(Base):

@@ -9,9 +9,9 @@ from typing import NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.publication.editions import approved_edition, is_publishable_type
-from workflows.plans.content.publication.models import PublicationDecision, Ruling
-from workflows.plans.content.publication.rule import (
+from saanphaen.workflows.plans.content.publication.editions import approved_edition, is_publishable_type
+from saanphaen.workflows.plans.content.publication.models import PublicationDecision, Ruling
+from saanphaen.workflows.plans.content.publication.rule import (
     Book,
     as_books,
     books_of,
@@ -19,9 +19,9 @@ from workflows.plans.content.publication.rule import (
     pictures_of,
     private_pictures,
 )
-from workflows.plans.editions.lifecycle import files_of
-from workflows.plans.models import Consultation, Document, Edition, PlanFile
-from workflows.plans.states import FINAL_STATES, DocumentState, FileRole
+from saanphaen.workflows.plans.editions.lifecycle import files_of
+from saanphaen.workflows.plans.models import Consultation, Document, Edition, PlanFile
+from saanphaen.workflows.plans.states import FINAL_STATES, DocumentState, FileRole
 
 
 class PlanFiles(NamedTuple):

@@ -12,13 +12,13 @@ from enum import StrEnum
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.files.store import StoredFile
-from workflows.core.personal_data.documents import DocumentCheck
-from workflows.plans.content.publication.editions import public_edition_files
-from workflows.plans.content.publication.models import FileSearch, PublicationDecision, Ruling
-from workflows.plans.content.storage.images import sealed_pictures
-from workflows.plans.models import Document, PlanFile
-from workflows.plans.states import FileRole
+from saanphaen.workflows.core.files.store import StoredFile
+from saanphaen.workflows.core.personal_data.documents import DocumentCheck
+from saanphaen.workflows.plans.content.publication.editions import public_edition_files
+from saanphaen.workflows.plans.content.publication.models import FileSearch, PublicationDecision, Ruling
+from saanphaen.workflows.plans.content.storage.images import sealed_pictures
+from saanphaen.workflows.plans.models import Document, PlanFile
+from saanphaen.workflows.plans.states import FileRole
 
 
 class Hold(StrEnum):

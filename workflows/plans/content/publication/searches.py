@@ -10,18 +10,18 @@ from sqlalchemy import select
 from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
-from workflows.core.files.errors import FileGone
-from workflows.core.files.integrity import is_intact
-from workflows.core.files.store import FileStore
-from workflows.core.personal_data.documents import DocumentCheck, check_document
-from workflows.plans.content.publication.models import FileSearch
-from workflows.plans.content.publication.rule import find_check, why_private
-from workflows.plans.models import Document, PlanFile
-from workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
-from workflows.plans.states import FileRole
+from saanphaen.workflows.core.files.errors import FileGone
+from saanphaen.workflows.core.files.integrity import is_intact
+from saanphaen.workflows.core.files.store import FileStore
+from saanphaen.workflows.core.personal_data.documents import DocumentCheck, check_document
+from saanphaen.workflows.plans.content.publication.models import FileSearch
+from saanphaen.workflows.plans.content.publication.rule import find_check, why_private
+from saanphaen.workflows.plans.models import Document, PlanFile
+from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
+from saanphaen.workflows.plans.states import FileRole
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 
 def search_file(

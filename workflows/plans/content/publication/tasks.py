@@ -8,17 +8,17 @@ from __future__ import annotations
 import datetime as dt
 from typing import Final
 
-import engine
-from engine import UnitOfWork
-from workflows.core.database.handler_context import ActorContext
-from workflows.organization.assignees import PUBLICATION_CHECK
-from workflows.organization.structure.calendar_areas import proposed_due_day
-from workflows.plans.content.publication.models import PublicationDecision, PublicationTask, Ruling
-from workflows.plans.content.publication.queries import undecided_files
-from workflows.plans.errors import ReasonRequired
-from workflows.plans.models import Document
-from workflows.processes.bindings.binding import ActionEffects, Binding
-from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
+from saanphaen import engine
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.organization.assignees import PUBLICATION_CHECK
+from saanphaen.workflows.organization.structure.calendar_areas import proposed_due_day
+from saanphaen.workflows.plans.content.publication.models import PublicationDecision, PublicationTask, Ruling
+from saanphaen.workflows.plans.content.publication.queries import undecided_files
+from saanphaen.workflows.plans.errors import ReasonRequired
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.processes.bindings.binding import ActionEffects, Binding
+from saanphaen.workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
 
 REVIEW: Final = Action("publication.review", "review_private_files")
 _TIME_TO_REVIEW: Final = dt.timedelta(days=3)

@@ -6,18 +6,18 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from workflows.core.files.errors import FileGone
-from workflows.core.files.store import FileStore
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.publication.queries import shown_editions, undecided_files
-from workflows.plans.content.publication.rule import Hold, books_of
-from workflows.plans.content.publication.searches import search_file
-from workflows.plans.content.publication.tasks import update_task
-from workflows.plans.content.publication.worker import plan_stamps
-from workflows.plans.models import Document
+from saanphaen.workflows.core.files.errors import FileGone
+from saanphaen.workflows.core.files.store import FileStore
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.publication.queries import shown_editions, undecided_files
+from saanphaen.workflows.plans.content.publication.rule import Hold, books_of
+from saanphaen.workflows.plans.content.publication.searches import search_file
+from saanphaen.workflows.plans.content.publication.tasks import update_task
+from saanphaen.workflows.plans.content.publication.worker import plan_stamps
+from saanphaen.workflows.plans.models import Document
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 
 def check_published_files(

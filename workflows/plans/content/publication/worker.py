@@ -9,18 +9,18 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from workflows.core.files.store import FileStore
-from workflows.core.jobs.runner import Runner
-from workflows.plans.content.publication.models import FileSearch, PublicationTask
-from workflows.plans.content.publication.queries import undecided_files
-from workflows.plans.content.publication.searches import search_file, unsearched_files
-from workflows.plans.content.publication.tasks import end_task, update_task
-from workflows.plans.models import Consultation, Document, Edition, Withholding
-from workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
-from workflows.plans.states import DocumentState
+from saanphaen.workflows.core.files.store import FileStore
+from saanphaen.workflows.core.jobs.runner import Runner
+from saanphaen.workflows.plans.content.publication.models import FileSearch, PublicationTask
+from saanphaen.workflows.plans.content.publication.queries import undecided_files
+from saanphaen.workflows.plans.content.publication.searches import search_file, unsearched_files
+from saanphaen.workflows.plans.content.publication.tasks import end_task, update_task
+from saanphaen.workflows.plans.models import Consultation, Document, Edition, Withholding
+from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
+from saanphaen.workflows.plans.states import DocumentState
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 _CHECK_EVERY: Final = dt.timedelta(seconds=5)
 _REVIEW_ALL_EVERY: Final = dt.timedelta(minutes=10)

@@ -16,16 +16,20 @@ from enum import IntEnum
 from functools import cached_property, lru_cache
 from typing import Final
 
-from workflows.imports.readers.values.areas import DISTRICT
-from workflows.plans.content.models import SealedProject
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Place
-from workflows.plans.content.project_reader.duplicates import ProjectIdentity, find_duplicates, project_identity
-from workflows.plans.content.projects.summaries import ProjectSummary
-from workflows.plans.content.similarity.similar_names import extract_trigrams, trigram_bitmap
-from workflows.plans.content.similarity.similar_pairs import areas_of, classify_by_location, work_description
-from workflows.plans.states import PlanLevel
+from saanphaen.workflows.imports.readers.values.areas import DISTRICT
+from saanphaen.workflows.plans.content.models import SealedProject
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Place
+from saanphaen.workflows.plans.content.project_reader.duplicates import (
+    ProjectIdentity,
+    find_duplicates,
+    project_identity,
+)
+from saanphaen.workflows.plans.content.projects.summaries import ProjectSummary
+from saanphaen.workflows.plans.content.similarity.similar_names import extract_trigrams, trigram_bitmap
+from saanphaen.workflows.plans.content.similarity.similar_pairs import areas_of, classify_by_location, work_description
+from saanphaen.workflows.plans.states import PlanLevel
 
 MAX_DUPLICATES: Final = 5
 _MAX_CANDIDATES: Final = 12

@@ -19,13 +19,13 @@ from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from workflows.core.jobs.leases import Lease, LeasedRunner
-from workflows.plans.content.models import DuplicateSearch
-from workflows.plans.content.similarity.across_plans import LocatedProject, Proximity, likely_duplicates
-from workflows.plans.models import Document
+from saanphaen.workflows.core.jobs.leases import Lease, LeasedRunner
+from saanphaen.workflows.plans.content.models import DuplicateSearch
+from saanphaen.workflows.plans.content.similarity.across_plans import LocatedProject, Proximity, likely_duplicates
+from saanphaen.workflows.plans.models import Document
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 MAX_PROJECTS_AT_ONCE: Final = 20
 _MAX_CANDIDATES_AT_ONCE: Final = 400

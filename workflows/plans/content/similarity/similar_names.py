@@ -16,11 +16,11 @@ from typing import Final, TypeVar
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Cache
-from workflows.plans.content.models import SealedProject
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.project_reader.duplicates import name_without_places
+from saanphaen.engine import Cache
+from saanphaen.workflows.plans.content.models import SealedProject
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.project_reader.duplicates import name_without_places
 
 T = TypeVar("T")
 

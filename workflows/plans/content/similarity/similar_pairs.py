@@ -13,13 +13,13 @@ from functools import lru_cache
 from itertools import compress
 from typing import Final, cast
 
-from workflows.imports.readers.values.areas import DISTRICT, AreaLookup
-from workflows.organization.geography import provinces_overlapping
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.name_matching import matching_key
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Likeness, Part, Place
-from workflows.plans.content.project_reader.duplicates import (
+from saanphaen.workflows.imports.readers.values.areas import DISTRICT, AreaLookup
+from saanphaen.workflows.organization.geography import provinces_overlapping
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Project
+from saanphaen.workflows.plans.content.objects.name_matching import matching_key
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Likeness, Part, Place
+from saanphaen.workflows.plans.content.project_reader.duplicates import (
     NUMBERED_PHASE,
     ProjectIdentity,
     find_duplicates,

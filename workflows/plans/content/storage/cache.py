@@ -15,19 +15,19 @@ from weakref import WeakKeyDictionary
 from sqlalchemy import Engine, bindparam, func, select
 from sqlalchemy.orm import Session
 
-from engine import Cache, Prepared, PreparedOfSome
-from workflows.plans.content.models import ContentChange, ContentObject
-from workflows.plans.content.objects.kinds import Body
-from workflows.plans.content.objects.rows import (
+from saanphaen.engine import Cache, Prepared, PreparedOfSome
+from saanphaen.workflows.plans.content.models import ContentChange, ContentObject
+from saanphaen.workflows.plans.content.objects.kinds import Body
+from saanphaen.workflows.plans.content.objects.rows import (
     STORED_ROWS_QUERY,
     StoredRow,
     in_plan_order,
     item_from_row,
     load_plan_frame,
 )
-from workflows.plans.content.objects.tree import Content, Item, PlanFrame
-from workflows.plans.content.storage.working_copy import WRITES_CONTENT_KEY, ChangeAction
-from workflows.plans.models import Document
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
+from saanphaen.workflows.plans.content.storage.working_copy import WRITES_CONTENT_KEY, ChangeAction
+from saanphaen.workflows.plans.models import Document
 
 _MAX_CHARACTERS: Final = 6_000_000
 """The size of the cache in characters, which is about 30 MB."""

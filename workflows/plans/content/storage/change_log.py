@@ -11,13 +11,13 @@ import orjson
 from sqlalchemy import ColumnElement, exists, false, func, insert, or_, select
 from sqlalchemy.orm import Session, aliased
 
-from engine import SYSTEM
-from workflows.core.personal_data.masking import NAME_PLACEHOLDER
-from workflows.organization.models import Person
-from workflows.plans.content.models import ContentChange, ContentObject
-from workflows.plans.content.objects.codec import dumps
-from workflows.plans.content.storage.chapter_log import is_shortened, text_changes
-from workflows.plans.content.storage.working_copy import IMPORT_SUFFIX, ChangeAction
+from saanphaen.engine import SYSTEM
+from saanphaen.workflows.core.personal_data.masking import NAME_PLACEHOLDER
+from saanphaen.workflows.organization.models import Person
+from saanphaen.workflows.plans.content.models import ContentChange, ContentObject
+from saanphaen.workflows.plans.content.objects.codec import dumps
+from saanphaen.workflows.plans.content.storage.chapter_log import is_shortened, text_changes
+from saanphaen.workflows.plans.content.storage.working_copy import IMPORT_SUFFIX, ChangeAction
 
 _ERASED: Final = "erased"
 """The action of an entry without an object. In earlier entries, readers replace its `old` with its `new`."""

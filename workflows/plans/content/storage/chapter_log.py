@@ -12,7 +12,7 @@ import orjson
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.models import ContentChange, ContentObject
+from saanphaen.workflows.plans.content.models import ContentChange, ContentObject
 
 _PAGE_SIZE: Final = 100
 

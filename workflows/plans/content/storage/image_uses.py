@@ -14,9 +14,9 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.errors import ImageUnavailable
-from workflows.plans.content.models import ContentChange, ContentImage, ContentObject
-from workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.errors import ImageUnavailable
+from saanphaen.workflows.plans.content.models import ContentChange, ContentImage, ContentObject
+from saanphaen.workflows.plans.content.objects.values import Kind
 
 _HASH: Final = re.compile(r'"sha256":"([0-9a-f]{64})"')  # typed text cannot match, because JSON escapes its quotes
 _PICTURE_HASH: Final = re.compile(rf'"pixel_width":\d+,{_HASH.pattern}')  # canonical JSON sorts its keys

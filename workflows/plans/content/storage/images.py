@@ -15,24 +15,24 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from engine import Actor, Cache
-from workflows.core.files.errors import FileGone, ImageRefused
-from workflows.core.files.integrity import Damage, find_damage, is_intact
-from workflows.core.files.kinds import PHOTOGRAPHS, chosen_kinds
-from workflows.core.files.limits import MEGABYTE
-from workflows.core.files.reencoding import EncodedImage
-from workflows.core.files.store import FileStore
-from workflows.core.richtext.blocks import Image
-from workflows.plans.content.errors import ImageUnavailable, SealBroken
-from workflows.plans.content.models import ContentImage
-from workflows.plans.content.storage.image_uses import image_hashes_in, picture_hashes_in, picture_holders
-from workflows.plans.content.storage.sealing import damage_of_sealed, intact_files, sealed_bytes
-from workflows.plans.content.storage.working_copy import get_writable_plan_and_share
-from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.states import EditionState
+from saanphaen.engine import Actor, Cache
+from saanphaen.workflows.core.files.errors import FileGone, ImageRefused
+from saanphaen.workflows.core.files.integrity import Damage, find_damage, is_intact
+from saanphaen.workflows.core.files.kinds import PHOTOGRAPHS, chosen_kinds
+from saanphaen.workflows.core.files.limits import MEGABYTE
+from saanphaen.workflows.core.files.reencoding import EncodedImage
+from saanphaen.workflows.core.files.store import FileStore
+from saanphaen.workflows.core.richtext.blocks import Image
+from saanphaen.workflows.plans.content.errors import ImageUnavailable, SealBroken
+from saanphaen.workflows.plans.content.models import ContentImage
+from saanphaen.workflows.plans.content.storage.image_uses import image_hashes_in, picture_hashes_in, picture_holders
+from saanphaen.workflows.plans.content.storage.sealing import damage_of_sealed, intact_files, sealed_bytes
+from saanphaen.workflows.plans.content.storage.working_copy import get_writable_plan_and_share
+from saanphaen.workflows.plans.models import Document, Edition, PlanFile
+from saanphaen.workflows.plans.states import EditionState
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 UPLOAD_RETENTION: Final = dt.timedelta(days=30)
 MAX_UPLOADED_BYTES: Final = 1024 * MEGABYTE  # to one plan within UPLOAD_RETENTION

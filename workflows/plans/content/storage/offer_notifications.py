@@ -8,16 +8,16 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.organization.positions.capacities import holders_of_any
-from workflows.organization.roles import IN_PROVINCES, ROLES, group
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.organization.units import get_unit
-from workflows.plans.content.models import Offer, ProposalEvent
-from workflows.plans.editions.lifecycle import find_document, planner_group_of
-from workflows.plans.models import Document
-from workflows.plans.states import PlanLevel
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.organization.positions.capacities import holders_of_any
+from saanphaen.workflows.organization.roles import IN_PROVINCES, ROLES, group
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.organization.units import get_unit
+from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
+from saanphaen.workflows.plans.editions.lifecycle import find_document, planner_group_of
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.states import PlanLevel
 
 _OFFICE_ROLES: Final[dict[str, str]] = {role.level: role.code for role in ROLES.values() if role.level in IN_PROVINCES}
 

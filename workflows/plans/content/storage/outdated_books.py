@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from sqlalchemy.orm import Session
 
-from workflows.plans.models import PlanFile
-from workflows.plans.records import EDITIONS, FILES
-from workflows.plans.states import FileRole
+from saanphaen.workflows.plans.models import PlanFile
+from saanphaen.workflows.plans.records import EDITIONS, FILES
+from saanphaen.workflows.plans.states import FileRole
 
 
 def find_outdated_books(session: Session, content: PlanFile) -> list[str]:

@@ -14,14 +14,14 @@ from typing import Final
 import orjson
 from sqlalchemy import select
 
-from engine import UnitOfWork
-from workflows.core.hooks import Hook
-from workflows.plans.content.models import ContentObject, Offer
-from workflows.plans.content.objects.funders import Funder, funder_of
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.storage.offer_notifications import find_source_plan, notify_of_offers
-from workflows.plans.models import Document
-from workflows.plans.states import PlanLevel
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.plans.content.models import ContentObject, Offer
+from saanphaen.workflows.plans.content.objects.funders import Funder, funder_of
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.storage.offer_notifications import find_source_plan, notify_of_offers
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.states import PlanLevel
 
 MONEY_LISTENER: Final = Hook[Callable[[UnitOfWork, Document], None]]("money listener")
 """Runs after a command has changed which projects a development plan has, or whose money they request."""

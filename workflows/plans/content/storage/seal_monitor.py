@@ -12,20 +12,20 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from engine import DatabaseUnavailable
-from workflows.core.files.store import FileStore
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify
-from workflows.organization.approvals.notices import approvers
-from workflows.organization.roles import ADMIN
-from workflows.plans.content.storage.images import find_content_or_image_damage
-from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.states import FINAL_STATES, EditionState, FileRole
+from saanphaen.engine import DatabaseUnavailable
+from saanphaen.workflows.core.files.store import FileStore
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.organization.approvals.notices import approvers
+from saanphaen.workflows.organization.roles import ADMIN
+from saanphaen.workflows.plans.content.storage.images import find_content_or_image_damage
+from saanphaen.workflows.plans.models import Document, Edition, PlanFile
+from saanphaen.workflows.plans.states import FINAL_STATES, EditionState, FileRole
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine, UnitOfWork
+    from saanphaen.engine import ProcessEngine, UnitOfWork
 
-log = logging.getLogger("workflows.content.seal_watch")
+log = logging.getLogger(__name__)
 CHECK_INTERVAL: Final = dt.timedelta(days=1)
 _BATCH_SIZE: Final = 20
 

@@ -14,19 +14,19 @@ from typing import Any, Final
 from sqlalchemy import LargeBinary, bindparam, cast, select
 from sqlalchemy.orm import Session
 
-from engine import Actor, Cache
-from workflows.core.database.read_cache import last_per_reading, once_per_reading
-from workflows.core.files.integrity import Damage
-from workflows.core.hooks import Hook
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.models import ContentFile, ContentObject
-from workflows.plans.content.objects.rows import file_from_rows, load_plan_frame, stored_rows
-from workflows.plans.content.objects.tree import PlanFrame
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.editions.lifecycle import files_of, find_documents, update_draft_hash
-from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.records import EDITIONS, FILES
-from workflows.plans.states import EditionState, FileRole, is_action_key
+from saanphaen.engine import Actor, Cache
+from saanphaen.workflows.core.database.read_cache import last_per_reading, once_per_reading
+from saanphaen.workflows.core.files.integrity import Damage
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.content.models import ContentFile, ContentObject
+from saanphaen.workflows.plans.content.objects.rows import file_from_rows, load_plan_frame, stored_rows
+from saanphaen.workflows.plans.content.objects.tree import PlanFrame
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.editions.lifecycle import files_of, find_documents, update_draft_hash
+from saanphaen.workflows.plans.models import Document, Edition, PlanFile
+from saanphaen.workflows.plans.records import EDITIONS, FILES
+from saanphaen.workflows.plans.states import EditionState, FileRole, is_action_key
 
 NAME: Final = "เนื้อหาแผน.json"
 MEDIA_TYPE: Final = "application/json"

@@ -17,12 +17,12 @@ import orjson
 from sqlalchemy import insert
 from sqlalchemy.orm import make_transient_to_detached
 
-from engine import Actor, NotAuthorized
-from workflows.core.hooks import Hook
-from workflows.core.lazy_property import lazy_property
-from workflows.organization.authority import Authority
-from workflows.organization.positions.capacities import Directory
-from workflows.plans.content.errors import (
+from saanphaen.engine import Actor, NotAuthorized
+from saanphaen.workflows.core.hooks import Hook
+from saanphaen.workflows.core.lazy_property import lazy_property
+from saanphaen.workflows.organization.authority import Authority
+from saanphaen.workflows.organization.positions.capacities import Directory
+from saanphaen.workflows.plans.content.errors import (
     ContentMisplaced,
     ContentRefused,
     ContentTooLarge,
@@ -30,13 +30,13 @@ from workflows.plans.content.errors import (
     PartRecalled,
     StructureReadOnly,
 )
-from workflows.plans.content.models import ContentChange, ContentObject
-from workflows.plans.content.objects.annual_values import BASIS_UID, Request
-from workflows.plans.content.objects.codec import dumps, to_json, to_plain, validated_body
-from workflows.plans.content.objects.kinds import BODIES, Body, Project
-from workflows.plans.content.objects.name_matching import matching_key
-from workflows.plans.content.objects.project_names import is_administration_name
-from workflows.plans.content.objects.rows import (
+from saanphaen.workflows.plans.content.models import ContentChange, ContentObject
+from saanphaen.workflows.plans.content.objects.annual_values import BASIS_UID, Request
+from saanphaen.workflows.plans.content.objects.codec import dumps, to_json, to_plain, validated_body
+from saanphaen.workflows.plans.content.objects.kinds import BODIES, Body, Project
+from saanphaen.workflows.plans.content.objects.name_matching import matching_key
+from saanphaen.workflows.plans.content.objects.project_names import is_administration_name
+from saanphaen.workflows.plans.content.objects.rows import (
     MAX_OBJECTS,
     STORED_ROWS_QUERY,
     StoredRow,
@@ -46,31 +46,35 @@ from workflows.plans.content.objects.rows import (
     load_content_rows,
     load_plan_frame,
 )
-from workflows.plans.content.objects.tree import Content, Item, by_parent, walk
-from workflows.plans.content.objects.unmatched_names import TARGET_KINDS, has_unmatched_link, resolve_exact_links
-from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.ownership.assigned_parts import assigned_parts, withdraw_parts
-from workflows.plans.content.ownership.budget_cuts import BudgetCuts
-from workflows.plans.content.ownership.office_shares import OfficeShare
-from workflows.plans.content.ownership.withdrawals import recalled_uids
-from workflows.plans.content.storage.chapter_log import shorten_blocks
-from workflows.plans.content.storage.image_uses import image_hashes_in, record_uses
-from workflows.plans.content.storage.removed_offers import MONEY_LISTENER, OfferRemovalTracker
-from workflows.plans.content.storage.sealing import draft_file, update_draft_content_file
-from workflows.plans.editions.lifecycle import (
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, by_parent, walk
+from saanphaen.workflows.plans.content.objects.unmatched_names import (
+    TARGET_KINDS,
+    has_unmatched_link,
+    resolve_exact_links,
+)
+from saanphaen.workflows.plans.content.objects.values import Kind
+from saanphaen.workflows.plans.content.ownership.assigned_parts import assigned_parts, withdraw_parts
+from saanphaen.workflows.plans.content.ownership.budget_cuts import BudgetCuts
+from saanphaen.workflows.plans.content.ownership.office_shares import OfficeShare
+from saanphaen.workflows.plans.content.ownership.withdrawals import recalled_uids
+from saanphaen.workflows.plans.content.storage.chapter_log import shorten_blocks
+from saanphaen.workflows.plans.content.storage.image_uses import image_hashes_in, record_uses
+from saanphaen.workflows.plans.content.storage.removed_offers import MONEY_LISTENER, OfferRemovalTracker
+from saanphaen.workflows.plans.content.storage.sealing import draft_file, update_draft_content_file
+from saanphaen.workflows.plans.editions.lifecycle import (
     committee_of,
     ensure_plan_in_progress,
     get_document,
     plan_behind,
     planner_group_of,
 )
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.handover.file_copies import DRAFT_LISTENER, existing_draft, get_or_start_draft
-from workflows.plans.handover.ranked_list_sealing import is_in_meeting
-from workflows.plans.models import Document
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.handover.file_copies import DRAFT_LISTENER, existing_draft, get_or_start_draft
+from saanphaen.workflows.plans.handover.ranked_list_sealing import is_in_meeting
+from saanphaen.workflows.plans.models import Document
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 POLICY: Final = Authority(Directory())
 WRITES_CONTENT_KEY: Final = "writes_content"

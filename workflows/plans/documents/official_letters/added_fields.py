@@ -17,23 +17,23 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from sqlalchemy import select
 
-from engine import TaskState
-from workflows.core.calendar import BANGKOK
-from workflows.core.form_values import mapping, rows, text
-from workflows.plans.documents.official_letters.context import LetterContext
-from workflows.plans.documents.rendering.fields import FIELD
-from workflows.plans.documents.rendering.layout import require_one_of
-from workflows.plans.documents.rendering.letter_kinds import PROCESSES
-from workflows.plans.documents.rendering.letter_layout import ADDED_FIELD
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.models import PlanStep
-from workflows.plans.rules.registry_numbers import numbered_completions
-from workflows.processes import definitions
-from workflows.processes.deploy_rules.form_rules import read_forms
-from workflows.processes.deploy_rules.outcomes import fields_of
+from saanphaen.engine import TaskState
+from saanphaen.workflows.core.calendar import BANGKOK
+from saanphaen.workflows.core.form_values import mapping, rows, text
+from saanphaen.workflows.plans.documents.official_letters.context import LetterContext
+from saanphaen.workflows.plans.documents.rendering.fields import FIELD
+from saanphaen.workflows.plans.documents.rendering.layout import require_one_of
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import PROCESSES
+from saanphaen.workflows.plans.documents.rendering.letter_layout import ADDED_FIELD
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.models import PlanStep
+from saanphaen.workflows.plans.rules.registry_numbers import numbered_completions
+from saanphaen.workflows.processes import definitions
+from saanphaen.workflows.processes.deploy_rules.form_rules import read_forms
+from saanphaen.workflows.processes.deploy_rules.outcomes import fields_of
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _MAX_ROWS: Final = 1_000
 _SPACE_OR_SYNTAX: Final = re.compile(r"[\s{}|\\]+")

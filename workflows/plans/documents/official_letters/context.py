@@ -7,22 +7,22 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from engine import Actor, Task
-from workflows.core.form_values import number, text
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.organization.positions.corrections import name_histories
-from workflows.organization.positions.signature_blocks import signature_block_lines
-from workflows.plans.consultation import consultations
-from workflows.plans.documents.rendering.letter_kinds import INVITATION_ATTACHMENTS, FieldValues, LetterKind
-from workflows.plans.documents.rendering.style import Digits, DocumentStyle
-from workflows.plans.editions.required_files import SIGN_INVITATION_STEP, SIGNING_STEP_IDS
-from workflows.plans.editions.task_edition import editions_for_task, last_submitted_edition_at
-from workflows.plans.models import Decision, Document
-from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
-from workflows.plans.states import NATIONAL_BODIES, PlanLevel
+from saanphaen.engine import Actor, Task
+from saanphaen.workflows.core.form_values import number, text
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.organization.positions.corrections import name_histories
+from saanphaen.workflows.organization.positions.signature_blocks import signature_block_lines
+from saanphaen.workflows.plans.consultation import consultations
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import INVITATION_ATTACHMENTS, FieldValues, LetterKind
+from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle
+from saanphaen.workflows.plans.editions.required_files import SIGN_INVITATION_STEP, SIGNING_STEP_IDS
+from saanphaen.workflows.plans.editions.task_edition import editions_for_task, last_submitted_edition_at
+from saanphaen.workflows.plans.models import Decision, Document
+from saanphaen.workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
+from saanphaen.workflows.plans.states import NATIONAL_BODIES, PlanLevel
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 BLANK: Final = "." * 20
 """The placeholder for a value that is not known yet or is filled in by hand."""

@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.form_values import (
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.form_values import (
     day,
     number,
     rows,
@@ -23,10 +23,10 @@ from workflows.core.form_values import (
     time_of_day,
     without_marker,
 )
-from workflows.core.thai import MONTHS
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.organization.models import Unit
-from workflows.plans.documents.official_letters.context import (
+from saanphaen.workflows.core.thai import MONTHS
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.plans.documents.official_letters.context import (
     BLANK,
     BODY_NAMES,
     OUTCOME_LABELS,
@@ -38,19 +38,19 @@ from workflows.plans.documents.official_letters.context import (
     format_time_or_blank,
     letter_edition_number,
 )
-from workflows.plans.documents.rendering.letter_kinds import REVIEWING, LetterKind
-from workflows.plans.editions.generated_minutes import generated_minutes
-from workflows.plans.editions.lifecycle import find_edition
-from workflows.plans.editions.printed_documents import find_substituted_roles, fulfilled_roles
-from workflows.plans.editions.submission_package import build_submission_package, package_role_names
-from workflows.plans.models import Consultation, Decision, Observation, Sending
-from workflows.plans.models.decision import IS_CURRENT_DECISION
-from workflows.plans.rules.meeting_numbers import meeting_number
-from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
-from workflows.plans.states import NATIONAL_BODIES, DecisionSubject, FileRole, PlanLevel
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import REVIEWING, LetterKind
+from saanphaen.workflows.plans.editions.generated_minutes import generated_minutes
+from saanphaen.workflows.plans.editions.lifecycle import find_edition
+from saanphaen.workflows.plans.editions.printed_documents import find_substituted_roles, fulfilled_roles
+from saanphaen.workflows.plans.editions.submission_package import build_submission_package, package_role_names
+from saanphaen.workflows.plans.models import Consultation, Decision, Observation, Sending
+from saanphaen.workflows.plans.models.decision import IS_CURRENT_DECISION
+from saanphaen.workflows.plans.rules.meeting_numbers import meeting_number
+from saanphaen.workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
+from saanphaen.workflows.plans.states import NATIONAL_BODIES, DecisionSubject, FileRole, PlanLevel
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _CABINET_OUTCOME_LABELS: Final = {
     **OUTCOME_LABELS,

@@ -14,23 +14,23 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of
-from workflows.core.form_values import day, split_into_points, text
-from workflows.core.thai import canonical
-from workflows.organization.bodies import DecisionBody
-from workflows.organization.models import Unit
-from workflows.organization.name_order import name_order
-from workflows.organization.positions.capacities import holders_of
-from workflows.organization.positions.titles import position_title, position_titles
-from workflows.plans.consultation.organization_parties import KnownParties
-from workflows.plans.content.annual.ranked_list import ranked_list
-from workflows.plans.content.objects.funders import CLUSTER_SOURCE, PROVINCE_SOURCE, Funder, totals_by_funder
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.projects.budget_totals import load_file_totals
-from workflows.plans.content.storage.sealing import find_content_file, sealed_bytes
-from workflows.plans.data_requests.selection import VARIABLE, requested_names
-from workflows.plans.documents.models import Letterhead
-from workflows.plans.documents.official_letters.context import (
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.form_values import day, split_into_points, text
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.organization.bodies import DecisionBody
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.name_order import name_order
+from saanphaen.workflows.organization.positions.capacities import holders_of
+from saanphaen.workflows.organization.positions.titles import position_title, position_titles
+from saanphaen.workflows.plans.consultation.organization_parties import KnownParties
+from saanphaen.workflows.plans.content.annual.ranked_list import ranked_list
+from saanphaen.workflows.plans.content.objects.funders import CLUSTER_SOURCE, PROVINCE_SOURCE, Funder, totals_by_funder
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.content.projects.budget_totals import load_file_totals
+from saanphaen.workflows.plans.content.storage.sealing import find_content_file, sealed_bytes
+from saanphaen.workflows.plans.data_requests.selection import VARIABLE, requested_names
+from saanphaen.workflows.plans.documents.models import Letterhead
+from saanphaen.workflows.plans.documents.official_letters.context import (
     ARABIC_DIGITS_STYLE,
     BLANK,
     BODY_NAMES,
@@ -41,30 +41,30 @@ from workflows.plans.documents.official_letters.context import (
     letter_edition_number,
     signature_lines,
 )
-from workflows.plans.documents.official_letters.decision_facts import (
+from saanphaen.workflows.plans.documents.official_letters.decision_facts import (
     follow_up_facts,
     remark_answer_facts,
     resolution_facts,
     submission_facts,
 )
-from workflows.plans.documents.official_letters.letterheads import letterhead_of
-from workflows.plans.documents.official_letters.meeting_facts import (
+from saanphaen.workflows.plans.documents.official_letters.letterheads import letterhead_of
+from saanphaen.workflows.plans.documents.official_letters.meeting_facts import (
     invitation_facts,
     minutes_facts,
     opinion_answer_facts,
 )
-from workflows.plans.documents.official_letters.resolution_notes import resolution_notes
-from workflows.plans.documents.print_orders import CODE_LENGTH
-from workflows.plans.documents.rendering.letter_kinds import FieldValues, LetterKind
-from workflows.plans.documents.rendering.letter_layout import LetterFacts
-from workflows.plans.editions.lifecycle import find_edition
-from workflows.plans.editions.required_files import SIGN_INVITATION_STEP, SIGNING_STEP_IDS
-from workflows.plans.models import Cycle, Document, Edition, PlanStep
-from workflows.plans.schedule.cycles import find_cycle_due
-from workflows.plans.states import EditionState, PlanLevel
+from saanphaen.workflows.plans.documents.official_letters.resolution_notes import resolution_notes
+from saanphaen.workflows.plans.documents.print_orders import CODE_LENGTH
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import FieldValues, LetterKind
+from saanphaen.workflows.plans.documents.rendering.letter_layout import LetterFacts
+from saanphaen.workflows.plans.editions.lifecycle import find_edition
+from saanphaen.workflows.plans.editions.required_files import SIGN_INVITATION_STEP, SIGNING_STEP_IDS
+from saanphaen.workflows.plans.models import Cycle, Document, Edition, PlanStep
+from saanphaen.workflows.plans.schedule.cycles import find_cycle_due
+from saanphaen.workflows.plans.states import EditionState, PlanLevel
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _MAX_ROWS: Final = 5_000
 _BUDGET_NAMES: Final = {

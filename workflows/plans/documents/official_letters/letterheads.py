@@ -10,24 +10,24 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import case, select
 from sqlalchemy.orm import Session
 
-from workflows.core.database.read_cache import once_per_reading, shared_row
-from workflows.core.files.image_size import read_image_size
-from workflows.organization.models import Unit
-from workflows.organization.positions.titles import position_title
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.plans.content.storage.working_copy import POLICY
-from workflows.plans.documents.errors import EmblemRefused, NotPrinted
-from workflows.plans.documents.models import Letterhead
-from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.documents.rendering.letter_layout import build_letter, sample_facts
-from workflows.plans.documents.rendering.pdf import as_pdf_letter
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.editions.lifecycle import planner_group_of
-from workflows.plans.models import Document
-from workflows.plans.states import PlanLevel
+from saanphaen.workflows.core.database.read_cache import once_per_reading, shared_row
+from saanphaen.workflows.core.files.image_size import read_image_size
+from saanphaen.workflows.organization.models import Unit
+from saanphaen.workflows.organization.positions.titles import position_title
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.plans.content.storage.working_copy import POLICY
+from saanphaen.workflows.plans.documents.errors import EmblemRefused, NotPrinted
+from saanphaen.workflows.plans.documents.models import Letterhead
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind
+from saanphaen.workflows.plans.documents.rendering.letter_layout import build_letter, sample_facts
+from saanphaen.workflows.plans.documents.rendering.pdf import as_pdf_letter
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.editions.lifecycle import planner_group_of
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.states import PlanLevel
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 # `owner` is the office responsible for the letters, and `post` is the signer's title.
 TEXT_FIELDS: Final = ("address", "prefix", "owner", "contact", "signer", "post")

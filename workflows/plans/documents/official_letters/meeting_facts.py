@@ -12,13 +12,13 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import func, select
 
-from workflows.core.calendar import moment_of
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.form_values import blank_if_dash, day, number, rows, text, time_of_day
-from workflows.core.personal_data.masking import STAFF
-from workflows.plans.consultation import consultations
-from workflows.plans.documents.form_versions import styles_for
-from workflows.plans.documents.official_letters.context import (
+from saanphaen.workflows.core.calendar import moment_of
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.form_values import blank_if_dash, day, number, rows, text, time_of_day
+from saanphaen.workflows.core.personal_data.masking import STAFF
+from saanphaen.workflows.plans.consultation import consultations
+from saanphaen.workflows.plans.documents.form_versions import styles_for
+from saanphaen.workflows.plans.documents.official_letters.context import (
     BLANK,
     OUTCOME_LABELS,
     FieldsAndRows,
@@ -27,15 +27,15 @@ from workflows.plans.documents.official_letters.context import (
     format_meeting_time,
     format_time_or_blank,
 )
-from workflows.plans.documents.rendering.letter_kinds import FieldValues
-from workflows.plans.editions.required_files import PLAN_MEETING_STEP
-from workflows.plans.models import IS_ADMITTED, IS_COUNTED, Consultation, Opinion, OpinionGroup
-from workflows.plans.queries.consultation_opinions import FROM_TASKS
-from workflows.plans.queries.letters import read_invitation_details
-from workflows.plans.states import Presence, Sector
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import FieldValues
+from saanphaen.workflows.plans.editions.required_files import PLAN_MEETING_STEP
+from saanphaen.workflows.plans.models import IS_ADMITTED, IS_COUNTED, Consultation, Opinion, OpinionGroup
+from saanphaen.workflows.plans.queries.consultation_opinions import FROM_TASKS
+from saanphaen.workflows.plans.queries.letters import read_invitation_details
+from saanphaen.workflows.plans.states import Presence, Sector
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _SECTORS: Final = {str(code): name for code, name in consultations.SECTOR_NAMES.items()}
 _ADDRESSEES: Final[Mapping[str, str]] = {

@@ -4,18 +4,18 @@ from __future__ import annotations
 
 from sqlalchemy import select, update
 
-from engine import UnitOfWork, find_task_by
-from workflows.core.search.indexing import queue_record
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.content.storage.working_copy import POLICY
-from workflows.plans.documents.errors import LetterNumberChanged, LetterNumberRefused
-from workflows.plans.documents.official_letters.context import LetterContext
-from workflows.plans.documents.official_letters.printing import list_plan_letters
-from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.editions.lifecycle import planner_group_of
-from workflows.plans.models import Consultation, Document, PlanStep
-from workflows.plans.rules.registry_numbers import LETTER_NUMBERED
-from workflows.plans.states import StepState
+from saanphaen.engine import UnitOfWork, find_task_by
+from saanphaen.workflows.core.search.indexing import queue_record
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.content.storage.working_copy import POLICY
+from saanphaen.workflows.plans.documents.errors import LetterNumberChanged, LetterNumberRefused
+from saanphaen.workflows.plans.documents.official_letters.context import LetterContext
+from saanphaen.workflows.plans.documents.official_letters.printing import list_plan_letters
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind
+from saanphaen.workflows.plans.editions.lifecycle import planner_group_of
+from saanphaen.workflows.plans.models import Consultation, Document, PlanStep
+from saanphaen.workflows.plans.rules.registry_numbers import LETTER_NUMBERED
+from saanphaen.workflows.plans.states import StepState
 
 
 def number_letter(uow: UnitOfWork, letter: LetterContext, number: str, *, previous: str) -> None:

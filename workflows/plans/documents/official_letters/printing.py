@@ -18,24 +18,24 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
-from engine import Actor, HistoryEntry, Task, TaskState
-from workflows.core.files.integrity import Damage
-from workflows.core.form_values import mapping, rows, text
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.access.edition_access import Reader
-from workflows.plans.content.errors import SealBroken
-from workflows.plans.documents.form_versions import load_style, styles_for
-from workflows.plans.documents.forms import render_letter
-from workflows.plans.documents.models import Letterhead, StoredLetter, Template
-from workflows.plans.documents.official_letters.added_fields import (
+from saanphaen.engine import Actor, HistoryEntry, Task, TaskState
+from saanphaen.workflows.core.files.integrity import Damage
+from saanphaen.workflows.core.form_values import mapping, rows, text
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.access.edition_access import Reader
+from saanphaen.workflows.plans.content.errors import SealBroken
+from saanphaen.workflows.plans.documents.form_versions import load_style, styles_for
+from saanphaen.workflows.plans.documents.forms import render_letter
+from saanphaen.workflows.plans.documents.models import Letterhead, StoredLetter, Template
+from saanphaen.workflows.plans.documents.official_letters.added_fields import (
     added_field_texts,
 )
-from workflows.plans.documents.official_letters.context import LetterContext, letter_edition_number
-from workflows.plans.documents.official_letters.facts import collect_letter_facts
-from workflows.plans.documents.official_letters.letterheads import default_letterhead, letterhead_of
-from workflows.plans.documents.official_letters.resolution_notes import slip_corrections
-from workflows.plans.documents.print_data import render_with_fallback
-from workflows.plans.documents.rendering.letter_kinds import (
+from saanphaen.workflows.plans.documents.official_letters.context import LetterContext, letter_edition_number
+from saanphaen.workflows.plans.documents.official_letters.facts import collect_letter_facts
+from saanphaen.workflows.plans.documents.official_letters.letterheads import default_letterhead, letterhead_of
+from saanphaen.workflows.plans.documents.official_letters.resolution_notes import slip_corrections
+from saanphaen.workflows.plans.documents.print_data import render_with_fallback
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import (
     INVITATION_ATTACHMENTS,
     LETTER_DEFINITIONS,
     STEPS,
@@ -44,25 +44,34 @@ from workflows.plans.documents.rendering.letter_kinds import (
     LetterKind,
     letter_kinds_at_step,
 )
-from workflows.plans.documents.rendering.letter_layout import ADDED_FIELD, LetterBlock, LetterFacts, build_letter
-from workflows.plans.documents.rendering.style import Digits, DocumentStyle
-from workflows.plans.documents.signatures import build_seal_statement
-from workflows.plans.editions.lifecycle import find_edition
-from workflows.plans.editions.required_files import PLAN_MEETING_STEP, SIGN_INVITATION_STEP, SIGN_SUBMISSION_STEP
-from workflows.plans.models import Decision, Document, PaperRecordKind, PlanStep
-from workflows.plans.models.decision import IS_CURRENT_DECISION
-from workflows.plans.review.remark_answers import remarks_to_answer
-from workflows.plans.rules.paper_source import RECORDED_FROM_PAPER
-from workflows.plans.rules.registry_numbers import NUMBERED_IN, numbered_completions
-from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
-from workflows.plans.seals.sealing import Sealer
-from workflows.plans.seals.statement import SealStatement
-from workflows.plans.signing.document_evidence import LETTER_STORED, PRINTED
-from workflows.plans.states import NATIONAL_BODIES, StepState
-from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
+from saanphaen.workflows.plans.documents.rendering.letter_layout import (
+    ADDED_FIELD,
+    LetterBlock,
+    LetterFacts,
+    build_letter,
+)
+from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle
+from saanphaen.workflows.plans.documents.signatures import build_seal_statement
+from saanphaen.workflows.plans.editions.lifecycle import find_edition
+from saanphaen.workflows.plans.editions.required_files import (
+    PLAN_MEETING_STEP,
+    SIGN_INVITATION_STEP,
+    SIGN_SUBMISSION_STEP,
+)
+from saanphaen.workflows.plans.models import Decision, Document, PaperRecordKind, PlanStep
+from saanphaen.workflows.plans.models.decision import IS_CURRENT_DECISION
+from saanphaen.workflows.plans.review.remark_answers import remarks_to_answer
+from saanphaen.workflows.plans.rules.paper_source import RECORDED_FROM_PAPER
+from saanphaen.workflows.plans.rules.registry_numbers import NUMBERED_IN, numbered_completions
+from saanphaen.workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
+from saanphaen.workflows.plans.seals.sealing import Sealer
+from saanphaen.workflows.plans.seals.statement import SealStatement
+from saanphaen.workflows.plans.signing.document_evidence import LETTER_STORED, PRINTED
+from saanphaen.workflows.plans.states import NATIONAL_BODIES, StepState
+from saanphaen.workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 SUFFIXES: Final = ("pdf", "docx")
 _MAX_ROWS: Final = 1_000

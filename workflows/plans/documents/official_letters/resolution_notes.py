@@ -5,22 +5,22 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Final
 
-from workflows.core.calendar import day_of
-from workflows.core.database.entry_notes.models import EntryNote
-from workflows.core.personal_data.masking import PLAN_TEXT
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.documents.official_letters.context import (
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.database.entry_notes.models import EntryNote
+from saanphaen.workflows.core.personal_data.masking import PLAN_TEXT
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.documents.official_letters.context import (
     LetterContext,
     format_date_or_blank,
     letter_edition_number,
 )
-from workflows.plans.documents.official_letters.decision_facts import find_cited_decision
-from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.rules.correction_notes import corrections_for, original_of_decision
-from workflows.plans.signing.document_evidence import EDITION_DECIDED, LETTER_NOTES
+from saanphaen.workflows.plans.documents.official_letters.decision_facts import find_cited_decision
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import LetterKind
+from saanphaen.workflows.plans.rules.correction_notes import corrections_for, original_of_decision
+from saanphaen.workflows.plans.signing.document_evidence import EDITION_DECIDED, LETTER_NOTES
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _KINDS: Final = frozenset({LetterKind.SUBMISSION, LetterKind.UNCHANGED})
 

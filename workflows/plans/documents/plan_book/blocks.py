@@ -16,20 +16,26 @@ from itertools import groupby
 from statistics import fmean
 from typing import Final, NamedTuple, cast
 
-from workflows.core.richtext import blocks
-from workflows.core.richtext.blocks import TEXT_KINDS, Align, Block, BlockKind, Run
-from workflows.core.richtext.digits import block_in_digits
-from workflows.core.richtext.grid import PlacedCell, build_table, iter_placed_cells
-from workflows.core.richtext.numbering import BookNumbering, Caption, number_book
-from workflows.core.richtext.walk import cell_text, run_text
-from workflows.imports.readers.formats.docx.bookmarks import live_block_mark
-from workflows.plans.content.document_reader.captions import is_unit_line
-from workflows.plans.documents.plan_book.text import is_blank, paragraphs_of, picture_of, source_of
-from workflows.plans.documents.rendering.filled_forms import SMALL_TEXT_SCALE, TEXT_WIDTH, Cell, Table
-from workflows.plans.documents.rendering.paragraphs import CAPTION_LABELS, Paragraph
-from workflows.plans.documents.rendering.passages import MAX_TOC_LEVEL, Passage
-from workflows.plans.documents.rendering.style import Digits, DocumentStyle
-from workflows.plans.documents.rendering.text_widths import INSETS, column_widths, fitting_scale, text_width, word_width
+from saanphaen.workflows.core.richtext import blocks
+from saanphaen.workflows.core.richtext.blocks import TEXT_KINDS, Align, Block, BlockKind, Run
+from saanphaen.workflows.core.richtext.digits import block_in_digits
+from saanphaen.workflows.core.richtext.grid import PlacedCell, build_table, iter_placed_cells
+from saanphaen.workflows.core.richtext.numbering import BookNumbering, Caption, number_book
+from saanphaen.workflows.core.richtext.walk import cell_text, run_text
+from saanphaen.workflows.imports.readers.formats.docx.bookmarks import live_block_mark
+from saanphaen.workflows.plans.content.document_reader.captions import is_unit_line
+from saanphaen.workflows.plans.documents.plan_book.text import is_blank, paragraphs_of, picture_of, source_of
+from saanphaen.workflows.plans.documents.rendering.filled_forms import SMALL_TEXT_SCALE, TEXT_WIDTH, Cell, Table
+from saanphaen.workflows.plans.documents.rendering.paragraphs import CAPTION_LABELS, Paragraph
+from saanphaen.workflows.plans.documents.rendering.passages import MAX_TOC_LEVEL, Passage
+from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle
+from saanphaen.workflows.plans.documents.rendering.text_widths import (
+    INSETS,
+    column_widths,
+    fitting_scale,
+    text_width,
+    word_width,
+)
 
 _NUMBER: Final = re.compile(r"[-+\u2212(]?\d[\d,.]{0,24}[%)]?|[-–]")
 _MAX_SCALE: Final = 0.9  # Relative to the usual text size.

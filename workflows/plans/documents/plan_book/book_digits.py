@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from workflows.core.richtext.digits import convert_run_digits
-from workflows.plans.documents.rendering.filled_forms import Cell, Row, Sheet, Table
-from workflows.plans.documents.rendering.paragraphs import Paragraph
-from workflows.plans.documents.rendering.passages import Appendix, Book
-from workflows.plans.documents.rendering.style import Digits, DocumentStyle
+from saanphaen.workflows.core.richtext.digits import convert_run_digits
+from saanphaen.workflows.plans.documents.rendering.filled_forms import Cell, Row, Sheet, Table
+from saanphaen.workflows.plans.documents.rendering.paragraphs import Paragraph
+from saanphaen.workflows.plans.documents.rendering.passages import Appendix, Book
+from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle
 
 
 def book_in_digits(book: Book, style: DocumentStyle) -> Book:

@@ -6,11 +6,11 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from typing import Final
 
-from workflows.plans.content.document_reader.mentions import Label, doubtful_mentions, mentions_in
-from workflows.plans.documents.errors import NotPrinted, PrintProblem
-from workflows.plans.documents.rendering.filled_forms import Table
-from workflows.plans.documents.rendering.paragraphs import CAPTION_LABELS, Paragraph
-from workflows.plans.documents.rendering.passages import MAX_TOC_LEVEL, Book, Passage
+from saanphaen.workflows.plans.content.document_reader.mentions import Label, doubtful_mentions, mentions_in
+from saanphaen.workflows.plans.documents.errors import NotPrinted, PrintProblem
+from saanphaen.workflows.plans.documents.rendering.filled_forms import Table
+from saanphaen.workflows.plans.documents.rendering.paragraphs import CAPTION_LABELS, Paragraph
+from saanphaen.workflows.plans.documents.rendering.passages import MAX_TOC_LEVEL, Book, Passage
 
 _MIN_SCALE: Final = 8 / 10.5  # 8 pt, as a share of the usual size
 _MAX_REPORTED: Final = 20

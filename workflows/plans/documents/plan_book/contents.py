@@ -12,26 +12,30 @@ from dataclasses import dataclass, field, replace
 from itertools import count
 from typing import Final
 
-from workflows.core.richtext.numbering import BookNumbering, number_book
-from workflows.imports.readers.formats.docx import bookmarks
-from workflows.plans.content.imports.edited_book import make_chapter_bookmark
-from workflows.plans.content.objects.issue_numbers import item_label, without_number
-from workflows.plans.content.objects.kinds import Body, Indicator, Need, ProjectSet, Section, Target
-from workflows.plans.content.objects.linked_goals import find_alignment_chapter, linked_items
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Run
-from workflows.plans.documents.form_pages import group_projects_by_issue, numbered_subjects, unreadable_amount_notes
-from workflows.plans.documents.form_tables import build_table
-from workflows.plans.documents.plan_book.blocks import chapter_passages, is_plain, without_stranded_lines
-from workflows.plans.documents.plan_book.text import numbered_list
-from workflows.plans.documents.rendering import layout as layout_keys
-from workflows.plans.documents.rendering.fields import FieldSubject, fill_text, fill_text_or_dash, is_yearly
-from workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, SMALL_TEXT_SCALE, Forms, Sheet, Table
-from workflows.plans.documents.rendering.layout import Layout, parse_layout
-from workflows.plans.documents.rendering.paragraphs import CAPTION_LABELS, Paragraph
-from workflows.plans.documents.rendering.passages import Appendix, Book, Passage, heading
-from workflows.plans.documents.rendering.style import DocumentStyle, shipped_layout
-from workflows.plans.documents.rendering.wording import ContentFormatter, target_for_year
+from saanphaen.workflows.core.richtext.numbering import BookNumbering, number_book
+from saanphaen.workflows.imports.readers.formats.docx import bookmarks
+from saanphaen.workflows.plans.content.imports.edited_book import make_chapter_bookmark
+from saanphaen.workflows.plans.content.objects.issue_numbers import item_label, without_number
+from saanphaen.workflows.plans.content.objects.kinds import Body, Indicator, Need, ProjectSet, Section, Target
+from saanphaen.workflows.plans.content.objects.linked_goals import find_alignment_chapter, linked_items
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import Run
+from saanphaen.workflows.plans.documents.form_pages import (
+    group_projects_by_issue,
+    numbered_subjects,
+    unreadable_amount_notes,
+)
+from saanphaen.workflows.plans.documents.form_tables import build_table
+from saanphaen.workflows.plans.documents.plan_book.blocks import chapter_passages, is_plain, without_stranded_lines
+from saanphaen.workflows.plans.documents.plan_book.text import numbered_list
+from saanphaen.workflows.plans.documents.rendering import layout as layout_keys
+from saanphaen.workflows.plans.documents.rendering.fields import FieldSubject, fill_text, fill_text_or_dash, is_yearly
+from saanphaen.workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, SMALL_TEXT_SCALE, Forms, Sheet, Table
+from saanphaen.workflows.plans.documents.rendering.layout import Layout, parse_layout
+from saanphaen.workflows.plans.documents.rendering.paragraphs import CAPTION_LABELS, Paragraph
+from saanphaen.workflows.plans.documents.rendering.passages import Appendix, Book, Passage, heading
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle, shipped_layout
+from saanphaen.workflows.plans.documents.rendering.wording import ContentFormatter, target_for_year
 
 # The layout adds its own chapter number.
 _TYPED_NUMBER: Final = re.compile(r"^\s*บทที่\s*\d+[\s.:]+(?=[^\s\d.:])")

@@ -7,13 +7,13 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
-from workflows.core.charts import from_json, standalone_svg
-from workflows.core.richtext.blocks import Block, BlockKind, NumberFormat, Run
-from workflows.core.richtext.numbering import label_pattern, list_items
-from workflows.plans.documents.rendering.paragraphs import ListPosition, Paragraph, Picture
-from workflows.plans.documents.rendering.passages import DEEPEST_HEADING, MAX_TOC_LEVEL
-from workflows.plans.documents.rendering.style import Digits, DocumentStyle
-from workflows.plans.documents.rendering.text_widths import text_width
+from saanphaen.workflows.core.charts import from_json, standalone_svg
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind, NumberFormat, Run
+from saanphaen.workflows.core.richtext.numbering import label_pattern, list_items
+from saanphaen.workflows.plans.documents.rendering.paragraphs import ListPosition, Paragraph, Picture
+from saanphaen.workflows.plans.documents.rendering.passages import DEEPEST_HEADING, MAX_TOC_LEVEL
+from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle
+from saanphaen.workflows.plans.documents.rendering.text_widths import text_width
 
 _FIRST_LINE_INDENT: Final = 28.35  # a centimetre, in points
 _LABEL_GAP: Final = 4

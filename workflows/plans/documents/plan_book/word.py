@@ -10,16 +10,28 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import count, groupby, islice
 from typing import Final
 
-from workflows.imports.readers.formats.docx.bookmarks import PART, bookmark_name, line_mark
-from workflows.plans.content.objects.values import Run
-from workflows.plans.documents.plan_book.word_text import FIELD_END, WordText, field_start
-from workflows.plans.documents.rendering import word
-from workflows.plans.documents.rendering.filled_forms import Table
-from workflows.plans.documents.rendering.paragraphs import CAPTION_LABELS, Paragraph
-from workflows.plans.documents.rendering.passages import CAPTION_LISTS, DEEPEST_HEADING, MAX_TOC_LEVEL, Book, Passage
-from workflows.plans.documents.rendering.pdf import as_pngs
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.documents.rendering.word import ALIGNMENT_XML, LINE_HEIGHT, paragraph, spacing, text_run_xml
+from saanphaen.workflows.imports.readers.formats.docx.bookmarks import PART, bookmark_name, line_mark
+from saanphaen.workflows.plans.content.objects.values import Run
+from saanphaen.workflows.plans.documents.plan_book.word_text import FIELD_END, WordText, field_start
+from saanphaen.workflows.plans.documents.rendering import word
+from saanphaen.workflows.plans.documents.rendering.filled_forms import Table
+from saanphaen.workflows.plans.documents.rendering.paragraphs import CAPTION_LABELS, Paragraph
+from saanphaen.workflows.plans.documents.rendering.passages import (
+    CAPTION_LISTS,
+    DEEPEST_HEADING,
+    MAX_TOC_LEVEL,
+    Book,
+    Passage,
+)
+from saanphaen.workflows.plans.documents.rendering.pdf import as_pngs
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.documents.rendering.word import (
+    ALIGNMENT_XML,
+    LINE_HEIGHT,
+    paragraph,
+    spacing,
+    text_run_xml,
+)
 
 _INDENT_STEP: Final = 567  # One centimetre, in twips.
 _ACCENT: Final = "1F3864"

@@ -11,12 +11,18 @@ from dataclasses import dataclass, field
 from itertools import count
 from typing import Final
 
-from workflows.core.richtext.blocks import LEVELS, NumberFormat, Run
-from workflows.plans.documents.rendering import word
-from workflows.plans.documents.rendering.filled_forms import Cell
-from workflows.plans.documents.rendering.paragraphs import CAPTION_LABELS, ListPosition, Paragraph, Picture, encoded_url
-from workflows.plans.documents.rendering.style import Digits, DocumentStyle
-from workflows.plans.documents.rendering.word import NAMESPACES, escaped
+from saanphaen.workflows.core.richtext.blocks import LEVELS, NumberFormat, Run
+from saanphaen.workflows.plans.documents.rendering import word
+from saanphaen.workflows.plans.documents.rendering.filled_forms import Cell
+from saanphaen.workflows.plans.documents.rendering.paragraphs import (
+    CAPTION_LABELS,
+    ListPosition,
+    Paragraph,
+    Picture,
+    encoded_url,
+)
+from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle
+from saanphaen.workflows.plans.documents.rendering.word import NAMESPACES, escaped
 
 _FORMATS: Final = {
     NumberFormat.DECIMAL: "decimal",

@@ -14,13 +14,13 @@ from itertools import accumulate, pairwise
 from math import ceil
 from typing import TYPE_CHECKING, Final
 
-from workflows.core.files.image_size import read_image_size
-from workflows.core.files.xml_characters import INVALID_IN_XML
-from workflows.core.spreadsheets import CellFormats, add_sheet, cell_formats, new_workbook, write_cell
-from workflows.plans.documents.rendering.filled_forms import DRAFT, Cell, Forms, Sheet, Table
-from workflows.plans.documents.rendering.pdf import qr_code
-from workflows.plans.documents.rendering.style import Digits, DocumentStyle, font_size_in_points
-from workflows.plans.documents.rendering.word import named_font
+from saanphaen.workflows.core.files.image_size import read_image_size
+from saanphaen.workflows.core.files.xml_characters import INVALID_IN_XML
+from saanphaen.workflows.core.spreadsheets import CellFormats, add_sheet, cell_formats, new_workbook, write_cell
+from saanphaen.workflows.plans.documents.rendering.filled_forms import DRAFT, Cell, Forms, Sheet, Table
+from saanphaen.workflows.plans.documents.rendering.pdf import qr_code
+from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle, font_size_in_points
+from saanphaen.workflows.plans.documents.rendering.word import named_font
 
 if TYPE_CHECKING:
     from xlsxwriter.worksheet import Worksheet

@@ -8,8 +8,14 @@ from dataclasses import dataclass, replace
 from decimal import Decimal
 from typing import Final, Literal
 
-from workflows.plans.documents.rendering.paragraphs import Paragraph
-from workflows.plans.documents.rendering.text_widths import INSETS, column_widths, fitting_scale, text_width, word_width
+from saanphaen.workflows.plans.documents.rendering.paragraphs import Paragraph
+from saanphaen.workflows.plans.documents.rendering.text_widths import (
+    INSETS,
+    column_widths,
+    fitting_scale,
+    text_width,
+    word_width,
+)
 
 DRAFT: Final = "ร่าง"
 EMPTY_DASH: Final = "-"

@@ -13,9 +13,9 @@ from difflib import get_close_matches
 from functools import lru_cache
 from typing import Final
 
-from workflows.plans.documents.errors import NotPrinted, PrintProblem
-from workflows.plans.documents.rendering import fields
-from workflows.plans.documents.rendering.style import shipped_book
+from saanphaen.workflows.plans.documents.errors import NotPrinted, PrintProblem
+from saanphaen.workflows.plans.documents.rendering import fields
+from saanphaen.workflows.plans.documents.rendering.style import shipped_book
 
 # The Thai names of a layout's sections: three kinds of page, then three kinds of table.
 OVERVIEW = "หน้าภาพรวม"

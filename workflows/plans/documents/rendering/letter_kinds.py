@@ -11,14 +11,14 @@ from dataclasses import dataclass
 from enum import Enum, StrEnum
 from typing import Final
 
-from workflows.plans.editions.required_files import (
+from saanphaen.workflows.plans.editions.required_files import (
     COMMITTEE_STEP,
     HOLD_MEETING_STEP,
     PLAN_MEETING_STEP,
     SIGN_INVITATION_STEP,
     SIGN_SUBMISSION_STEP,
 )
-from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
+from saanphaen.workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
 
 FieldValues = Mapping[str, str | tuple[str, ...]]
 """The value of each field, which is a text or the items of a list."""

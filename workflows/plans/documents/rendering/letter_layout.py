@@ -10,11 +10,11 @@ from functools import lru_cache
 from itertools import groupby, pairwise
 from typing import Final
 
-from workflows.core.form_values import has_marker
-from workflows.core.thai import to_arabic_digits
-from workflows.plans.documents.rendering.fields import FIELD, extract_field_names
-from workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, Cell, Forms, Imprint, Table
-from workflows.plans.documents.rendering.layout import (
+from saanphaen.workflows.core.form_values import has_marker
+from saanphaen.workflows.core.thai import to_arabic_digits
+from saanphaen.workflows.plans.documents.rendering.fields import FIELD, extract_field_names
+from saanphaen.workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, Cell, Forms, Imprint, Table
+from saanphaen.workflows.plans.documents.rendering.layout import (
     COLUMN,
     CONTROL_CHARACTERS,
     IN_ORDER,
@@ -26,7 +26,7 @@ from workflows.plans.documents.rendering.layout import (
     Layout,
     parse_sections,
 )
-from workflows.plans.documents.rendering.letter_kinds import (
+from saanphaen.workflows.plans.documents.rendering.letter_kinds import (
     COMMON_FIELDS,
     DIGIT_CONVERTED_FIELDS,
     INVITATION_ATTACHMENTS,
@@ -36,8 +36,8 @@ from workflows.plans.documents.rendering.letter_kinds import (
     LetterDefinition,
     LetterKind,
 )
-from workflows.plans.documents.rendering.style import DocumentStyle, shipped_letters
-from workflows.plans.seals.statement import seal_note
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle, shipped_letters
+from saanphaen.workflows.plans.seals.statement import seal_note
 
 ADDED_FIELD: Final = "ช่อง:"
 """Begins the name of a field that an office has added to a task's form."""

@@ -11,8 +11,8 @@ from dataclasses import dataclass
 from typing import Final, Literal
 from urllib.parse import quote
 
-from workflows.core.richtext import numbering
-from workflows.core.richtext.blocks import Align, NumberFormat, Run
+from saanphaen.workflows.core.richtext import numbering
+from saanphaen.workflows.core.richtext.blocks import Align, NumberFormat, Run
 
 CAPTION_LABELS: Final = numbering.CAPTION_LABELS | {"summary": "ตารางสรุปที่"}
 """Generated tables are numbered separately, so that the chapters' tables keep the editor's numbers."""

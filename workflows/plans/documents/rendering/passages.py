@@ -10,10 +10,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
-from workflows.core.richtext.blocks import Run
-from workflows.imports.readers.formats.docx.bookmarks import DEEPEST_CHAPTER
-from workflows.plans.documents.rendering.filled_forms import Forms, Sheet, Table
-from workflows.plans.documents.rendering.paragraphs import Paragraph, Picture
+from saanphaen.workflows.core.richtext.blocks import Run
+from saanphaen.workflows.imports.readers.formats.docx.bookmarks import DEEPEST_CHAPTER
+from saanphaen.workflows.plans.documents.rendering.filled_forms import Forms, Sheet, Table
+from saanphaen.workflows.plans.documents.rendering.paragraphs import Paragraph, Picture
 
 MAX_TOC_LEVEL: Final = DEEPEST_CHAPTER
 """The deepest heading level that the table of contents lists."""

@@ -29,18 +29,23 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 import orjson
 
-from workflows.core.files.limited_process import LimitedScript
-from workflows.core.richtext.blocks import Run
-from workflows.plans.documents.errors import FontRefused, NotPrinted, PrintProblem
-from workflows.plans.documents.rendering.filled_forms import DRAFT, Cell, Forms, Row, Sheet, Table
-from workflows.plans.documents.rendering.letter_layout import Letter, LetterBlock
-from workflows.plans.documents.rendering.line_breaks import mark_word_boundaries
-from workflows.plans.documents.rendering.paragraphs import Paragraph, encoded_url
-from workflows.plans.documents.rendering.style import BUNDLED_FONT, DocumentStyle, font_size_in_points, shipped_source
-from workflows.plans.documents.rendering.turns import printing_turn
+from saanphaen.workflows.core.files.limited_process import LimitedScript
+from saanphaen.workflows.core.richtext.blocks import Run
+from saanphaen.workflows.plans.documents.errors import FontRefused, NotPrinted, PrintProblem
+from saanphaen.workflows.plans.documents.rendering.filled_forms import DRAFT, Cell, Forms, Row, Sheet, Table
+from saanphaen.workflows.plans.documents.rendering.letter_layout import Letter, LetterBlock
+from saanphaen.workflows.plans.documents.rendering.line_breaks import mark_word_boundaries
+from saanphaen.workflows.plans.documents.rendering.paragraphs import Paragraph, encoded_url
+from saanphaen.workflows.plans.documents.rendering.style import (
+    BUNDLED_FONT,
+    DocumentStyle,
+    font_size_in_points,
+    shipped_source,
+)
+from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
 
 if TYPE_CHECKING:
-    from workflows.plans.documents.rendering.passages import Book, Passage
+    from saanphaen.workflows.plans.documents.rendering.passages import Book, Passage
 
 _PIXELS_PER_POINT: Final = 250 / 72
 _OVERSIZED: Final = 1.5  # a smaller excess is not worth encoding the image again
@@ -100,7 +105,7 @@ def as_pdf_book(
     Raises:
         NotPrinted: The template fails, or needs too much time or memory.
     """
-    from workflows.plans.documents.rendering.reused_pages import FINGERPRINT_KEY, book_fingerprint, find_book
+    from saanphaen.workflows.plans.documents.rendering.reused_pages import FINGERPRINT_KEY, book_fingerprint, find_book
 
     is_plain = book.is_plain and not any(passage.landscape for passage in book.passages)
     if not (style.supports_books if is_plain else style.supports_rich_books):
@@ -127,7 +132,7 @@ def as_pdf_book(
 
 
 def _typeset_book(book: Book, style: DocumentStyle, content: bytes, information: Mapping[str, str]) -> _Output:
-    from workflows.plans.documents.rendering.passages import CAPTION_LISTS, Appendix
+    from saanphaen.workflows.plans.documents.rendering.passages import CAPTION_LISTS, Appendix
 
     book_data = {
         "title": mark_word_boundaries(book.title),
@@ -149,7 +154,7 @@ def _typeset_book(book: Book, style: DocumentStyle, content: bytes, information:
 
 def _reuse_book(unsigned: bytes, book: Book, style: DocumentStyle) -> _Output | None:
     """Return an earlier print with the book's signature, if any, on its cover. None means that it cannot be used."""
-    from workflows.plans.documents.rendering.reused_pages import with_cover
+    from saanphaen.workflows.plans.documents.rendering.reused_pages import with_cover
 
     if not book.forms.imprint.signature:
         return _Output([unsigned], frozenset(), "")
@@ -292,7 +297,7 @@ def _render_files(
         )
     files = [*map(io.BytesIO(output).read, report["sizes"])]
     if order.get("format", "pdf") == "pdf":
-        from workflows.plans.documents.rendering.searchable_text import with_searchable_text
+        from saanphaen.workflows.plans.documents.rendering.searchable_text import with_searchable_text
 
         if not information or report["missing"] or "not_archival" in report:
             information = {}

@@ -17,8 +17,8 @@ from pypdf import PdfReader, PdfWriter
 from pypdf.generic import ArrayObject, NameObject, NumberObject
 
 if TYPE_CHECKING:
-    from workflows.plans.documents.rendering.passages import Book
-    from workflows.plans.documents.rendering.style import DocumentStyle
+    from saanphaen.workflows.plans.documents.rendering.passages import Book
+    from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
 
 FINGERPRINT_KEY: Final = "/SaanphaenFingerprint"
 """The entry of a PDF's document information that marks an unsigned book whose pages can be reused."""

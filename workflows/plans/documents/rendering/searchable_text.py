@@ -22,7 +22,7 @@ from typing import Any, Final, NamedTuple
 
 from pypdf import PdfWriter
 
-from workflows.plans.documents.rendering.character_codes import CharacterCodes
+from saanphaen.workflows.plans.documents.rendering.character_codes import CharacterCodes
 
 _SARA_AM: Final = "ำ"  # drawn as a ring above the consonant and the glyph of า
 _NO_TEXT: Final = "\u200b"  # Readers skip a zero-width space, but show an empty text as a control character.

@@ -13,10 +13,10 @@ from enum import StrEnum
 from pathlib import Path
 from typing import Final
 
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.money import SATANG_PER_BAHT, to_baht, to_fixed_baht, to_million_baht
-from workflows.core.numbers import format_number
-from workflows.core.thai import MONTHS
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.money import SATANG_PER_BAHT, to_baht, to_fixed_baht, to_million_baht
+from saanphaen.workflows.core.numbers import format_number
+from saanphaen.workflows.core.thai import MONTHS
 
 BUILTIN_FORMS_VERSION: Final = "2571.13"
 """The built-in version. It must change whenever the layouts, `forms.typ` or the forms' wording change."""
@@ -105,7 +105,7 @@ class DocumentStyle:
 
     def text(self, typed: str) -> str:
         """Convert text that a user typed to the style's digits, except in URLs, hashes and codes."""
-        from workflows.core.richtext.digits import text_in_digits
+        from saanphaen.workflows.core.richtext.digits import text_in_digits
 
         return text_in_digits(typed, thai=self.digits is Digits.THAI)
 

@@ -14,12 +14,12 @@ from html import escape
 from itertools import groupby
 from typing import Final
 
-from workflows.core.files.image_size import PNG_START
-from workflows.core.files.xml_characters import INVALID_IN_XML
-from workflows.plans.documents.rendering.filled_forms import DRAFT, Cell, Forms, Sheet, Table
-from workflows.plans.documents.rendering.pdf import qr_code
-from workflows.plans.documents.rendering.style import BUNDLED_FONT, Digits, DocumentStyle, font_size_in_points
-from workflows.plans.documents.rendering.word_fonts import FONT_TARGETS, font_entry, font_file
+from saanphaen.workflows.core.files.image_size import PNG_START
+from saanphaen.workflows.core.files.xml_characters import INVALID_IN_XML
+from saanphaen.workflows.plans.documents.rendering.filled_forms import DRAFT, Cell, Forms, Sheet, Table
+from saanphaen.workflows.plans.documents.rendering.pdf import qr_code
+from saanphaen.workflows.plans.documents.rendering.style import BUNDLED_FONT, Digits, DocumentStyle, font_size_in_points
+from saanphaen.workflows.plans.documents.rendering.word_fonts import FONT_TARGETS, font_entry, font_file
 
 OFFICIAL_FONT: Final = "TH SarabunPSK"
 """The font of official letters, which is installed on government computers."""

@@ -7,7 +7,7 @@ from functools import cache
 from pathlib import Path
 from typing import Final
 
-from workflows.plans.documents.rendering.style import BUNDLED_FONT
+from saanphaen.workflows.plans.documents.rendering.style import BUNDLED_FONT
 
 _WEIGHTS: Final = {"font1": "Regular", "font2": "Bold"}
 FONT_TARGETS: Final = {relation: f"fonts/{relation}.odttf" for relation in _WEIGHTS}

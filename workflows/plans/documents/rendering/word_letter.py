@@ -11,12 +11,12 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Final
 
-from workflows.core.files.image_size import read_image_size
-from workflows.plans.documents.rendering import word
-from workflows.plans.documents.rendering.filled_forms import Table
-from workflows.plans.documents.rendering.letter_layout import Letter, LetterBlock
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.documents.rendering.word import ALIGNMENT_XML, paragraph, spacing, text_run_xml
+from saanphaen.workflows.core.files.image_size import read_image_size
+from saanphaen.workflows.plans.documents.rendering import word
+from saanphaen.workflows.plans.documents.rendering.filled_forms import Table
+from saanphaen.workflows.plans.documents.rendering.letter_layout import Letter, LetterBlock
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.documents.rendering.word import ALIGNMENT_XML, paragraph, spacing, text_run_xml
 
 # One centimetre in twentieths of a point, the unit of all lengths in this module.
 _CM: Final = 567

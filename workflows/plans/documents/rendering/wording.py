@@ -14,22 +14,22 @@ from decimal import Decimal
 from functools import cached_property
 from typing import Final
 
-from workflows.core.thai import MONTHS
-from workflows.data.periods import is_fiscal
-from workflows.imports.readers.values.areas import PROVINCE, thai_area_name
-from workflows.plans.content.checks.findings import Gap, classify_unparsed_text
-from workflows.plans.content.objects.funders import stated_source
-from workflows.plans.content.objects.issue_numbers import without_number
-from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Programme, Project, Target
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Alignment, Baseline, Horizon, Kind, Part, Place, Typed
-from workflows.plans.content.projects.amounts import requested_amounts
-from workflows.plans.content.projects.project_issues import issues_of
-from workflows.plans.content.projects.served_provinces import source_province_by_activity
-from workflows.plans.documents.rendering.filled_forms import EMPTY_DASH
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.references.names import ReferenceNames
-from workflows.plans.states import PlanLevel
+from saanphaen.workflows.core.thai import MONTHS
+from saanphaen.workflows.data.periods import is_fiscal
+from saanphaen.workflows.imports.readers.values.areas import PROVINCE, thai_area_name
+from saanphaen.workflows.plans.content.checks.findings import Gap, classify_unparsed_text
+from saanphaen.workflows.plans.content.objects.funders import stated_source
+from saanphaen.workflows.plans.content.objects.issue_numbers import without_number
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Indicator, Programme, Project, Target
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Alignment, Baseline, Horizon, Kind, Part, Place, Typed
+from saanphaen.workflows.plans.content.projects.amounts import requested_amounts
+from saanphaen.workflows.plans.content.projects.project_issues import issues_of
+from saanphaen.workflows.plans.content.projects.served_provinces import source_province_by_activity
+from saanphaen.workflows.plans.documents.rendering.filled_forms import EMPTY_DASH
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.references.names import ReferenceNames
+from saanphaen.workflows.plans.states import PlanLevel
 
 _AREA_WORD_BY_ABBREVIATION: Final = {"ต": "ตำบล", "อ": "อำเภอ", "จ": "จังหวัด"}
 # The national economic and social development plan, and the regional plan.

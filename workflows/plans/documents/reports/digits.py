@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportTable, Value
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportTable, Value
 
 
 def report_in_digits(report: PrintableReport, style: DocumentStyle) -> PrintableReport:

@@ -9,10 +9,10 @@ from dataclasses import replace
 from decimal import Decimal
 from typing import Final
 
-from workflows.core.charts.specs import to_json
-from workflows.core.richtext.blocks import Block, BlockKind, Run
-from workflows.plans.documents.plan_book.text import picture_of
-from workflows.plans.documents.rendering.filled_forms import (
+from saanphaen.workflows.core.charts.specs import to_json
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind, Run
+from saanphaen.workflows.plans.documents.plan_book.text import picture_of
+from saanphaen.workflows.plans.documents.rendering.filled_forms import (
     EMPTY_DASH,
     SMALL_TEXT_SCALE,
     TEXT_WIDTH,
@@ -20,10 +20,10 @@ from workflows.plans.documents.rendering.filled_forms import (
     Sheet,
     Table,
 )
-from workflows.plans.documents.rendering.paragraphs import Paragraph
-from workflows.plans.documents.rendering.passages import Passage, heading
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.documents.reports.model import Heading, PrintableReport, ReportTable, Value
+from saanphaen.workflows.plans.documents.rendering.paragraphs import Paragraph
+from saanphaen.workflows.plans.documents.rendering.passages import Passage, heading
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.documents.reports.model import Heading, PrintableReport, ReportTable, Value
 
 # The footer note: "Provisional layout, not yet compared with the official form".
 PROVISIONAL: Final = "รูปแบบชั่วคราว ยังไม่ได้เทียบกับแบบของทางราชการ"

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from decimal import Decimal
 from typing import TypeAlias
 
-from workflows.core.charts.specs import Chart
+from saanphaen.workflows.core.charts.specs import Chart
 
 Value: TypeAlias = str | int | Decimal | dt.date | None
 """A cell. Numbers stay numbers in Excel, and None is printed as a dash."""

@@ -7,18 +7,25 @@ from dataclasses import replace
 from itertools import chain
 from typing import Final
 
-from workflows.plans.documents.plan_book.word import book_styles
-from workflows.plans.documents.plan_book.word_text import WordText
-from workflows.plans.documents.rendering import word
-from workflows.plans.documents.rendering.excel import as_excel
-from workflows.plans.documents.rendering.filled_forms import DRAFT, EMPTY_DASH, SMALL_TEXT_SCALE, Forms, Imprint, Table
-from workflows.plans.documents.rendering.line_breaks import mark_word_boundaries
-from workflows.plans.documents.rendering.paragraphs import Paragraph
-from workflows.plans.documents.rendering.passages import Passage
-from workflows.plans.documents.rendering.pdf import as_pdf_report, as_pngs
-from workflows.plans.documents.rendering.style import Digits, DocumentStyle
-from workflows.plans.documents.reports.layout import PROVISIONAL, passages_of, worksheets_of
-from workflows.plans.documents.reports.model import PrintableReport
+from saanphaen.workflows.plans.documents.plan_book.word import book_styles
+from saanphaen.workflows.plans.documents.plan_book.word_text import WordText
+from saanphaen.workflows.plans.documents.rendering import word
+from saanphaen.workflows.plans.documents.rendering.excel import as_excel
+from saanphaen.workflows.plans.documents.rendering.filled_forms import (
+    DRAFT,
+    EMPTY_DASH,
+    SMALL_TEXT_SCALE,
+    Forms,
+    Imprint,
+    Table,
+)
+from saanphaen.workflows.plans.documents.rendering.line_breaks import mark_word_boundaries
+from saanphaen.workflows.plans.documents.rendering.paragraphs import Paragraph
+from saanphaen.workflows.plans.documents.rendering.passages import Passage
+from saanphaen.workflows.plans.documents.rendering.pdf import as_pdf_report, as_pngs
+from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle
+from saanphaen.workflows.plans.documents.reports.layout import PROVISIONAL, passages_of, worksheets_of
+from saanphaen.workflows.plans.documents.reports.model import PrintableReport
 
 SUFFIXES: Final = ("pdf", "docx", "xlsx")
 _WIDTH_FACTORS: Final = (1.55, 1.4, 1.25, 1.1)  # Other fonts are about 1.5 times as wide as TH Sarabun.

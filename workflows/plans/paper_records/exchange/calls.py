@@ -8,19 +8,19 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of
-from workflows.plans.commands import reissue_due
-from workflows.plans.content.objects.kinds import Guideline, Issue
-from workflows.plans.content.objects.masking import mask_content
-from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.models import Cycle, Document
-from workflows.plans.paper_records.exchange.package import CUT_OFF_STEP, CallEntry, DateEntry, IssueEntry
-from workflows.plans.rules.steps import calendar_steps_for
-from workflows.plans.schedule.cycles import find_cycle_due
-from workflows.plans.schedule.rescheduling import why_not_reschedule
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.plans.commands import reissue_due
+from saanphaen.workflows.plans.content.objects.kinds import Guideline, Issue
+from saanphaen.workflows.plans.content.objects.masking import mask_content
+from saanphaen.workflows.plans.content.storage.cache import get_working_content
+from saanphaen.workflows.plans.models import Cycle, Document
+from saanphaen.workflows.plans.paper_records.exchange.package import CUT_OFF_STEP, CallEntry, DateEntry, IssueEntry
+from saanphaen.workflows.plans.rules.steps import calendar_steps_for
+from saanphaen.workflows.plans.schedule.cycles import find_cycle_due
+from saanphaen.workflows.plans.schedule.rescheduling import why_not_reschedule
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _RESCHEDULING_REASON: Final = "ตามหนังสือเชิญเสนอโครงการของกลุ่มจังหวัด"
 

@@ -9,26 +9,31 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.models import Offer, ProposalEvent
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.rows import content_from_file, read_file
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.offers.errors import TooManyOffers
-from workflows.plans.content.offers.events import POSITION_ACTS, Act, Side, new_event
-from workflows.plans.content.offers.follow_up import add_partner_events
-from workflows.plans.content.offers.funding import PlanRequests, accepted_amounts
-from workflows.plans.content.offers.queries import OfferState, OfferWithState, offered_content
-from workflows.plans.content.offers.record import Position, Proposal
-from workflows.plans.content.offers.sending import MAX_OFFERS, create_offer, offer_hash
-from workflows.plans.content.projects.budget_totals import project_budget
-from workflows.plans.content.publication.editions import find_public_content
-from workflows.plans.models import Document, PackageKind
-from workflows.plans.paper_records.exchange.entries import own_side, revision_key, shared_proposals
-from workflows.plans.paper_records.exchange.package import AnswerEntry, EventEntry, ExchangePackage, RevisionKey
-from workflows.plans.paper_records.exchange.version_1 import infer_answer, infer_position
+from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.rows import content_from_file, read_file
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.offers.errors import TooManyOffers
+from saanphaen.workflows.plans.content.offers.events import POSITION_ACTS, Act, Side, new_event
+from saanphaen.workflows.plans.content.offers.follow_up import add_partner_events
+from saanphaen.workflows.plans.content.offers.funding import PlanRequests, accepted_amounts
+from saanphaen.workflows.plans.content.offers.queries import OfferState, OfferWithState, offered_content
+from saanphaen.workflows.plans.content.offers.record import Position, Proposal
+from saanphaen.workflows.plans.content.offers.sending import MAX_OFFERS, create_offer, offer_hash
+from saanphaen.workflows.plans.content.projects.budget_totals import project_budget
+from saanphaen.workflows.plans.content.publication.editions import find_public_content
+from saanphaen.workflows.plans.models import Document, PackageKind
+from saanphaen.workflows.plans.paper_records.exchange.entries import own_side, revision_key, shared_proposals
+from saanphaen.workflows.plans.paper_records.exchange.package import (
+    AnswerEntry,
+    EventEntry,
+    ExchangePackage,
+    RevisionKey,
+)
+from saanphaen.workflows.plans.paper_records.exchange.version_1 import infer_answer, infer_position
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _FIRST_UNSAVED_ID: Final = 2**63
 """Unsaved revisions are numbered from here, so that they sort after all stored ones."""

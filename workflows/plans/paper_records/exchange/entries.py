@@ -10,23 +10,28 @@ from collections.abc import Sequence
 
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of
-from workflows.plans.content.models import Offer
-from workflows.plans.content.objects.masking import mask_content
-from workflows.plans.content.offers.events import ACCEPTING_ACTS, Act, Scope, Side
-from workflows.plans.content.offers.queries import ACCEPTED_OFFER_STATES, OfferState, OfferWithState, offered_content
-from workflows.plans.content.offers.record import Proposal, load_proposals
-from workflows.plans.content.projects.budget_totals import project_budget
-from workflows.plans.models import Document
-from workflows.plans.paper_records.exchange.package import (
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.plans.content.models import Offer
+from saanphaen.workflows.plans.content.objects.masking import mask_content
+from saanphaen.workflows.plans.content.offers.events import ACCEPTING_ACTS, Act, Scope, Side
+from saanphaen.workflows.plans.content.offers.queries import (
+    ACCEPTED_OFFER_STATES,
+    OfferState,
+    OfferWithState,
+    offered_content,
+)
+from saanphaen.workflows.plans.content.offers.record import Proposal, load_proposals
+from saanphaen.workflows.plans.content.projects.budget_totals import project_budget
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.paper_records.exchange.package import (
     AnswerEntry,
     AnswerOutcome,
     EventEntry,
     OfferEntry,
     RevisionKey,
 )
-from workflows.plans.paper_records.exchange.reduction import shareable_content_json
-from workflows.plans.states import PlanLevel
+from saanphaen.workflows.plans.paper_records.exchange.reduction import shareable_content_json
+from saanphaen.workflows.plans.states import PlanLevel
 
 
 def own_side(plan: Document) -> Side:

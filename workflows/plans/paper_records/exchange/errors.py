@@ -6,7 +6,7 @@ with the sender's office key. An error's "facts" are its keyword arguments.
 
 from __future__ import annotations
 
-from workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.errors import N_, DomainError
 
 
 class PackageMalformed(DomainError):

@@ -16,33 +16,40 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from workflows.core.letter_numbers import is_blank_letter_number
-from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command, command_of
-from workflows.organization.approvals.models import ApprovalRequest
-from workflows.organization.approvals.queries import waiting_request_about
-from workflows.organization.approvals.requests import AlreadyRequested
-from workflows.organization.geography import cluster_of
-from workflows.plans.content.offers.events import Act
-from workflows.plans.content.offers.queries import input_texts, offers_sent_by
-from workflows.plans.content.storage.sealing import store_sealed
-from workflows.plans.data_requests.inputs import save_external_input
-from workflows.plans.editions.lifecycle import get_document, planner_group_of
-from workflows.plans.models import ClusterInput, Document, PackageKind, PaperRecord, PaperRecordKind, ReceivedFile
-from workflows.plans.paper_records import recording
-from workflows.plans.paper_records.exchange import errors
-from workflows.plans.paper_records.exchange.calls import adopt_dates
-from workflows.plans.paper_records.exchange.changes import FileChanges
-from workflows.plans.paper_records.exchange.entries import shared_proposals
-from workflows.plans.paper_records.exchange.package import ExchangePackage
-from workflows.plans.paper_records.exchange.parsing import read_package
-from workflows.plans.paper_records.exchange.queries import exchange_partners, is_newest_package
-from workflows.plans.paper_records.task_letters import waiting_letter_task
-from workflows.plans.seals.later_changes import LaterChanges
-from workflows.plans.seals.verification import ensure_key_accepted, verify_for_import
-from workflows.plans.states import InputState, PlanLevel
+from saanphaen.workflows.core.letter_numbers import is_blank_letter_number
+from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command, command_of
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.organization.approvals.queries import waiting_request_about
+from saanphaen.workflows.organization.approvals.requests import AlreadyRequested
+from saanphaen.workflows.organization.geography import cluster_of
+from saanphaen.workflows.plans.content.offers.events import Act
+from saanphaen.workflows.plans.content.offers.queries import input_texts, offers_sent_by
+from saanphaen.workflows.plans.content.storage.sealing import store_sealed
+from saanphaen.workflows.plans.data_requests.inputs import save_external_input
+from saanphaen.workflows.plans.editions.lifecycle import get_document, planner_group_of
+from saanphaen.workflows.plans.models import (
+    ClusterInput,
+    Document,
+    PackageKind,
+    PaperRecord,
+    PaperRecordKind,
+    ReceivedFile,
+)
+from saanphaen.workflows.plans.paper_records import recording
+from saanphaen.workflows.plans.paper_records.exchange import errors
+from saanphaen.workflows.plans.paper_records.exchange.calls import adopt_dates
+from saanphaen.workflows.plans.paper_records.exchange.changes import FileChanges
+from saanphaen.workflows.plans.paper_records.exchange.entries import shared_proposals
+from saanphaen.workflows.plans.paper_records.exchange.package import ExchangePackage
+from saanphaen.workflows.plans.paper_records.exchange.parsing import read_package
+from saanphaen.workflows.plans.paper_records.exchange.queries import exchange_partners, is_newest_package
+from saanphaen.workflows.plans.paper_records.task_letters import waiting_letter_task
+from saanphaen.workflows.plans.seals.later_changes import LaterChanges
+from saanphaen.workflows.plans.seals.verification import ensure_key_accepted, verify_for_import
+from saanphaen.workflows.plans.states import InputState, PlanLevel
 
 if TYPE_CHECKING:
-    from engine import Task, UnitOfWork
+    from saanphaen.engine import Task, UnitOfWork
 
 _CLOCK_TOLERANCE: Final = dt.timedelta(hours=1)
 _PAPER_RECORD_KINDS: Final = {

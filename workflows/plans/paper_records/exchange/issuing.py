@@ -13,35 +13,35 @@ from typing import TYPE_CHECKING
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Actor
-from workflows.core.files.kinds import SEALED_PDF
-from workflows.core.files.store import FileStore
-from workflows.core.letter_numbers import is_blank_letter_number
-from workflows.core.thai import tidy
-from workflows.organization.approvals.commands import Attachment
-from workflows.organization.geography import NATION
-from workflows.organization.structure.installation_scope import served_unit_code
-from workflows.plans.access.edition_access import Reader
-from workflows.plans.content.models import Offer
-from workflows.plans.content.objects.rows import read_file
-from workflows.plans.content.offers.events import Act, Side
-from workflows.plans.content.offers.follow_up import reconcile, watch_editions
-from workflows.plans.documents.official_letters.context import signature_lines
-from workflows.plans.documents.signatures import online_signature
-from workflows.plans.editions.lifecycle import get_document, planner_group_of
-from workflows.plans.models import Document, IssuedFile, PackageKind
-from workflows.plans.paper_records import recording
-from workflows.plans.paper_records.errors import PaperIncomplete, PlanMovedOn
-from workflows.plans.paper_records.exchange.calls import call_entry, cut_off_day
-from workflows.plans.paper_records.exchange.entries import (
+from saanphaen.engine import Actor
+from saanphaen.workflows.core.files.kinds import SEALED_PDF
+from saanphaen.workflows.core.files.store import FileStore
+from saanphaen.workflows.core.letter_numbers import is_blank_letter_number
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.organization.approvals.commands import Attachment
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
+from saanphaen.workflows.plans.access.edition_access import Reader
+from saanphaen.workflows.plans.content.models import Offer
+from saanphaen.workflows.plans.content.objects.rows import read_file
+from saanphaen.workflows.plans.content.offers.events import Act, Side
+from saanphaen.workflows.plans.content.offers.follow_up import reconcile, watch_editions
+from saanphaen.workflows.plans.documents.official_letters.context import signature_lines
+from saanphaen.workflows.plans.documents.signatures import online_signature
+from saanphaen.workflows.plans.editions.lifecycle import get_document, planner_group_of
+from saanphaen.workflows.plans.models import Document, IssuedFile, PackageKind
+from saanphaen.workflows.plans.paper_records import recording
+from saanphaen.workflows.plans.paper_records.errors import PaperIncomplete, PlanMovedOn
+from saanphaen.workflows.plans.paper_records.exchange.calls import call_entry, cut_off_day
+from saanphaen.workflows.plans.paper_records.exchange.entries import (
     answer_entries,
     event_entries,
     offer_entries,
     own_side,
     shared_proposals,
 )
-from workflows.plans.paper_records.exchange.errors import NoOfficeKey, NothingToIssue
-from workflows.plans.paper_records.exchange.package import (
+from saanphaen.workflows.plans.paper_records.exchange.errors import NoOfficeKey, NothingToIssue
+from saanphaen.workflows.plans.paper_records.exchange.package import (
     MAX_LETTER_NUMBER_LENGTH,
     VERSION,
     EditionEntry,
@@ -49,20 +49,20 @@ from workflows.plans.paper_records.exchange.package import (
     Official,
     write_package,
 )
-from workflows.plans.paper_records.exchange.parsing import decode_package
-from workflows.plans.paper_records.exchange.queries import (
+from saanphaen.workflows.plans.paper_records.exchange.parsing import decode_package
+from saanphaen.workflows.plans.paper_records.exchange.queries import (
     content_files_by_edition,
     exchange_partners,
     newest_edition_for,
     partner_version,
 )
-from workflows.plans.paper_records.exchange.version_1 import as_version_1
-from workflows.plans.paper_records.task_letters import RecordClusterLetter, waiting_letter_task
-from workflows.plans.seals.register import own_certificate
-from workflows.plans.states import FINAL_STATES, PlanLevel
+from saanphaen.workflows.plans.paper_records.exchange.version_1 import as_version_1
+from saanphaen.workflows.plans.paper_records.task_letters import RecordClusterLetter, waiting_letter_task
+from saanphaen.workflows.plans.seals.register import own_certificate
+from saanphaen.workflows.plans.states import FINAL_STATES, PlanLevel
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,7 +114,7 @@ def issue_file(
         NothingToIssue: The plan cannot send this to that recipient.
         NoOfficeKey: The installation has no usable key for the office seal.
     """
-    from workflows.plans.paper_records.exchange.print_job import ExchangePrinter, PrintOrder
+    from saanphaen.workflows.plans.paper_records.exchange.print_job import ExchangePrinter, PrintOrder
 
     document = get_document(uow.session, plan_key)
     recording.ensure_position(uow, planner_group_of(document))

@@ -14,11 +14,11 @@ from typing import Annotated, Final, NamedTuple
 
 import orjson
 
-from workflows.plans.content.objects.codec import dump_bytes, to_plain
-from workflows.plans.content.offers.events import POSITION_ACTS, Act, Scope
-from workflows.plans.content.offers.texts import MAX_TEXT_LENGTH
-from workflows.plans.models import PackageKind
-from workflows.plans.paper_records.exchange.errors import PackageTooLarge
+from saanphaen.workflows.plans.content.objects.codec import dump_bytes, to_plain
+from saanphaen.workflows.plans.content.offers.events import POSITION_ACTS, Act, Scope
+from saanphaen.workflows.plans.content.offers.texts import MAX_TEXT_LENGTH
+from saanphaen.workflows.plans.models import PackageKind
+from saanphaen.workflows.plans.paper_records.exchange.errors import PackageTooLarge
 
 FORMAT: Final = "saanphaen-exchange"
 VERSION: Final = 2

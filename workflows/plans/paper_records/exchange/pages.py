@@ -9,30 +9,37 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Final
 
-from workflows.core.calendar import day_of
-from workflows.core.money import to_fixed_baht
-from workflows.organization.geography import clusters, provinces
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.rows import read_file
-from workflows.plans.content.offers.events import Act, Requested
-from workflows.plans.content.projects.budget_totals import project_budget
-from workflows.plans.documents.form_pages import build_brief_sheet
-from workflows.plans.documents.print_orders import CODE_LENGTH
-from workflows.plans.documents.rendering.fields import FieldSubject
-from workflows.plans.documents.rendering.layout import parse_layout
-from workflows.plans.documents.rendering.style import Digits, DocumentStyle, MoneyUnit
-from workflows.plans.documents.rendering.wording import ContentFormatter
-from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable, Value
-from workflows.plans.models import PackageKind
-from workflows.plans.paper_records.exchange.package import (
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.money import to_fixed_baht
+from saanphaen.workflows.organization.geography import clusters, provinces
+from saanphaen.workflows.plans.content.objects.kinds import Project
+from saanphaen.workflows.plans.content.objects.rows import read_file
+from saanphaen.workflows.plans.content.offers.events import Act, Requested
+from saanphaen.workflows.plans.content.projects.budget_totals import project_budget
+from saanphaen.workflows.plans.documents.form_pages import build_brief_sheet
+from saanphaen.workflows.plans.documents.print_orders import CODE_LENGTH
+from saanphaen.workflows.plans.documents.rendering.fields import FieldSubject
+from saanphaen.workflows.plans.documents.rendering.layout import parse_layout
+from saanphaen.workflows.plans.documents.rendering.style import Digits, DocumentStyle, MoneyUnit
+from saanphaen.workflows.plans.documents.rendering.wording import ContentFormatter
+from saanphaen.workflows.plans.documents.reports.model import (
+    Block,
+    Heading,
+    PrintableReport,
+    ReportColumn,
+    ReportTable,
+    Value,
+)
+from saanphaen.workflows.plans.models import PackageKind
+from saanphaen.workflows.plans.paper_records.exchange.package import (
     AnswerEntry,
     AnswerOutcome,
     CallEntry,
     ExchangePackage,
     Official,
 )
-from workflows.plans.seals.statement import seal_note
-from workflows.processes.calendar_steps import CALENDAR_NAMES
+from saanphaen.workflows.plans.seals.statement import seal_note
+from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES
 
 _STYLE: Final = DocumentStyle(digits=Digits.ARABIC, money=MoneyUnit.BAHT)
 _TITLES: Final = {

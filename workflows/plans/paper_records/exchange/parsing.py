@@ -15,16 +15,16 @@ from typing import Any, Final
 
 import orjson
 
-from engine import Cache
-from workflows.core.letter_numbers import is_blank_letter_number
-from workflows.organization.geography import NATION, clusters, provinces
-from workflows.plans.content.errors import ChapterTooLarge, ContentRefused
-from workflows.plans.content.objects.codec import dumps, from_plain, validated_body
-from workflows.plans.content.objects.kinds import Body, Indicator, Project, Section
-from workflows.plans.content.objects.rows import MAX_OBJECTS, SCHEMA, file_of_items, item_from_entry
-from workflows.plans.content.objects.tree import Content, Item, PlanFrame
-from workflows.plans.content.objects.values import YEARS
-from workflows.plans.content.offers.events import (
+from saanphaen.engine import Cache
+from saanphaen.workflows.core.letter_numbers import is_blank_letter_number
+from saanphaen.workflows.organization.geography import NATION, clusters, provinces
+from saanphaen.workflows.plans.content.errors import ChapterTooLarge, ContentRefused
+from saanphaen.workflows.plans.content.objects.codec import dumps, from_plain, validated_body
+from saanphaen.workflows.plans.content.objects.kinds import Body, Indicator, Project, Section
+from saanphaen.workflows.plans.content.objects.rows import MAX_OBJECTS, SCHEMA, file_of_items, item_from_entry
+from saanphaen.workflows.plans.content.objects.tree import Content, Item, PlanFrame
+from saanphaen.workflows.plans.content.objects.values import YEARS
+from saanphaen.workflows.plans.content.offers.events import (
     ACTS_OF,
     RETIRED_DISAGREEMENTS,
     Act,
@@ -33,10 +33,10 @@ from workflows.plans.content.offers.events import (
     Scope,
     Side,
 )
-from workflows.plans.content.offers.sending import MAX_OFFERS
-from workflows.plans.models import PackageKind
-from workflows.plans.paper_records.exchange.errors import PackageMalformed, PackageTooNew
-from workflows.plans.paper_records.exchange.package import (
+from saanphaen.workflows.plans.content.offers.sending import MAX_OFFERS
+from saanphaen.workflows.plans.models import PackageKind
+from saanphaen.workflows.plans.paper_records.exchange.errors import PackageMalformed, PackageTooNew
+from saanphaen.workflows.plans.paper_records.exchange.package import (
     CUT_OFF_STEP,
     FORMAT,
     MAX_LETTER_NUMBER_LENGTH,
@@ -50,10 +50,10 @@ from workflows.plans.paper_records.exchange.package import (
     Official,
     ensure_size,
 )
-from workflows.plans.paper_records.exchange.reduction import without_local_fields
-from workflows.plans.paper_records.exchange.version_1 import as_version_1
-from workflows.plans.schedule.cycles import plan_key
-from workflows.processes.calendar_steps import CALENDAR_NAMES
+from saanphaen.workflows.plans.paper_records.exchange.reduction import without_local_fields
+from saanphaen.workflows.plans.paper_records.exchange.version_1 import as_version_1
+from saanphaen.workflows.plans.schedule.cycles import plan_key
+from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES
 
 _IDENTIFIER: Final = re.compile(r"[A-Za-z0-9_-]{1,64}")
 _SHA256: Final = re.compile(r"[0-9a-f]{64}")

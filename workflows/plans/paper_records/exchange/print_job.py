@@ -15,35 +15,35 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import update
 from typing_extensions import override
 
-from workflows.core.files.store import FileStore
-from workflows.core.jobs.leases import Save
-from workflows.core.jobs.queue import Progress, QueueRunner
-from workflows.core.richtext.walk import images
-from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.publication.editions import find_public_content, public_edition_files
-from workflows.plans.content.storage.images import image_bytes
-from workflows.plans.documents.annual_editions import AnnualDocument
-from workflows.plans.documents.book_jobs import book_manuscript
-from workflows.plans.documents.forms import lay_out_book
-from workflows.plans.documents.print_data import Manuscript, render_with_fallback
-from workflows.plans.documents.rendering.pdf import as_pdf_book
-from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.documents.rendering.turns import printing_turn
-from workflows.plans.documents.reports.printing import print_report
-from workflows.plans.models import Document, IssuedFile
-from workflows.plans.paper_records.exchange.errors import NoOfficeKey, NothingToIssue
-from workflows.plans.paper_records.exchange.package import ExchangePackage, file_code, write_package
-from workflows.plans.paper_records.exchange.pages import build_package_report
-from workflows.plans.paper_records.exchange.parsing import decode_package
-from workflows.plans.paper_records.exchange.reduction import shareable_content_json
-from workflows.plans.paper_records.exchange.version_1 import as_version_1
-from workflows.plans.seals.sealing import OfficeSeal
-from workflows.plans.seals.statement import EmbeddedData, SealStatement
-from workflows.plans.states import FileRole
+from saanphaen.workflows.core.files.store import FileStore
+from saanphaen.workflows.core.jobs.leases import Save
+from saanphaen.workflows.core.jobs.queue import Progress, QueueRunner
+from saanphaen.workflows.core.richtext.walk import images
+from saanphaen.workflows.plans.content.objects.kinds import Section
+from saanphaen.workflows.plans.content.objects.rows import content_from_file
+from saanphaen.workflows.plans.content.publication.editions import find_public_content, public_edition_files
+from saanphaen.workflows.plans.content.storage.images import image_bytes
+from saanphaen.workflows.plans.documents.annual_editions import AnnualDocument
+from saanphaen.workflows.plans.documents.book_jobs import book_manuscript
+from saanphaen.workflows.plans.documents.forms import lay_out_book
+from saanphaen.workflows.plans.documents.print_data import Manuscript, render_with_fallback
+from saanphaen.workflows.plans.documents.rendering.pdf import as_pdf_book
+from saanphaen.workflows.plans.documents.rendering.style import DocumentStyle
+from saanphaen.workflows.plans.documents.rendering.turns import printing_turn
+from saanphaen.workflows.plans.documents.reports.printing import print_report
+from saanphaen.workflows.plans.models import Document, IssuedFile
+from saanphaen.workflows.plans.paper_records.exchange.errors import NoOfficeKey, NothingToIssue
+from saanphaen.workflows.plans.paper_records.exchange.package import ExchangePackage, file_code, write_package
+from saanphaen.workflows.plans.paper_records.exchange.pages import build_package_report
+from saanphaen.workflows.plans.paper_records.exchange.parsing import decode_package
+from saanphaen.workflows.plans.paper_records.exchange.reduction import shareable_content_json
+from saanphaen.workflows.plans.paper_records.exchange.version_1 import as_version_1
+from saanphaen.workflows.plans.seals.sealing import OfficeSeal
+from saanphaen.workflows.plans.seals.statement import EmbeddedData, SealStatement
+from saanphaen.workflows.plans.states import FileRole
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine, UnitOfWork
+    from saanphaen.engine import ProcessEngine, UnitOfWork
 
 DATA_NAME: Final = "saanphaen-exchange.json"
 _PROGRESS_STEPS: Final = 4

@@ -8,12 +8,12 @@ from collections.abc import Sequence
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.organization.approvals.models import ApprovalFile
-from workflows.plans.access.edition_access import Reader, find_readable_editions
-from workflows.plans.content.storage.sealing import editions_with_content
-from workflows.plans.data_requests.inputs import external_cluster, external_members
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import (
+from saanphaen.workflows.organization.approvals.models import ApprovalFile
+from saanphaen.workflows.plans.access.edition_access import Reader, find_readable_editions
+from saanphaen.workflows.plans.content.storage.sealing import editions_with_content
+from saanphaen.workflows.plans.data_requests.inputs import external_cluster, external_members
+from saanphaen.workflows.plans.errors import PlanNotFound
+from saanphaen.workflows.plans.models import (
     Cycle,
     Document,
     Edition,
@@ -23,8 +23,8 @@ from workflows.plans.models import (
     PlanFile,
     ReceivedFile,
 )
-from workflows.plans.paper_records.exchange.package import POSITIVE, ExchangePackage
-from workflows.plans.states import PlanLevel
+from saanphaen.workflows.plans.paper_records.exchange.package import POSITIVE, ExchangePackage
+from saanphaen.workflows.plans.states import PlanLevel
 
 
 def exchange_partners(session: Session, document: Document, now: dt.datetime) -> list[str]:

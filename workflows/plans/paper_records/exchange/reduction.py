@@ -6,12 +6,12 @@ from dataclasses import replace
 
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.baselines.public import without_unreleased_baselines
-from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project, Section
-from workflows.plans.content.objects.masking import mask_content
-from workflows.plans.content.objects.rows import file_of_items
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Block, Party
+from saanphaen.workflows.plans.content.baselines.public import without_unreleased_baselines
+from saanphaen.workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project, Section
+from saanphaen.workflows.plans.content.objects.masking import mask_content
+from saanphaen.workflows.plans.content.objects.rows import file_of_items
+from saanphaen.workflows.plans.content.objects.tree import Content, Item
+from saanphaen.workflows.plans.content.objects.values import Block, Party
 
 
 def shareable_content_json(session: Session, content: Content) -> str:

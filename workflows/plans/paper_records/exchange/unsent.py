@@ -11,19 +11,23 @@ import datetime as dt
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.core.database.read_cache import once_per_reading
-from workflows.organization.geography import NATION
-from workflows.organization.structure.installation_scope import served_unit_code
-from workflows.plans.access.edition_access import Reader
-from workflows.plans.content.offers.events import ANSWER_ACTS, POSITION_ACTS, Side
-from workflows.plans.content.offers.queries import OfferState
-from workflows.plans.models import Document, Edition, IssuedFile, PackageKind
-from workflows.plans.paper_records.exchange.calls import call_entry
-from workflows.plans.paper_records.exchange.entries import own_side, shared_proposals
-from workflows.plans.paper_records.exchange.package import AnswerOutcome
-from workflows.plans.paper_records.exchange.parsing import decode_package
-from workflows.plans.paper_records.exchange.queries import exchange_partners, newest_edition_for, partner_version
-from workflows.plans.paper_records.exchange.version_1 import is_listed_in, omitted_events
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.organization.geography import NATION
+from saanphaen.workflows.organization.structure.installation_scope import served_unit_code
+from saanphaen.workflows.plans.access.edition_access import Reader
+from saanphaen.workflows.plans.content.offers.events import ANSWER_ACTS, POSITION_ACTS, Side
+from saanphaen.workflows.plans.content.offers.queries import OfferState
+from saanphaen.workflows.plans.models import Document, Edition, IssuedFile, PackageKind
+from saanphaen.workflows.plans.paper_records.exchange.calls import call_entry
+from saanphaen.workflows.plans.paper_records.exchange.entries import own_side, shared_proposals
+from saanphaen.workflows.plans.paper_records.exchange.package import AnswerOutcome
+from saanphaen.workflows.plans.paper_records.exchange.parsing import decode_package
+from saanphaen.workflows.plans.paper_records.exchange.queries import (
+    exchange_partners,
+    newest_edition_for,
+    partner_version,
+)
+from saanphaen.workflows.plans.paper_records.exchange.version_1 import is_listed_in, omitted_events
 
 
 def is_outdated(session: Session, document: Document, issued: IssuedFile) -> bool:

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Final
 
-from workflows.plans.content.models import Offer, ProposalEvent
-from workflows.plans.content.offers.events import (
+from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
+from saanphaen.workflows.plans.content.offers.events import (
     NO_POSITION,
     POSITION_ACTS,
     Act,
@@ -18,9 +18,14 @@ from workflows.plans.content.offers.events import (
     Side,
     new_event,
 )
-from workflows.plans.content.offers.record import Proposal
-from workflows.plans.paper_records.exchange.entries import revision_key
-from workflows.plans.paper_records.exchange.package import MAX_TEXT, AnswerEntry, AnswerOutcome, ExchangePackage
+from saanphaen.workflows.plans.content.offers.record import Proposal
+from saanphaen.workflows.plans.paper_records.exchange.entries import revision_key
+from saanphaen.workflows.plans.paper_records.exchange.package import (
+    MAX_TEXT,
+    AnswerEntry,
+    AnswerOutcome,
+    ExchangePackage,
+)
 
 _SUBSTITUTES: Final = {AnswerOutcome.RETURNED: AnswerOutcome.OPEN, AnswerOutcome.REFERRED: AnswerOutcome.DECLINED}
 _ACTS: Final = {
@@ -39,7 +44,7 @@ def as_version_1(package: ExchangePackage) -> ExchangePackage:
 
 
 def _plain_answer(answer: AnswerEntry) -> AnswerEntry:
-    from workflows.plans.paper_records.exchange.pages import describe_outcome
+    from saanphaen.workflows.plans.paper_records.exchange.pages import describe_outcome
 
     if substitute := _SUBSTITUTES.get(answer.outcome):
         reason = f"{describe_outcome(answer)}\n{answer.reason}"[:MAX_TEXT]

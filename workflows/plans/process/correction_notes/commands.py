@@ -8,21 +8,25 @@ from typing import Final
 
 from typing_extensions import override
 
-from engine import Task, UnitOfWork, find_task_by
-from workflows.core.database.entry_notes.commands import add_note
-from workflows.core.database.entry_notes.models import NoteAction
-from workflows.core.process_ids import SHIPPED
-from workflows.notifications.kinds import RequestChange
-from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command, require_valid
-from workflows.organization.approvals.models import ApprovalRequest
-from workflows.organization.approvals.queries import get_request
-from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
-from workflows.plans.process.correction_notes.errors import ApprovalIsOpen
-from workflows.plans.process.correction_notes.originals import PAPER_CORRECTION, Original, correctable_original
-from workflows.plans.rules.correction_notes import CORRECTION_ADDED, OriginalKind, corrections_for
-from workflows.plans.tracking.decision_notifications import notify_correction_note
-from workflows.processes.tasks.approvals import open_approvals_of
-from workflows.processes.tasks.approvers import notify_approvers
+from saanphaen.engine import Task, UnitOfWork, find_task_by
+from saanphaen.workflows.core.database.entry_notes.commands import add_note
+from saanphaen.workflows.core.database.entry_notes.models import NoteAction
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.notifications.kinds import RequestChange
+from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command, require_valid
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from saanphaen.workflows.organization.approvals.queries import get_request
+from saanphaen.workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
+from saanphaen.workflows.plans.process.correction_notes.errors import ApprovalIsOpen
+from saanphaen.workflows.plans.process.correction_notes.originals import (
+    PAPER_CORRECTION,
+    Original,
+    correctable_original,
+)
+from saanphaen.workflows.plans.rules.correction_notes import CORRECTION_ADDED, OriginalKind, corrections_for
+from saanphaen.workflows.plans.tracking.decision_notifications import notify_correction_note
+from saanphaen.workflows.processes.tasks.approvals import open_approvals_of
+from saanphaen.workflows.processes.tasks.approvers import notify_approvers
 
 MAX_CORRECTION_LENGTH: Final = 500
 MAX_NUMBER_LENGTH: Final = 100

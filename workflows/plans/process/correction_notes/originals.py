@@ -13,20 +13,20 @@ from typing import Final
 
 from sqlalchemy import select
 
-from engine import Actor, HistoryEntry, InstanceNotFound, InstanceState, Task, TaskState, UnitOfWork
-from workflows.core.form_values import mapping, number
-from workflows.organization.approvals.models import ApprovalRequest, RequestState
-from workflows.organization.approvals.queries import is_from_system
-from workflows.organization.authority import administers
-from workflows.organization.positions.capacities import Directory, split_capacity
-from workflows.organization.structure.installation_scope import planner_of
-from workflows.plans.editions.lifecycle import find_document, planner_group_of
-from workflows.plans.models import Document, IssuedFile, PaperRecord, PaperRecordKind
-from workflows.plans.paper_records.recording import LETTER_NUMBER_FIELD
-from workflows.plans.process.correction_notes.errors import OriginalNotFound
-from workflows.plans.rules.correction_notes import OriginalKind, original_of_entry
-from workflows.plans.rules.paper_source import paper_record_of_task
-from workflows.plans.rules.registry_numbers import numbered_completions
+from saanphaen.engine import Actor, HistoryEntry, InstanceNotFound, InstanceState, Task, TaskState, UnitOfWork
+from saanphaen.workflows.core.form_values import mapping, number
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest, RequestState
+from saanphaen.workflows.organization.approvals.queries import is_from_system
+from saanphaen.workflows.organization.authority import administers
+from saanphaen.workflows.organization.positions.capacities import Directory, split_capacity
+from saanphaen.workflows.organization.structure.installation_scope import planner_of
+from saanphaen.workflows.plans.editions.lifecycle import find_document, planner_group_of
+from saanphaen.workflows.plans.models import Document, IssuedFile, PaperRecord, PaperRecordKind
+from saanphaen.workflows.plans.paper_records.recording import LETTER_NUMBER_FIELD
+from saanphaen.workflows.plans.process.correction_notes.errors import OriginalNotFound
+from saanphaen.workflows.plans.rules.correction_notes import OriginalKind, original_of_entry
+from saanphaen.workflows.plans.rules.paper_source import paper_record_of_task
+from saanphaen.workflows.plans.rules.registry_numbers import numbered_completions
 
 PAPER_CORRECTION: Final = "paper_correction"
 """The kind of the approval request that corrects a paper record."""

@@ -8,16 +8,21 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork
-from workflows.core.database.entry_notes.models import EntryNote
-from workflows.core.form_values import text
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.documents.models import StoredLetter
-from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.editions.required_files import SIGNING_STEP_IDS
-from workflows.plans.models import Document, IssuedFile, PaperRecord, PlanStep
-from workflows.plans.records import STEPS
-from workflows.plans.rules.correction_notes import CORRECTION_ADDED, OriginalKind, corrected_keys, corrections_for
+from saanphaen.engine import UnitOfWork
+from saanphaen.workflows.core.database.entry_notes.models import EntryNote
+from saanphaen.workflows.core.form_values import text
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.documents.models import StoredLetter
+from saanphaen.workflows.plans.editions.lifecycle import find_document
+from saanphaen.workflows.plans.editions.required_files import SIGNING_STEP_IDS
+from saanphaen.workflows.plans.models import Document, IssuedFile, PaperRecord, PlanStep
+from saanphaen.workflows.plans.records import STEPS
+from saanphaen.workflows.plans.rules.correction_notes import (
+    CORRECTION_ADDED,
+    OriginalKind,
+    corrected_keys,
+    corrections_for,
+)
 
 _PUBLIC_STEPS: Final = SIGNING_STEP_IDS | {"announce"}
 

@@ -11,10 +11,10 @@ from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.editions.files import Upload, upload_of
-from workflows.plans.models import Decision, PlanFile, Sending
-from workflows.plans.queries.registers import DecisionView
+from saanphaen.workflows.organization.bodies import DecisionOutcome
+from saanphaen.workflows.plans.editions.files import Upload, upload_of
+from saanphaen.workflows.plans.models import Decision, PlanFile, Sending
+from saanphaen.workflows.plans.queries.registers import DecisionView
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,13 +10,13 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from workflows.core.form_values import mapping, text
-from workflows.organization.bodies import DecisionBody
-from workflows.plans.queries.registers import DecisionView
-from workflows.plans.states import ADVANCING_OUTCOMES
+from saanphaen.workflows.core.form_values import mapping, text
+from saanphaen.workflows.organization.bodies import DecisionBody
+from saanphaen.workflows.plans.queries.registers import DecisionView
+from saanphaen.workflows.plans.states import ADVANCING_OUTCOMES
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _MAX_MESSAGES: Final = 200
 

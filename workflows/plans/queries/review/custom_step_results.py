@@ -14,14 +14,14 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import bindparam, select
 
-from workflows.plans.editions.lifecycle import find_documents
-from workflows.plans.handover.custom_steps import has_returned, is_custom_step
-from workflows.plans.models import Document, PlanStep, Sending
-from workflows.plans.records import SENDINGS, STEPS
-from workflows.plans.states import StepState
+from saanphaen.workflows.plans.editions.lifecycle import find_documents
+from saanphaen.workflows.plans.handover.custom_steps import has_returned, is_custom_step
+from saanphaen.workflows.plans.models import Document, PlanStep, Sending
+from saanphaen.workflows.plans.records import SENDINGS, STEPS
+from saanphaen.workflows.plans.states import StepState
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _MAX_AUDIT_ENTRIES: Final = 1000  # per instance
 _DONE_STEPS: Final = (

@@ -17,40 +17,45 @@ from typing import Final, NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.personal_data.masking import STAFF
-from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.plans.access.edition_access import SPEAKER_NAME_READERS, classify_reader, filter_readable_files
-from workflows.plans.access.partner_masking import load_partner_mask
-from workflows.plans.editions.duplicate_files import multiple_book_names
-from workflows.plans.editions.files import Upload, upload_of, with_successors
-from workflows.plans.editions.generated_minutes import generated_minutes
-from workflows.plans.editions.lifecycle import find_documents, signer_of
-from workflows.plans.editions.printed_documents import find_substituted_roles
-from workflows.plans.editions.required_files import COMMITTEE_STEP, SIGN_INVITATION_STEP
-from workflows.plans.editions.submission_package import find_missing_roles, required_package_roles
-from workflows.plans.models import (
+from saanphaen.workflows.core.personal_data.masking import STAFF
+from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.plans.access.edition_access import SPEAKER_NAME_READERS, classify_reader, filter_readable_files
+from saanphaen.workflows.plans.access.partner_masking import load_partner_mask
+from saanphaen.workflows.plans.editions.duplicate_files import multiple_book_names
+from saanphaen.workflows.plans.editions.files import Upload, upload_of, with_successors
+from saanphaen.workflows.plans.editions.generated_minutes import generated_minutes
+from saanphaen.workflows.plans.editions.lifecycle import find_documents, signer_of
+from saanphaen.workflows.plans.editions.printed_documents import find_substituted_roles
+from saanphaen.workflows.plans.editions.required_files import COMMITTEE_STEP, SIGN_INVITATION_STEP
+from saanphaen.workflows.plans.editions.submission_package import find_missing_roles, required_package_roles
+from saanphaen.workflows.plans.models import (
     Cycle,
     Decision,
     Document,
     PlanFile,
     Sending,
 )
-from workflows.plans.queries.notice_period import MeetingNotice, meeting_notices_by_round
-from workflows.plans.queries.omissions import Unconsulted, why_unconsulted
-from workflows.plans.queries.registers import DecisionView, decision_views, latest_valid_decision
-from workflows.plans.queries.review.changes_since import LaterFile, SubmissionNote, later_files, submission_notes_since
-from workflows.plans.queries.review.custom_step_results import CustomStepResult
-from workflows.plans.queries.rounds import ANSWER_COUNTS
-from workflows.plans.queries.skipped_decisions import (
+from saanphaen.workflows.plans.queries.notice_period import MeetingNotice, meeting_notices_by_round
+from saanphaen.workflows.plans.queries.omissions import Unconsulted, why_unconsulted
+from saanphaen.workflows.plans.queries.registers import DecisionView, decision_views, latest_valid_decision
+from saanphaen.workflows.plans.queries.review.changes_since import (
+    LaterFile,
+    SubmissionNote,
+    later_files,
+    submission_notes_since,
+)
+from saanphaen.workflows.plans.queries.review.custom_step_results import CustomStepResult
+from saanphaen.workflows.plans.queries.rounds import ANSWER_COUNTS
+from saanphaen.workflows.plans.queries.skipped_decisions import (
     LeftOutView,
     RoundSkips,
     find_skipped_consultations,
     group_skips_by_key,
     skips_of_rounds,
 )
-from workflows.plans.records import DECISIONS, EDITIONS, FILES, ROUNDS, SENDINGS
-from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import DecisionSubject, DocumentState, FileRole
+from saanphaen.workflows.plans.records import DECISIONS, EDITIONS, FILES, ROUNDS, SENDINGS
+from saanphaen.workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
+from saanphaen.workflows.plans.states import DecisionSubject, DocumentState, FileRole
 
 MAX_CRITERIA_DECISIONS: Final = 500
 """At most this many decisions on the criteria of a cycle are read."""

@@ -12,11 +12,11 @@ from collections.abc import Collection
 from sqlalchemy import exists, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.plans.access.visibility import Sight
-from workflows.plans.models import Carrying, Cycle, CycleUnit, Document, Observation
-from workflows.plans.queries.remarks import RemarkStatus
-from workflows.plans.rules.plan_types import remarks_in_family
-from workflows.plans.states import CarriedBy, ObservationState
+from saanphaen.workflows.plans.access.visibility import Sight
+from saanphaen.workflows.plans.models import Carrying, Cycle, CycleUnit, Document, Observation
+from saanphaen.workflows.plans.queries.remarks import RemarkStatus
+from saanphaen.workflows.plans.rules.plan_types import remarks_in_family
+from saanphaen.workflows.plans.states import CarriedBy, ObservationState
 
 
 def plans_with_open_remarks(

@@ -13,8 +13,8 @@ from typing import Final
 
 from lxml import etree
 
-import engine
-from engine import ElementKind, EngineError, PathStep, Process, Rule, Severity
+from saanphaen import engine
+from saanphaen.engine import ElementKind, EngineError, PathStep, Process, Rule, Severity
 
 TASK_DOUBLED: Final = Rule(
     "task_doubled",

@@ -11,21 +11,21 @@ from collections.abc import Iterator, Sequence
 from dataclasses import asdict, replace
 from typing import TYPE_CHECKING, Final
 
-import engine
-from engine import PathProblem, Problem, Severity
-from workflows.processes.deploy_rules.lost_results import RESULT_GONE
-from workflows.processes.deploy_rules.playable.doubled_tasks import TASK_DOUBLED, replay_doubles_task
-from workflows.processes.deploy_rules.playable.unfillable_fields import FIELD_UNFILLABLE, unfillable_fields
-from workflows.processes.deploy_rules.playable.unset_names import (
+from saanphaen import engine
+from saanphaen.engine import PathProblem, Problem, Severity
+from saanphaen.workflows.processes.deploy_rules.lost_results import RESULT_GONE
+from saanphaen.workflows.processes.deploy_rules.playable.doubled_tasks import TASK_DOUBLED, replay_doubles_task
+from saanphaen.workflows.processes.deploy_rules.playable.unfillable_fields import FIELD_UNFILLABLE, unfillable_fields
+from saanphaen.workflows.processes.deploy_rules.playable.unset_names import (
     NAME_NEVER_SET,
     UNIT_UNKNOWN,
     unknown_units,
     unset_names,
 )
-from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS
+from saanphaen.workflows.processes.deploy_rules.required_steps import NEED_GROUNDS
 
 if TYPE_CHECKING:
-    from workflows.processes.deploy_rules.lost_results import Version
+    from saanphaen.workflows.processes.deploy_rules.lost_results import Version
 
 PLAYABLE_RULES: Final = (TASK_DOUBLED, NAME_NEVER_SET, UNIT_UNKNOWN, FIELD_UNFILLABLE)
 _MAX_FINDINGS: Final = 10  # Each needs its own search. The next ones appear when these are fixed.

@@ -6,13 +6,13 @@ from collections.abc import Mapping
 from functools import cache
 from typing import Final
 
-from engine import Element, ElementKind, EventKind, Process
-from workflows.core.job_types import PLAN_FACTS, PLAN_TOTAL, is_built_in
-from workflows.core.process_ids import PLAN_PROCESSES, SHIPPED
-from workflows.organization.assignees import OFFICE_VARIABLE, PLANNING_PROCESSES
-from workflows.processes.contracts import shipped_process
-from workflows.processes.definitions import bundle
-from workflows.processes.deploy_rules.lost_results import StepResults, expressions_read, names_read
+from saanphaen.engine import Element, ElementKind, EventKind, Process
+from saanphaen.workflows.core.job_types import PLAN_FACTS, PLAN_TOTAL, is_built_in
+from saanphaen.workflows.core.process_ids import PLAN_PROCESSES, SHIPPED
+from saanphaen.workflows.organization.assignees import OFFICE_VARIABLE, PLANNING_PROCESSES
+from saanphaen.workflows.processes.contracts import shipped_process
+from saanphaen.workflows.processes.definitions import bundle
+from saanphaen.workflows.processes.deploy_rules.lost_results import StepResults, expressions_read, names_read
 
 _LOOP_NAMES: Final = frozenset(
     {"loopCounter", *(f"numberOf{state}Instances" for state in ("", "Active", "Completed", "Terminated"))}

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Final
 
-from engine import Problem, Process, Rule, Severity
-from workflows.core.form_values import mapping
-from workflows.organization.assignees import FEATURE_PROCESSES, is_standalone
-from workflows.processes.deploy_rules.form_rules import read_forms
-from workflows.processes.deploy_rules.lost_results import names_read
-from workflows.processes.deploy_rules.playable.supplied_names import supplied_names
+from saanphaen.engine import Problem, Process, Rule, Severity
+from saanphaen.workflows.core.form_values import mapping
+from saanphaen.workflows.organization.assignees import FEATURE_PROCESSES, is_standalone
+from saanphaen.workflows.processes.deploy_rules.form_rules import read_forms
+from saanphaen.workflows.processes.deploy_rules.lost_results import names_read
+from saanphaen.workflows.processes.deploy_rules.playable.supplied_names import supplied_names
 
 FIELD_UNFILLABLE: Final = Rule(
     "field_unfillable",

@@ -7,11 +7,11 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Final
 
-from engine import Problem, Process, Rule, Severity, expressions_in
-from workflows.organization.assignees import UNIT_VARIABLE, has_instances_per_unit
-from workflows.organization.geography import NATION, clusters, province_of, regions
-from workflows.processes.deploy_rules.lost_results import StepResults, names_read
-from workflows.processes.deploy_rules.playable.supplied_names import has_only_known_names, supplied_names
+from saanphaen.engine import Problem, Process, Rule, Severity, expressions_in
+from saanphaen.workflows.organization.assignees import UNIT_VARIABLE, has_instances_per_unit
+from saanphaen.workflows.organization.geography import NATION, clusters, province_of, regions
+from saanphaen.workflows.processes.deploy_rules.lost_results import StepResults, names_read
+from saanphaen.workflows.processes.deploy_rules.playable.supplied_names import has_only_known_names, supplied_names
 
 NAME_NEVER_SET: Final = Rule(
     "name_never_set",

@@ -6,19 +6,19 @@ import datetime as dt
 from collections.abc import Callable, Mapping
 from typing import Final
 
-from engine import Actor, ProcessEngine, UnitOfWork
-from workflows.core.calendar import day_of, read_calendar
-from workflows.organization.geography import areas_or_nation
-from workflows.participation.committees import agenda, meetings
-from workflows.participation.committees.errors import NotWaiting
-from workflows.participation.committees.models import Committee, Meeting
-from workflows.participation.committees.pending_items import list_pending_items, pending_items_of
-from workflows.participation.committees.permissions import chair_position, secretary_position
-from workflows.participation.committees.process import MEETING, SIGN
-from workflows.participation.committees.quorum_and_votes import Rules
-from workflows.participation.committees.resolutions import Attendance, record_attendance, resolve
-from workflows.participation.committees.seats import save_committee
-from workflows.simulation.replay.people import office_holder
+from saanphaen.engine import Actor, ProcessEngine, UnitOfWork
+from saanphaen.workflows.core.calendar import day_of, read_calendar
+from saanphaen.workflows.organization.geography import areas_or_nation
+from saanphaen.workflows.participation.committees import agenda, meetings
+from saanphaen.workflows.participation.committees.errors import NotWaiting
+from saanphaen.workflows.participation.committees.models import Committee, Meeting
+from saanphaen.workflows.participation.committees.pending_items import list_pending_items, pending_items_of
+from saanphaen.workflows.participation.committees.permissions import chair_position, secretary_position
+from saanphaen.workflows.participation.committees.process import MEETING, SIGN
+from saanphaen.workflows.participation.committees.quorum_and_votes import Rules
+from saanphaen.workflows.participation.committees.resolutions import Attendance, record_attendance, resolve
+from saanphaen.workflows.participation.committees.seats import save_committee
+from saanphaen.workflows.simulation.replay.people import office_holder
 
 # The titles of the committee's seats, starting with the governor.
 SEATS: Final = (

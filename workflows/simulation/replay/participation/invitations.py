@@ -5,15 +5,15 @@ from __future__ import annotations
 from itertools import cycle
 from typing import TYPE_CHECKING, Final
 
-from workflows.participation.invitations.issuing import add_invitee
-from workflows.participation.invitations.models import InvitationReply
-from workflows.participation.invitations.queries import list_invitees
-from workflows.participation.invitations.replies import record_reply
-from workflows.participation.opinions.rounds import get_round
-from workflows.plans.states import Sector
+from saanphaen.workflows.participation.invitations.issuing import add_invitee
+from saanphaen.workflows.participation.invitations.models import InvitationReply
+from saanphaen.workflows.participation.invitations.queries import list_invitees
+from saanphaen.workflows.participation.invitations.replies import record_reply
+from saanphaen.workflows.participation.opinions.rounds import get_round
+from saanphaen.workflows.plans.states import Sector
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 _INVITEES: Final = {
     Sector.LOCAL: ("เทศบาลตำบลริมน้ำ", "องค์การบริหารส่วนตำบลดอยงาม", "องค์การบริหารส่วนตำบลทุ่งกว้าง"),

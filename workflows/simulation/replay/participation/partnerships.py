@@ -8,19 +8,19 @@ from __future__ import annotations
 import datetime as dt
 from typing import TYPE_CHECKING, Final
 
-from engine import SYSTEM, Actor, Task, UnitOfWork
-from workflows.core.calendar import day_of, read_calendar
-from workflows.organization.geography import areas_or_nation
-from workflows.participation.partnerships import commands, deliveries
-from workflows.participation.partnerships.choices import commitment_targets
-from workflows.participation.partnerships.command_support import Proof
-from workflows.participation.partnerships.models import Partnership
-from workflows.participation.partnerships.process import AGREEMENT
-from workflows.participation.partnerships.states import AgreementKind
-from workflows.participation.partnerships.terms import AgreementTerms, Pledge
+from saanphaen.engine import SYSTEM, Actor, Task, UnitOfWork
+from saanphaen.workflows.core.calendar import day_of, read_calendar
+from saanphaen.workflows.organization.geography import areas_or_nation
+from saanphaen.workflows.participation.partnerships import commands, deliveries
+from saanphaen.workflows.participation.partnerships.choices import commitment_targets
+from saanphaen.workflows.participation.partnerships.command_support import Proof
+from saanphaen.workflows.participation.partnerships.models import Partnership
+from saanphaen.workflows.participation.partnerships.process import AGREEMENT
+from saanphaen.workflows.participation.partnerships.states import AgreementKind
+from saanphaen.workflows.participation.partnerships.terms import AgreementTerms, Pledge
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine
 
 # "Invented data"
 _SOURCE: Final = "ข้อมูลสมมติ"

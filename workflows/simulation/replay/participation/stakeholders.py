@@ -5,9 +5,9 @@ from __future__ import annotations
 from itertools import cycle
 from typing import Final
 
-from engine import SYSTEM, Actor, ProcessEngine
-from workflows.participation.stakeholders.classification import district_names
-from workflows.participation.stakeholders.commands import find_or_add
+from saanphaen.engine import SYSTEM, Actor, ProcessEngine
+from saanphaen.workflows.participation.stakeholders.classification import district_names
+from saanphaen.workflows.participation.stakeholders.commands import find_or_add
 
 _NAMES: Final = (
     "เครือข่ายสตรีทอผ้า",

@@ -7,14 +7,14 @@ import random
 from collections.abc import Iterator
 from typing import Final
 
-from engine import ProcessEngine
-from workflows.core.calendar import day_of
-from workflows.participation.surveys.commands import create_survey, open_until
-from workflows.participation.surveys.models import Survey
-from workflows.participation.surveys.queries import districts_of
-from workflows.participation.surveys.questions import DEFAULT_TITLE, Answer, QuestionKind, SurveyQuestion
-from workflows.participation.surveys.replies import NewReply, store_replies
-from workflows.plans.states import Sector
+from saanphaen.engine import ProcessEngine
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.participation.surveys.commands import create_survey, open_until
+from saanphaen.workflows.participation.surveys.models import Survey
+from saanphaen.workflows.participation.surveys.queries import districts_of
+from saanphaen.workflows.participation.surveys.questions import DEFAULT_TITLE, Answer, QuestionKind, SurveyQuestion
+from saanphaen.workflows.participation.surveys.replies import NewReply, store_replies
+from saanphaen.workflows.plans.states import Sector
 
 _TEXT_ANSWERS: Final = ("ขุดลอกลำห้วยก่อนฤดูฝน", "เพิ่มรถโดยสารไปโรงพยาบาล", "หาตลาดรับซื้อผลผลิต", "ติดไฟถนนเข้าหมู่บ้าน")
 

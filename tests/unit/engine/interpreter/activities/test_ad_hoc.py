@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from engine.errors import InvalidArgument, StateConflict
-from engine.interpreter.contract import StepFailed
+from saanphaen.engine.errors import InvalidArgument, StateConflict
+from saanphaen.engine.interpreter.contract import StepFailed
 from tests.support.engine.bpmn import Builder, process
 from tests.unit.engine.interpreter.driver import Driver
 

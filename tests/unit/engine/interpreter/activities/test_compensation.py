@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from engine.interpreter.contract import EndKind
+from saanphaen.engine.interpreter.contract import EndKind
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.builder_edits import undoable
 from tests.unit.engine.interpreter.driver import Driver, complete_all

@@ -6,7 +6,7 @@ from itertools import permutations
 
 import pytest
 
-from engine.interpreter.contract import CloseReason, StepFailed, VariableChanged, WaitKind
+from saanphaen.engine.interpreter.contract import CloseReason, StepFailed, VariableChanged, WaitKind
 from tests.support.engine.bpmn import process
 from tests.unit.engine.interpreter.driver import Driver
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from engine.interpreter.contract import StepFailed
+from saanphaen.engine.interpreter.contract import StepFailed
 from tests.support.engine.bpmn import Builder, process
 from tests.unit.engine.interpreter.driver import Driver
 

@@ -6,8 +6,8 @@ from decimal import Decimal
 
 import pytest
 
-from engine.interpreter.contract import EndKind, ErrorUncaught, EscalationUncaught, StepFailed, WaitKind
-from engine.ports import BpmnError
+from saanphaen.engine.interpreter.contract import EndKind, ErrorUncaught, EscalationUncaught, StepFailed, WaitKind
+from saanphaen.engine.ports import BpmnError
 from tests.support.engine.bpmn import process
 from tests.unit.engine.interpreter.driver import Driver
 

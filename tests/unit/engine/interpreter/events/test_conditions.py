@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from engine.interpreter.contract import StepFailed
+from saanphaen.engine.interpreter.contract import StepFailed
 from tests.support.engine.bpmn import Builder, process
 from tests.unit.engine.interpreter.driver import Driver
 
@@ -142,7 +142,7 @@ def test_a_condition_that_feeds_itself_is_an_endless_loop_within_its_budget() ->
 
 
 def _start(run: Driver, variables: dict[str, int]):
-    from engine.interpreter.process import LoadedProcess
+    from saanphaen.engine.interpreter.process import LoadedProcess
 
     return LoadedProcess.start(run.model, variables, run.context)
 

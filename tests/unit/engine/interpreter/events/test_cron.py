@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from engine.interpreter.cron import UnreadableCron, read_cron
+from saanphaen.engine.interpreter.cron import UnreadableCron, read_cron
 from tests.support.engine.bpmn import process
 from tests.unit.engine.interpreter.driver import NOW, Driver
 

@@ -6,7 +6,7 @@ import datetime as dt
 
 import pytest
 
-from engine.interpreter.contract import CloseReason, StepFailed, WaitKind
+from saanphaen.engine.interpreter.contract import CloseReason, StepFailed, WaitKind
 from tests.support.engine.bpmn import process
 from tests.unit.engine.interpreter.driver import NOW, Driver
 

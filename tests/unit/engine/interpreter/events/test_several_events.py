@@ -6,7 +6,7 @@ import datetime as dt
 
 import pytest
 
-from engine.interpreter.contract import EndKind, ErrorUncaught
+from saanphaen.engine.interpreter.contract import EndKind, ErrorUncaught
 from tests.support.engine.bpmn import Builder, process
 from tests.unit.engine.interpreter.driver import NOW, Driver
 

@@ -9,9 +9,9 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from engine.bpmn.model import Expression, Timer, TimerKind
-from engine.interpreter.timers import Cycle, UnreadableTimer, resolve_timer
-from engine.validation.timers import is_span
+from saanphaen.engine.bpmn.model import Expression, Timer, TimerKind
+from saanphaen.engine.interpreter.timers import Cycle, UnreadableTimer, resolve_timer
+from saanphaen.engine.validation.timers import is_span
 from tests.support.engine.bpmn import process
 from tests.unit.engine.interpreter.driver import NOW, Driver
 

@@ -6,7 +6,7 @@ from itertools import permutations
 
 import pytest
 
-from engine.interpreter.contract import StepFailed
+from saanphaen.engine.interpreter.contract import StepFailed
 from tests.support.engine.bpmn import Builder, process
 from tests.unit.engine.interpreter.driver import Driver
 

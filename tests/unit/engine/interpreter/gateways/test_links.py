@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from engine.bpmn.links import link_targets
-from engine.bpmn.reader import read
-from engine.validation import validate
+from saanphaen.engine.bpmn.links import link_targets
+from saanphaen.engine.bpmn.reader import read
+from saanphaen.engine.validation import validate
 from tests.support.engine.bpmn import process
 from tests.support.engine.bpmn_xml import bpmn_file, line
 from tests.unit.engine.interpreter.driver import Driver

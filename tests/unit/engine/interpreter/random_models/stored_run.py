@@ -6,8 +6,8 @@ from collections.abc import Callable, Mapping, Sequence
 from random import Random
 from typing import Any, Final
 
-from engine.bpmn.model import ElementKind
-from engine.interpreter.contract import (
+from saanphaen.engine.bpmn.model import ElementKind
+from saanphaen.engine.interpreter.contract import (
     Effect,
     ElementEntered,
     InstanceEnded,
@@ -18,8 +18,8 @@ from engine.interpreter.contract import (
     WaitKind,
     WaitOpened,
 )
-from engine.interpreter.process import LoadedProcess, ProcessModel
-from engine.migration.state import MigratedState
+from saanphaen.engine.interpreter.process import LoadedProcess, ProcessModel
+from saanphaen.engine.migration.state import MigratedState
 from tests.unit.engine.interpreter.driver import NOW, ZONE
 from tests.unit.engine.interpreter.random_models.random_blocks import Model
 

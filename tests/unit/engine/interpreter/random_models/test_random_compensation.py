@@ -11,7 +11,7 @@ from typing import Any
 from hypothesis import HealthCheck, given, note, settings
 from hypothesis import strategies as st
 
-from engine.interpreter.contract import ElementEntered, ElementLeft
+from saanphaen.engine.interpreter.contract import ElementEntered, ElementLeft
 from tests.support.engine.bpmn import Builder, process
 from tests.support.speedups.sampling import rounds
 from tests.unit.engine.interpreter.driver import Driver

@@ -13,7 +13,7 @@ from typing import Any
 from hypothesis import HealthCheck, given, note, settings
 from hypothesis import strategies as st
 
-from engine.interpreter.contract import (
+from saanphaen.engine.interpreter.contract import (
     ElementEntered,
     ElementLeft,
     EndKind,
@@ -25,9 +25,9 @@ from engine.interpreter.contract import (
     WaitKind,
     WaitOpened,
 )
-from engine.interpreter.process import LoadedProcess
-from engine.interpreter.spiffworkflow import AT_A_JOIN, STARTED
-from engine.ports import BpmnError
+from saanphaen.engine.interpreter.process import LoadedProcess
+from saanphaen.engine.interpreter.spiffworkflow import AT_A_JOIN, STARTED
+from saanphaen.engine.ports import BpmnError
 from tests.support.speedups.sampling import rounds
 from tests.unit.engine.interpreter.driver import Driver
 from tests.unit.engine.interpreter.random_models.random_events import CODES, EventModel

@@ -14,9 +14,9 @@ from unittest.mock import patch
 from hypothesis import HealthCheck, given, note, settings
 from hypothesis import strategies as st
 
-from engine.interpreter.contract import StepFailed
-from engine.interpreter.elements.inclusive_gateway import InclusiveJoin
-from engine.interpreter.spiffworkflow import AT_A_JOIN
+from saanphaen.engine.interpreter.contract import StepFailed
+from saanphaen.engine.interpreter.elements.inclusive_gateway import InclusiveJoin
+from saanphaen.engine.interpreter.spiffworkflow import AT_A_JOIN
 from tests.support.engine.bpmn import Builder, process
 from tests.support.speedups.sampling import rounds
 from tests.unit.engine.interpreter.driver import Driver

@@ -10,11 +10,11 @@ from random import Random
 from hypothesis import HealthCheck, given, note, settings
 from hypothesis import strategies as st
 
-from engine.bpmn.reader import read
-from engine.interpreter.process import ProcessModel, build
-from engine.migration.mapping import check, propose
-from engine.migration.plan import TimeChoice
-from engine.migration.state import Route, migrate
+from saanphaen.engine.bpmn.reader import read
+from saanphaen.engine.interpreter.process import ProcessModel, build
+from saanphaen.engine.migration.mapping import check, propose
+from saanphaen.engine.migration.plan import TimeChoice
+from saanphaen.engine.migration.state import Route, migrate
 from tests.support.engine.bpmn import Builder
 from tests.support.engine.builder_edits import with_a_branch_more, with_a_step_less, with_a_step_more
 from tests.support.speedups.sampling import rounds

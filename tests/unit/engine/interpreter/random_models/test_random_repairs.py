@@ -7,11 +7,11 @@ from random import Random
 from hypothesis import HealthCheck, event, given, note, settings
 from hypothesis import strategies as st
 
-from engine.bpmn.reader import read
-from engine.interpreter.contract import StepFailed
-from engine.interpreter.process import LoadedProcess, build
-from engine.repair.plan import RepairAct, RepairStep
-from engine.repair.process import Refused, RepairedProcess, RepairTimings
+from saanphaen.engine.bpmn.reader import read
+from saanphaen.engine.interpreter.contract import StepFailed
+from saanphaen.engine.interpreter.process import LoadedProcess, build
+from saanphaen.engine.repair.plan import RepairAct, RepairStep
+from saanphaen.engine.repair.process import Refused, RepairedProcess, RepairTimings
 from tests.support.speedups.sampling import rounds
 from tests.unit.engine.interpreter.random_models.drawing import draw
 from tests.unit.engine.interpreter.random_models.random_blocks import Model

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from engine.bpmn.reader import read
-from engine.interpreter.contract import Wait
-from engine.validation import validate
+from saanphaen.engine.bpmn.reader import read
+from saanphaen.engine.interpreter.contract import Wait
+from saanphaen.engine.validation import validate
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.element_samples import OBJECTS, SPECIFICATION, moves
 from tests.unit.engine.interpreter.driver import Driver

@@ -6,10 +6,10 @@ from typing import Any
 
 import pytest
 
-from engine.bpmn.model import Expression
-from engine.interpreter.contract import StepContext, StepFailed
-from engine.interpreter.expressions import evaluate_condition, whole_number
-from engine.interpreter.scopes import Scope
+from saanphaen.engine.bpmn.model import Expression
+from saanphaen.engine.interpreter.contract import StepContext, StepFailed
+from saanphaen.engine.interpreter.expressions import evaluate_condition, whole_number
+from saanphaen.engine.interpreter.scopes import Scope
 from tests.unit.engine.interpreter.driver import NOW, ZONE
 
 CONTEXT = StepContext(now=NOW, has_handler=lambda _: False, call_handler=lambda *_: None, zone=ZONE)

@@ -9,10 +9,10 @@ import pytest
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, invariant, rule
 
-from engine import codec
-from engine.interpreter.contract import ProcessState
-from engine.interpreter.process_variables import MAX_INLINE_SIZE, ProcessVariables
-from engine.interpreter.state_parts import StateParts
+from saanphaen.engine import codec
+from saanphaen.engine.interpreter.contract import ProcessState
+from saanphaen.engine.interpreter.process_variables import MAX_INLINE_SIZE, ProcessVariables
+from saanphaen.engine.interpreter.state_parts import StateParts
 from tests.support.engine.bpmn import process
 from tests.unit.engine.interpreter.driver import Driver
 

@@ -7,7 +7,7 @@ from decimal import Decimal
 
 import pytest
 
-from engine.interpreter.contract import StepFailed, VariableChanged, WaitKind
+from saanphaen.engine.interpreter.contract import StepFailed, VariableChanged, WaitKind
 from tests.support.engine.bpmn import process
 from tests.unit.engine.interpreter.driver import Driver
 

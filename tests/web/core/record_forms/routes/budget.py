@@ -1,17 +1,17 @@
 """The routes of action plans, the ledger, project changes, monitoring and evaluation."""
 
+from saanphaen.web.budget.action_plans.ministries.forms import AnswerForm
+from saanphaen.web.budget.action_plans.overview.envelope_form import EnvelopeForm
+from saanphaen.web.budget.contracts.forms import AmendContractForm
+from saanphaen.web.budget.evaluation.note_form import NoteForm
+from saanphaen.web.budget.ledger.project_form import ProjectForm
+from saanphaen.web.budget.ledger.schedule_page import ScheduleForm
+from saanphaen.web.budget.monitoring.indicators.forms import ActualForm
+from saanphaen.web.budget.monitoring.spending.forms import TargetsForm
+from saanphaen.web.budget.monitoring.visits.forms import CorrectVisitForm
+from saanphaen.web.budget.monitoring.year_end.forms import ExtensionForm, LeftoverForm
 from tests.web.core.record_forms.routes import ADDS, CHANGES_STATE, NoOverwrite, OwnVersion, Versioned
 from tests.web.core.record_forms.routes.imports import PREVIEWED
-from web.budget.action_plans.ministries.forms import AnswerForm
-from web.budget.action_plans.overview.envelope_form import EnvelopeForm
-from web.budget.contracts.forms import AmendContractForm
-from web.budget.evaluation.note_form import NoteForm
-from web.budget.ledger.project_form import ProjectForm
-from web.budget.ledger.schedule_page import ScheduleForm
-from web.budget.monitoring.indicators.forms import ActualForm
-from web.budget.monitoring.spending.forms import TargetsForm
-from web.budget.monitoring.visits.forms import CorrectVisitForm
-from web.budget.monitoring.year_end.forms import ExtensionForm, LeftoverForm
 
 _ACTION_PLANS = {
     "action_plans.create": ADDS,

@@ -1,10 +1,10 @@
 """The routes of the statistics catalogue."""
 
+from saanphaen.web.data.editing.measure_form import EditMeasureForm
+from saanphaen.web.data.releases.forms import BulkReleaseForm, ReleaseForm
+from saanphaen.web.data.subscriptions.forms import ScheduleForm
 from tests.web.core.record_forms.routes import ADDS, NoOverwrite, OwnVersion, Versioned
 from tests.web.core.record_forms.routes.imports import PREVIEWED
-from web.data.editing.measure_form import EditMeasureForm
-from web.data.releases.forms import BulkReleaseForm, ReleaseForm
-from web.data.subscriptions.forms import ScheduleForm
 
 _RENAMED = "test_an_older_release_form_does_not_undo_a_colleagues_rename"
 

@@ -1,10 +1,10 @@
 """The routes of due dates, escalation policies and holidays."""
 
+from saanphaen.web.deadlines.due_dates.forms import OrderForm
+from saanphaen.web.deadlines.escalation.forms import AssignmentForm, EditPolicyForm
+from saanphaen.web.deadlines.holidays.forms import AnnouncedForm
+from saanphaen.web.deadlines.overview.due_date import CauseForm
 from tests.web.core.record_forms.routes import ADDS, NoOverwrite, OwnVersion, Versioned
-from web.deadlines.due_dates.forms import OrderForm
-from web.deadlines.escalation.forms import AssignmentForm, EditPolicyForm
-from web.deadlines.holidays.forms import AnnouncedForm
-from web.deadlines.overview.due_date import CauseForm
 
 PREVIEWED = OwnVersion("seen", "test_a_change_that_was_previewed_before_a_colleagues_is_previewed_again")
 

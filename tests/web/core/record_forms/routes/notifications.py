@@ -1,7 +1,7 @@
 """The routes of notifications, their settings and their templates."""
 
+from saanphaen.web.notifications.template_form import TemplateForm
 from tests.web.core.record_forms.routes import CHANGES_STATE, OWN_DATA, READS, NoOverwrite, Versioned
-from web.notifications.template_form import TemplateForm
 
 ROUTES = {
     "notifications.read_all": NoOverwrite("It only marks the sender's own messages as read."),

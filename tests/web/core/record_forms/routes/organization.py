@@ -1,9 +1,9 @@
 """The routes of accounts, staffing, substitutes and confirmations."""
 
+from saanphaen.web.organization.staffing.office_forms import ClosingForm, EditOfficeForm
+from saanphaen.web.organization.staffing.staff_members.forms import DepartureForm, PersonForm, TermForm
+from saanphaen.web.organization.substitutes.views import RuleForm
 from tests.web.core.record_forms.routes import ADDS, CHANGES_STATE, OWN_DATA, READS, NoOverwrite, OwnVersion, Versioned
-from web.organization.staffing.office_forms import ClosingForm, EditOfficeForm
-from web.organization.staffing.staff_members.forms import DepartureForm, PersonForm, TermForm
-from web.organization.substitutes.views import RuleForm
 
 CREDENTIALS = NoOverwrite("It issues or ends sessions, links, credentials or blocks, and replaces nothing typed.")
 OFFICE_TEST = "test_an_office_keeps_what_both_have_corrected_and_is_not_opened_by_closing_it_twice"

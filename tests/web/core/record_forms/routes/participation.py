@@ -1,12 +1,12 @@
 """The routes of the stakeholder register, invitations, committees and opinions."""
 
+from saanphaen.web.participation.committees.forms import RescheduleForm, SeatsForm
+from saanphaen.web.participation.committees.session_forms import AttendanceForm, ItemForm
+from saanphaen.web.participation.invitations.forms import EmailForm, ReplyForm
+from saanphaen.web.participation.opinions.forms import CorrectOpinionForm, ForumForm
+from saanphaen.web.participation.opinions.topics.forms import AssignmentForm
+from saanphaen.web.participation.stakeholders.forms import EditOrganisationForm, QuotasForm
 from tests.web.core.record_forms.routes import ADDS, CHANGES_STATE, NoOverwrite, OwnVersion, Versioned
-from web.participation.committees.forms import RescheduleForm, SeatsForm
-from web.participation.committees.session_forms import AttendanceForm, ItemForm
-from web.participation.invitations.forms import EmailForm, ReplyForm
-from web.participation.opinions.forms import CorrectOpinionForm, ForumForm
-from web.participation.opinions.topics.forms import AssignmentForm
-from web.participation.stakeholders.forms import EditOrganisationForm, QuotasForm
 
 _REGISTER = "test_older_forms_of_the_register_keep_a_colleagues_values"
 _INVITEE = "test_an_older_page_does_not_replace_an_invitees_own_reply_or_address"

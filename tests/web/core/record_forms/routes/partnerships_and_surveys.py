@@ -1,8 +1,8 @@
 """The routes of partnerships and surveys."""
 
+from saanphaen.web.participation.partnerships.forms import EditAgreementForm
+from saanphaen.web.participation.surveys.forms import PeriodForm, QuestionForm, SettingsForm
 from tests.web.core.record_forms.routes import ADDS, CHANGES_STATE, NoOverwrite, OwnVersion, Versioned
-from web.participation.partnerships.forms import EditAgreementForm
-from web.participation.surveys.forms import PeriodForm, QuestionForm, SettingsForm
 
 ROUTES = {
     "partnerships.new": ADDS,

@@ -1,11 +1,11 @@
 """The routes of plans: cycles, files, checks, letters, paper records, projects and chapters."""
 
+from saanphaen.web.plans.checks.alignment_form import AlignmentForm
+from saanphaen.web.plans.documents.letterhead_form import LetterheadForm
+from saanphaen.web.plans.writing.baseline_form import BaselineForm
+from saanphaen.web.plans.writing.offices import AssignmentForm
 from tests.web.core.record_forms.routes import ADDS, CHANGES_STATE, OWN_DATA, READS, NoOverwrite, OwnVersion, Versioned
 from tests.web.core.record_forms.routes.imports import PREVIEWED
-from web.plans.checks.alignment_form import AlignmentForm
-from web.plans.documents.letterhead_form import LetterheadForm
-from web.plans.writing.baseline_form import BaselineForm
-from web.plans.writing.offices import AssignmentForm
 
 PRINTS = NoOverwrite("It orders or waives a print, and keeps every earlier one.")
 ASKS = NoOverwrite("It asks to record a letter once, and the command refuses work that is already done.")

@@ -1,9 +1,9 @@
 """The routes of process drafts, versions, running cases and tasks."""
 
+from saanphaen.web.processes.editor.forms.form_properties import FormProperties
+from saanphaen.web.processes.repairs.requests import ApprovalRuleForm
+from saanphaen.web.processes.roles import RenameRoleForm
 from tests.web.core.record_forms.routes import ADDS, CHANGES_STATE, OWN_DATA, READS, NoOverwrite, OwnVersion, Versioned
-from web.processes.editor.forms.form_properties import FormProperties
-from web.processes.repairs.requests import ApprovalRuleForm
-from web.processes.roles import RenameRoleForm
 
 OWN_TRIAL = NoOverwrite("It changes only the sender's own trial of a draft.")
 

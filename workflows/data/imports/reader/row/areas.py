@@ -12,10 +12,10 @@ from collections.abc import Mapping
 from functools import cached_property
 from typing import Final, NamedTuple
 
-from workflows.core.thai import canonical
-from workflows.data.imports.reader.headings import AREA_CODE, CATEGORY_LABEL, LOCAL_GOVERNMENT, REGION
-from workflows.data.imports.reader.layout import Layout
-from workflows.data.imports.reader.locations import (
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.data.imports.reader.headings import AREA_CODE, CATEGORY_LABEL, LOCAL_GOVERNMENT, REGION
+from saanphaen.workflows.data.imports.reader.layout import Layout
+from saanphaen.workflows.data.imports.reader.locations import (
     ABOVE_PROVINCE,
     GRAND_TOTAL_WORDS,
     Location,
@@ -25,9 +25,9 @@ from workflows.data.imports.reader.locations import (
     locate_region,
     subtotal_area,
 )
-from workflows.imports.readers.figures import OF_DISTRICT, OF_PROVINCE, OF_TAMBON, PLACE
-from workflows.imports.readers.non_data_rows import TOTAL
-from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON
+from saanphaen.workflows.imports.readers.figures import OF_DISTRICT, OF_PROVINCE, OF_TAMBON, PLACE
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
+from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON
 
 _WHOLE_AREA_LABEL: Final = re.compile(
     r"(?:ค่า)?เฉลี่ย(?P<of>.*)|ภาพรวม.*|(?:ทั้ง|ทุก)(?:จังหวัด|อำเภอ|ตำบล|ภาค).*|จังหวัด|(?i:all|average)"

@@ -7,26 +7,26 @@ from collections.abc import Iterator
 from decimal import Context, Decimal
 from typing import Final
 
-from workflows.data.imports.reader.layout import Layout
-from workflows.data.imports.reader.measures import (
+from saanphaen.workflows.data.imports.reader.layout import Layout
+from saanphaen.workflows.data.imports.reader.measures import (
     shared_unit,
     split_mark,
     unit_multiplier,
 )
-from workflows.data.imports.reader.periods import ParsedPeriod
-from workflows.data.imports.reader.row.periods import RowPeriods
-from workflows.data.imports.reader.row.subjects import RowLabels, RowSubjects
-from workflows.data.imports.reader.series import (
+from saanphaen.workflows.data.imports.reader.periods import ParsedPeriod
+from saanphaen.workflows.data.imports.reader.row.periods import RowPeriods
+from saanphaen.workflows.data.imports.reader.row.subjects import RowLabels, RowSubjects
+from saanphaen.workflows.data.imports.reader.series import (
     ValueCell,
     ValueRow,
 )
-from workflows.data.imports.reader.sheet_context import SheetContext
-from workflows.data.imports.reader.statuses import ESTIMATE, FINAL, ValueStatuses
-from workflows.imports.readers.figures import RowCells
-from workflows.imports.readers.findings import Code, ReaderFinding
-from workflows.imports.readers.tables import SheetTable
-from workflows.imports.readers.values.amounts import is_blank_cell, read_number
-from workflows.imports.readers.values.scales import in_unit
+from saanphaen.workflows.data.imports.reader.sheet_context import SheetContext
+from saanphaen.workflows.data.imports.reader.statuses import ESTIMATE, FINAL, ValueStatuses
+from saanphaen.workflows.imports.readers.figures import RowCells
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
+from saanphaen.workflows.imports.readers.tables import SheetTable
+from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell, read_number
+from saanphaen.workflows.imports.readers.values.scales import in_unit
 
 _EXCEL_PRECISION: Final = Context(prec=15)
 """Excel keeps 15 significant digits. Any further digits are floating-point noise."""

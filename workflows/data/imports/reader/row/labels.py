@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Final
 
-from workflows.data.imports.reader.headings import (
+from saanphaen.workflows.data.imports.reader.headings import (
     DIMENSION,
     GRAND_TOTAL,
     MEASURE,
@@ -14,11 +14,11 @@ from workflows.data.imports.reader.headings import (
     STATUS,
     UNIT,
 )
-from workflows.data.imports.reader.layout import Layout
-from workflows.imports.readers.figures import OF_PROVINCE, ROW_NUMBER, YEAR, RowCells, RowReader
-from workflows.imports.readers.interpretation.interpreter import Interpreter
-from workflows.imports.readers.interpretation.model import RowRole
-from workflows.imports.readers.non_data_rows import TOTAL
+from saanphaen.workflows.data.imports.reader.layout import Layout
+from saanphaen.workflows.imports.readers.figures import OF_PROVINCE, ROW_NUMBER, YEAR, RowCells, RowReader
+from saanphaen.workflows.imports.readers.interpretation.interpreter import Interpreter
+from saanphaen.workflows.imports.readers.interpretation.model import RowRole
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
 
 _CONJUNCTIONS: Final = ("และ", "หรือ", "and ", "or ")
 

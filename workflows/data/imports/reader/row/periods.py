@@ -10,25 +10,25 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Final, NamedTuple
 
-from workflows.core.thai import canonical
-from workflows.data.imports.reader.headings import (
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.data.imports.reader.headings import (
     MONTH,
     STATUS,
     ValueHeading,
 )
-from workflows.data.imports.reader.layout import Layout
-from workflows.data.imports.reader.measures import (
+from saanphaen.workflows.data.imports.reader.layout import Layout
+from saanphaen.workflows.data.imports.reader.measures import (
     Title,
 )
-from workflows.data.imports.reader.periods import NO_PERIOD, ParsedPeriod, combine_periods, split_period
-from workflows.data.imports.reader.sheet_context import SheetContext
-from workflows.data.imports.reader.statuses import mark_in_status_cell
-from workflows.data.imports.reader.table.periods import TablePeriods
-from workflows.imports.readers.figures import YEAR, RowCells, unused_row
-from workflows.imports.readers.findings import Code, ReaderFinding
-from workflows.imports.readers.non_data_rows import TOTAL
-from workflows.imports.readers.sheets import column_to_letters
-from workflows.imports.readers.tables import SheetTable
+from saanphaen.workflows.data.imports.reader.periods import NO_PERIOD, ParsedPeriod, combine_periods, split_period
+from saanphaen.workflows.data.imports.reader.sheet_context import SheetContext
+from saanphaen.workflows.data.imports.reader.statuses import mark_in_status_cell
+from saanphaen.workflows.data.imports.reader.table.periods import TablePeriods
+from saanphaen.workflows.imports.readers.figures import YEAR, RowCells, unused_row
+from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
+from saanphaen.workflows.imports.readers.sheets import column_to_letters
+from saanphaen.workflows.imports.readers.tables import SheetTable
 
 _WHOLE_YEAR: Final = re.compile(r"(?:ทั้ง|ตลอด|ราย)ปี|(?:ค่า)?เฉลี่ย.*|annual|average", re.IGNORECASE)
 

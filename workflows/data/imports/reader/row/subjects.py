@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from workflows.core.thai import canonical
-from workflows.data.imports.reader.headings import (
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.data.imports.reader.headings import (
     CATEGORY_LABEL,
     DIMENSION,
     GRAND_TOTAL,
@@ -19,29 +19,29 @@ from workflows.data.imports.reader.headings import (
     UNIT,
     ValueHeading,
 )
-from workflows.data.imports.reader.layout import Layout
-from workflows.data.imports.reader.locations import (
+from saanphaen.workflows.data.imports.reader.layout import Layout
+from saanphaen.workflows.data.imports.reader.locations import (
     Location,
     LocationLevel,
     area_in_title,
     locate,
 )
-from workflows.data.imports.reader.measures import (
+from saanphaen.workflows.data.imports.reader.measures import (
     split_unit,
     unit_for_measure,
 )
-from workflows.data.imports.reader.periods import split_span
-from workflows.data.imports.reader.row.areas import RowArea
-from workflows.data.imports.reader.series import (
+from saanphaen.workflows.data.imports.reader.periods import split_span
+from saanphaen.workflows.data.imports.reader.row.areas import RowArea
+from saanphaen.workflows.data.imports.reader.series import (
     AREA_PART_DIMENSION,
     COLUMN_DIMENSION,
     YEAR_PART_DIMENSION,
     ValueSubject,
 )
-from workflows.data.imports.reader.sheet_context import SheetContext
-from workflows.data.imports.reader.table.areas import TableAreas
-from workflows.imports.readers.non_data_rows import TOTAL
-from workflows.imports.readers.values.areas import PROVINCE
+from saanphaen.workflows.data.imports.reader.sheet_context import SheetContext
+from saanphaen.workflows.data.imports.reader.table.areas import TableAreas
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL
+from saanphaen.workflows.imports.readers.values.areas import PROVINCE
 
 
 class RowLabels(NamedTuple):

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from workflows.data.imports.reader.headings import AREA_CODE, REGION
-from workflows.data.imports.reader.layout import Layout
-from workflows.data.imports.reader.locations import (
+from saanphaen.workflows.data.imports.reader.headings import AREA_CODE, REGION
+from saanphaen.workflows.data.imports.reader.layout import Layout
+from saanphaen.workflows.data.imports.reader.locations import (
     ABOVE_PROVINCE,
     Location,
     LocationLevel,
@@ -18,21 +18,21 @@ from workflows.data.imports.reader.locations import (
     locate_region,
     members_of,
 )
-from workflows.data.imports.reader.measures import read_titles
-from workflows.data.imports.reader.series import ValueRow
-from workflows.data.imports.reader.sheet_context import SheetContext, header_row, title_cell
-from workflows.data.imports.reader.table.default_area import UNSTATED_AREA, assign_area, lacks_area
-from workflows.imports.readers.figures import OF_PROVINCE, OF_TAMBON
-from workflows.imports.readers.interpretation.choices import (
+from saanphaen.workflows.data.imports.reader.measures import read_titles
+from saanphaen.workflows.data.imports.reader.series import ValueRow
+from saanphaen.workflows.data.imports.reader.sheet_context import SheetContext, header_row, title_cell
+from saanphaen.workflows.data.imports.reader.table.default_area import UNSTATED_AREA, assign_area, lacks_area
+from saanphaen.workflows.imports.readers.figures import OF_PROVINCE, OF_TAMBON
+from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
     CellRef,
     ChoiceOrigin,
 )
-from workflows.imports.readers.interpretation.model import InterpretationQuestion
-from workflows.imports.readers.non_data_rows import TOTAL, is_note
-from workflows.imports.readers.tables import SheetTable
-from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON, AreaLookup, thai_area_name
-from workflows.imports.readers.values.office_headings import is_office
+from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, is_note
+from saanphaen.workflows.imports.readers.tables import SheetTable
+from saanphaen.workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON, AreaLookup, thai_area_name
+from saanphaen.workflows.imports.readers.values.office_headings import is_office
 
 
 class TableAreas:

@@ -11,18 +11,18 @@ from dataclasses import replace
 from math import inf
 from typing import Final
 
-from workflows.core.province_table import NATION
-from workflows.data.imports.reader.context import FileContext
-from workflows.data.imports.reader.locations import (
+from saanphaen.workflows.core.province_table import NATION
+from saanphaen.workflows.data.imports.reader.context import FileContext
+from saanphaen.workflows.data.imports.reader.locations import (
     Location,
     LocationLevel,
     area_in_title,
     combined_area,
     locate_code,
 )
-from workflows.data.imports.reader.measures import unit_multiplier
-from workflows.data.imports.reader.series import ValueRow
-from workflows.imports.readers.interpretation.choices import (
+from saanphaen.workflows.data.imports.reader.measures import unit_multiplier
+from saanphaen.workflows.data.imports.reader.series import ValueRow
+from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
     CellRef,
     ChoiceOrigin,

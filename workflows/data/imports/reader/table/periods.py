@@ -7,23 +7,23 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Final
 
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.thai import canonical
-from workflows.data.imports.reader.layout import Layout
-from workflows.data.imports.reader.measures import FORECAST, Title
-from workflows.data.imports.reader.periods import ParsedPeriod, combine_periods, split_period
-from workflows.data.imports.reader.sheet_context import SheetContext, header_row, title_cell
-from workflows.data.imports.reader.title_periods import PeriodClue
-from workflows.imports.readers.interpretation.choices import (
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.data.imports.reader.layout import Layout
+from saanphaen.workflows.data.imports.reader.measures import FORECAST, Title
+from saanphaen.workflows.data.imports.reader.periods import ParsedPeriod, combine_periods, split_period
+from saanphaen.workflows.data.imports.reader.sheet_context import SheetContext, header_row, title_cell
+from saanphaen.workflows.data.imports.reader.title_periods import PeriodClue
+from saanphaen.workflows.imports.readers.interpretation.choices import (
     Aspect,
     CellRef,
     ChoiceOrigin,
 )
-from workflows.imports.readers.interpretation.clues import Clue
-from workflows.imports.readers.interpretation.model import InterpretationQuestion
-from workflows.imports.readers.non_data_rows import is_note
-from workflows.imports.readers.tables import SheetTable
-from workflows.imports.readers.values.years import MAX_YEARS_APART, short_year_of_sheet, split_years
+from saanphaen.workflows.imports.readers.interpretation.clues import Clue
+from saanphaen.workflows.imports.readers.interpretation.model import InterpretationQuestion
+from saanphaen.workflows.imports.readers.non_data_rows import is_note
+from saanphaen.workflows.imports.readers.tables import SheetTable
+from saanphaen.workflows.imports.readers.values.years import MAX_YEARS_APART, short_year_of_sheet, split_years
 
 _NOTE_ON_PERIOD: Final = re.compile(r"(?:หมายเหตุ|note|เป็น|ข้อมูล|ตัวเลข|ของ|data|for|[\s:.])+", re.IGNORECASE)
 """The other words of a note that only says which period the values are for."""

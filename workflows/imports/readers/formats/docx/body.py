@@ -15,15 +15,28 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
-from workflows.core.richtext.blocks import CELL_KINDS, MAX_CELLS, MAX_COLUMNS, MAX_ROWS, Align, Block, BlockKind
-from workflows.imports.readers.errors import SizeLimit, too_large
-from workflows.imports.readers.formats.docx.bookmarks import is_live, mark_in_bookmark, parse_chapter_mark
-from workflows.imports.readers.formats.docx.drawings import Drawings
-from workflows.imports.readers.formats.docx.elements import MISSING_ELEMENT, XmlElement, cells_of, parse_xml_part
-from workflows.imports.readers.formats.docx.grid import TableGridBuilder, WordCell, as_paragraphs
-from workflows.imports.readers.formats.docx.list_items import Labelled, with_automatic_numbering
-from workflows.imports.readers.formats.docx.numbering import Nesting, Numbering
-from workflows.imports.readers.formats.docx.passages import (
+from saanphaen.workflows.core.richtext.blocks import (
+    CELL_KINDS,
+    MAX_CELLS,
+    MAX_COLUMNS,
+    MAX_ROWS,
+    Align,
+    Block,
+    BlockKind,
+)
+from saanphaen.workflows.imports.readers.errors import SizeLimit, too_large
+from saanphaen.workflows.imports.readers.formats.docx.bookmarks import is_live, mark_in_bookmark, parse_chapter_mark
+from saanphaen.workflows.imports.readers.formats.docx.drawings import Drawings
+from saanphaen.workflows.imports.readers.formats.docx.elements import (
+    MISSING_ELEMENT,
+    XmlElement,
+    cells_of,
+    parse_xml_part,
+)
+from saanphaen.workflows.imports.readers.formats.docx.grid import TableGridBuilder, WordCell, as_paragraphs
+from saanphaen.workflows.imports.readers.formats.docx.list_items import Labelled, with_automatic_numbering
+from saanphaen.workflows.imports.readers.formats.docx.numbering import Nesting, Numbering
+from saanphaen.workflows.imports.readers.formats.docx.passages import (
     CAPTION_STYLE,
     EMPTY_PASSAGE,
     MAX_DOCUMENT_CELLS,
@@ -33,17 +46,22 @@ from workflows.imports.readers.formats.docx.passages import (
     PassageKind,
     RawPassage,
 )
-from workflows.imports.readers.formats.docx.runs import (
+from saanphaen.workflows.imports.readers.formats.docx.runs import (
     DELETION_TAGS,
     INSERTION_TAGS,
     ParagraphContent,
     RunReader,
     merge_pieces,
 )
-from workflows.imports.readers.formats.docx.styles import WORD_LEVEL_COUNT, Settings, Styles, properties_by_name
-from workflows.imports.readers.formats.xlsx import related_parts
-from workflows.imports.readers.formats.zip_archives import ZipPackage, broken_workbook
-from workflows.imports.readers.sheets import MAX_FILE_BYTES
+from saanphaen.workflows.imports.readers.formats.docx.styles import (
+    WORD_LEVEL_COUNT,
+    Settings,
+    Styles,
+    properties_by_name,
+)
+from saanphaen.workflows.imports.readers.formats.xlsx import related_parts
+from saanphaen.workflows.imports.readers.formats.zip_archives import ZipPackage, broken_workbook
+from saanphaen.workflows.imports.readers.sheets import MAX_FILE_BYTES
 
 _BLOCK_TAGS: Final = ("p", "tbl", "sdt", "altChunk", "live", *DELETION_TAGS)
 # A short last word after a tab or three spaces, which may be a page number: "Introduction\t12".

@@ -10,7 +10,7 @@ import hashlib
 import re
 from typing import Final, NamedTuple
 
-from workflows.core.thai import tidy
+from saanphaen.workflows.core.thai import tidy
 
 DEEPEST_CHAPTER: Final = 3
 """The deepest chapter level. Deeper chapters and all headings within a chapter get the next level."""

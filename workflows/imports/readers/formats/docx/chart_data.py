@@ -7,11 +7,11 @@ import re
 from decimal import Decimal
 from typing import Final
 
-from workflows.core.numbers import format_trimmed
-from workflows.core.richtext.blocks import MAX_CELLS, MAX_COLUMNS, MAX_ROWS, Block, BlockKind
-from workflows.core.richtext.grid import build_table
-from workflows.core.thai import tidy
-from workflows.imports.readers.formats.docx.elements import MISSING_ELEMENT, XmlElement
+from saanphaen.workflows.core.numbers import format_trimmed
+from saanphaen.workflows.core.richtext.blocks import MAX_CELLS, MAX_COLUMNS, MAX_ROWS, Block, BlockKind
+from saanphaen.workflows.core.richtext.grid import build_table
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.imports.readers.formats.docx.elements import MISSING_ELEMENT, XmlElement
 
 FROM_CHART: Final = "chart"
 """The provisional ID of a table made from a chart. Such a table may have the caption of a figure."""

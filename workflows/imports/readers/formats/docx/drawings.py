@@ -10,16 +10,16 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from workflows.core.files.errors import ImageRefused
-from workflows.core.files.reencoding import MAX_BYTES, EncodedImage, reencode
-from workflows.core.richtext.blocks import Block, BlockKind, Image, Run
-from workflows.core.thai import tidy
-from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
-from workflows.imports.readers.formats.docx.chart_data import chart_table
-from workflows.imports.readers.formats.docx.elements import MISSING_ELEMENT, XmlElement, parse_xml_part
-from workflows.imports.readers.formats.docx.passages import MAX_DOCUMENT_IMAGES, MISSING_FIGURE, NoteCode
-from workflows.imports.readers.formats.xlsx import related_parts
-from workflows.imports.readers.formats.zip_archives import ZipPackage
+from saanphaen.workflows.core.files.errors import ImageRefused
+from saanphaen.workflows.core.files.reencoding import MAX_BYTES, EncodedImage, reencode
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind, Image, Run
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason
+from saanphaen.workflows.imports.readers.formats.docx.chart_data import chart_table
+from saanphaen.workflows.imports.readers.formats.docx.elements import MISSING_ELEMENT, XmlElement, parse_xml_part
+from saanphaen.workflows.imports.readers.formats.docx.passages import MAX_DOCUMENT_IMAGES, MISSING_FIGURE, NoteCode
+from saanphaen.workflows.imports.readers.formats.xlsx import related_parts
+from saanphaen.workflows.imports.readers.formats.zip_archives import ZipPackage
 
 if TYPE_CHECKING:
     from PIL.Image import Image as PillowImage

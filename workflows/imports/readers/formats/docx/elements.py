@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from typing import Final
 
-from workflows.core.files.active_content import Attributes
-from workflows.imports.readers.errors import SizeLimit, too_large
-from workflows.imports.readers.formats.docx.passages import MAX_DOCUMENT_CELLS, MAX_PARAGRAPHS
-from workflows.imports.readers.formats.zip_archives import LocalNames, ZipPackage, local_attribute
+from saanphaen.workflows.core.files.active_content import Attributes
+from saanphaen.workflows.imports.readers.errors import SizeLimit, too_large
+from saanphaen.workflows.imports.readers.formats.docx.passages import MAX_DOCUMENT_CELLS, MAX_PARAGRAPHS
+from saanphaen.workflows.imports.readers.formats.zip_archives import LocalNames, ZipPackage, local_attribute
 
 _MAX_ELEMENTS: Final = 1_500_000
 _MAX_ALL_PARAGRAPHS: Final = 250_000

@@ -11,17 +11,17 @@ from dataclasses import dataclass
 from itertools import accumulate
 from typing import Final
 
-from workflows.core.richtext.blocks import Block, BlockKind, Cell, Column, Run, Table
-from workflows.core.richtext.grid import build_cell, fit_table
-from workflows.core.richtext.numbering import list_labels
-from workflows.imports.readers.errors import SizeLimit, too_large
-from workflows.imports.readers.formats.docx.passages import (
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind, Cell, Column, Run, Table
+from saanphaen.workflows.core.richtext.grid import build_cell, fit_table
+from saanphaen.workflows.core.richtext.numbering import list_labels
+from saanphaen.workflows.imports.readers.errors import SizeLimit, too_large
+from saanphaen.workflows.imports.readers.formats.docx.passages import (
     EMPTY_PASSAGE,
     MAX_DOCUMENT_CELLS,
     Passage,
     PassageKind,
 )
-from workflows.imports.readers.sheets import MAX_COLUMNS
+from saanphaen.workflows.imports.readers.sheets import MAX_COLUMNS
 
 NARROWEST_COLUMN: Final = 170
 """In twentieths of a point (3 mm). Word adds a narrower column wherever the borders of two rows do not line up."""

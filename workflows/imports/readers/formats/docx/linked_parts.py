@@ -7,12 +7,12 @@ import re
 from collections.abc import Iterator
 from typing import Final
 
-from workflows.imports.readers.formats.docx.elements import parse_xml_part
-from workflows.imports.readers.formats.docx.passages import NoteCode, TextFragment, flat_text
-from workflows.imports.readers.formats.docx.runs import Annotation, ParagraphContent, RunReader, merge_pieces
-from workflows.imports.readers.formats.docx.styles import Styles
-from workflows.imports.readers.formats.xlsx import related_parts
-from workflows.imports.readers.formats.zip_archives import ZipPackage
+from saanphaen.workflows.imports.readers.formats.docx.elements import parse_xml_part
+from saanphaen.workflows.imports.readers.formats.docx.passages import NoteCode, TextFragment, flat_text
+from saanphaen.workflows.imports.readers.formats.docx.runs import Annotation, ParagraphContent, RunReader, merge_pieces
+from saanphaen.workflows.imports.readers.formats.docx.styles import Styles
+from saanphaen.workflows.imports.readers.formats.xlsx import related_parts
+from saanphaen.workflows.imports.readers.formats.zip_archives import ZipPackage
 
 _PAGE_WORDS: Final = re.compile(r"หน้า(?:ที่)?|จาก|page|\b(?:of|[ivx]+|[ก-ฮ])\b", re.IGNORECASE)
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from workflows.core.richtext.blocks import Block, BlockKind
-from workflows.core.richtext.numbering import format_number, list_items
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind
+from saanphaen.workflows.core.richtext.numbering import format_number, list_items
 
 Labelled = tuple[Block, str]
 """A block with its label in Word. Each numbered item still has its number in `start`."""

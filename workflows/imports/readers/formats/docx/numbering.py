@@ -9,13 +9,13 @@ import re
 from dataclasses import replace
 from typing import Final, NamedTuple
 
-from workflows.core.richtext.blocks import Block, BlockKind, NumberFormat
-from workflows.core.richtext.numbering import BULLETS, format_number
-from workflows.core.richtext.validation import MAX_PATTERN_LENGTH
-from workflows.core.thai import tidy
-from workflows.imports.readers.formats.docx.elements import MISSING_ELEMENT, XmlElement
-from workflows.imports.readers.formats.docx.styles import WORD_LEVEL_COUNT, Styles
-from workflows.imports.readers.formats.docx.symbols import decode_symbol_font
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind, NumberFormat
+from saanphaen.workflows.core.richtext.numbering import BULLETS, format_number
+from saanphaen.workflows.core.richtext.validation import MAX_PATTERN_LENGTH
+from saanphaen.workflows.core.thai import tidy
+from saanphaen.workflows.imports.readers.formats.docx.elements import MISSING_ELEMENT, XmlElement
+from saanphaen.workflows.imports.readers.formats.docx.styles import WORD_LEVEL_COUNT, Styles
+from saanphaen.workflows.imports.readers.formats.docx.symbols import decode_symbol_font
 
 _FORMATS: Final = {
     "thaiNumbers": NumberFormat.THAI_DIGITS,

@@ -12,10 +12,10 @@ from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from workflows.core.richtext.blocks import Block, BlockKind, Run
+from saanphaen.workflows.core.richtext.blocks import Block, BlockKind, Run
 
 if TYPE_CHECKING:
-    from workflows.core.files.reencoding import EncodedImage
+    from saanphaen.workflows.core.files.reencoding import EncodedImage
 
 MAX_PARAGRAPHS: Final = 20_000
 """Each table row counts as a paragraph."""

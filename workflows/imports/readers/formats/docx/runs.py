@@ -13,14 +13,14 @@ from dataclasses import dataclass, field
 from itertools import groupby
 from typing import Final
 
-from engine import mended
-from workflows.core.richtext.validation import is_safe_link
-from workflows.imports.readers.errors import SizeLimit, too_large
-from workflows.imports.readers.formats.docx.bookmarks import mark_in_bookmark
-from workflows.imports.readers.formats.docx.elements import MISSING_ELEMENT, XmlElement
-from workflows.imports.readers.formats.docx.passages import NoteCode, TextFragment
-from workflows.imports.readers.formats.docx.styles import Settings, Styles, properties_by_name
-from workflows.imports.readers.formats.docx.symbols import (
+from saanphaen.engine import mended
+from saanphaen.workflows.core.richtext.validation import is_safe_link
+from saanphaen.workflows.imports.readers.errors import SizeLimit, too_large
+from saanphaen.workflows.imports.readers.formats.docx.bookmarks import mark_in_bookmark
+from saanphaen.workflows.imports.readers.formats.docx.elements import MISSING_ELEMENT, XmlElement
+from saanphaen.workflows.imports.readers.formats.docx.passages import NoteCode, TextFragment
+from saanphaen.workflows.imports.readers.formats.docx.styles import Settings, Styles, properties_by_name
+from saanphaen.workflows.imports.readers.formats.docx.symbols import (
     UNKNOWN_SYMBOL,
     decode_symbol_font,
     equation_text,
@@ -28,7 +28,7 @@ from workflows.imports.readers.formats.docx.symbols import (
     form_value,
     symbol_text,
 )
-from workflows.imports.readers.formats.formatting import Font
+from saanphaen.workflows.imports.readers.formats.formatting import Font
 
 DELETION_TAGS: Final = ("del", "moveFrom")
 INSERTION_TAGS: Final = ("ins", "moveTo")

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.core.thai import canonical
-from workflows.imports.readers.formats.docx.elements import MISSING_ELEMENT, XmlElement
+from saanphaen.workflows.core.thai import canonical
+from saanphaen.workflows.imports.readers.formats.docx.elements import MISSING_ELEMENT, XmlElement
 
 # Word has nine levels of headings and of lists.
 WORD_LEVEL_COUNT: Final = 9

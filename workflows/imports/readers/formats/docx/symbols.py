@@ -6,7 +6,7 @@ import re
 from string import ascii_letters
 from typing import Final
 
-from workflows.imports.readers.formats.docx.elements import XmlElement
+from saanphaen.workflows.imports.readers.formats.docx.elements import XmlElement
 
 UNKNOWN_SYMBOL: Final = "\uf000"
 _PRIVATE_USE_CHARACTER: Final = re.compile("[\uf000-\uf0ff]")

@@ -11,18 +11,18 @@ from dataclasses import dataclass, replace
 from itertools import accumulate, takewhile
 from typing import Final
 
-from workflows.imports.readers.errors import SizeLimit, not_a_list, too_large
-from workflows.imports.readers.formats.collector import RowCollector
-from workflows.imports.readers.formats.docx.body import open_body
-from workflows.imports.readers.formats.docx.elements import MISSING_ELEMENT, XmlElement, cells_of
-from workflows.imports.readers.formats.docx.grid import NARROWEST_COLUMN
-from workflows.imports.readers.formats.docx.numbering import Numbering
-from workflows.imports.readers.formats.docx.runs import DELETION_TAGS, ParagraphContent, RunReader, font_of
-from workflows.imports.readers.formats.docx.styles import Styles
-from workflows.imports.readers.formats.formatting import PLAIN, FontRun, Formatting
-from workflows.imports.readers.formats.zip_archives import ZipPackage
-from workflows.imports.readers.non_data_rows import TOTAL, is_note
-from workflows.imports.readers.sheets import MAX_COLUMNS, CellRange, OpenedFile, Sheet, SheetRow, Value
+from saanphaen.workflows.imports.readers.errors import SizeLimit, not_a_list, too_large
+from saanphaen.workflows.imports.readers.formats.collector import RowCollector
+from saanphaen.workflows.imports.readers.formats.docx.body import open_body
+from saanphaen.workflows.imports.readers.formats.docx.elements import MISSING_ELEMENT, XmlElement, cells_of
+from saanphaen.workflows.imports.readers.formats.docx.grid import NARROWEST_COLUMN
+from saanphaen.workflows.imports.readers.formats.docx.numbering import Numbering
+from saanphaen.workflows.imports.readers.formats.docx.runs import DELETION_TAGS, ParagraphContent, RunReader, font_of
+from saanphaen.workflows.imports.readers.formats.docx.styles import Styles
+from saanphaen.workflows.imports.readers.formats.formatting import PLAIN, FontRun, Formatting
+from saanphaen.workflows.imports.readers.formats.zip_archives import ZipPackage
+from saanphaen.workflows.imports.readers.non_data_rows import TOTAL, is_note
+from saanphaen.workflows.imports.readers.sheets import MAX_COLUMNS, CellRange, OpenedFile, Sheet, SheetRow, Value
 
 _MAX_TITLES: Final = 8
 _RECENT_ROWS: Final = 10

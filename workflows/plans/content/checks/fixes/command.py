@@ -11,21 +11,21 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.errors import N_, DomainError
-from workflows.plans.content.checks.blocking_rules import filter_blocking, strictest_rules
-from workflows.plans.content.checks.finding_responses import FindingGone
-from workflows.plans.content.checks.findings import REQUIRED_BRIEF_FIELDS, Gap, all_findings
-from workflows.plans.content.checks.fixes.edits import Editor, FixInputProblem, InvalidValue
-from workflows.plans.content.checks.fixes.table import FixCell, FixRow, FixTableBuilder
-from workflows.plans.content.objects.codec import clean_content_text
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.offers.merged import find_stray_offer_parts
-from workflows.plans.content.storage.working_copy import edit_working_copy
-from workflows.plans.models import Document
-from workflows.plans.references.trees import Trees
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.plans.content.checks.blocking_rules import filter_blocking, strictest_rules
+from saanphaen.workflows.plans.content.checks.finding_responses import FindingGone
+from saanphaen.workflows.plans.content.checks.findings import REQUIRED_BRIEF_FIELDS, Gap, all_findings
+from saanphaen.workflows.plans.content.checks.fixes.edits import Editor, FixInputProblem, InvalidValue
+from saanphaen.workflows.plans.content.checks.fixes.table import FixCell, FixRow, FixTableBuilder
+from saanphaen.workflows.plans.content.objects.codec import clean_content_text
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.offers.merged import find_stray_offer_parts
+from saanphaen.workflows.plans.content.storage.working_copy import edit_working_copy
+from saanphaen.workflows.plans.models import Document
+from saanphaen.workflows.plans.references.trees import Trees
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 MAX_VALUE_LENGTH: Final = 10_000
 _SIMILAR_PROJECT_GAPS: Final = frozenset({Gap.DUPLICATE, Gap.ALIKE})

@@ -12,18 +12,18 @@ from decimal import Decimal
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from workflows.core.form_values import MAX_REASON_LENGTH
-from workflows.core.money import SATANG_PER_BAHT
-from workflows.core.typed_values.numbers import parse_baht, parse_indicator_value
-from workflows.core.typed_values.years import parse_year
-from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG
-from workflows.imports.readers.values.areas import thai_area_name
-from workflows.plans.content.checks.finding_responses import record_answer
-from workflows.plans.content.checks.findings import ContentFinding
-from workflows.plans.content.objects.codec import is_storable_number
-from workflows.plans.content.objects.kinds import BODIES, Activity, Body, Indicator, Project
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import (
+from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
+from saanphaen.workflows.core.money import SATANG_PER_BAHT
+from saanphaen.workflows.core.typed_values.numbers import parse_baht, parse_indicator_value
+from saanphaen.workflows.core.typed_values.years import parse_year
+from saanphaen.workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG
+from saanphaen.workflows.imports.readers.values.areas import thai_area_name
+from saanphaen.workflows.plans.content.checks.finding_responses import record_answer
+from saanphaen.workflows.plans.content.checks.findings import ContentFinding
+from saanphaen.workflows.plans.content.objects.codec import is_storable_number
+from saanphaen.workflows.plans.content.objects.kinds import BODIES, Activity, Body, Indicator, Project
+from saanphaen.workflows.plans.content.objects.tree import Item
+from saanphaen.workflows.plans.content.objects.values import (
     YEARS,
     Baseline,
     Kind,
@@ -35,11 +35,11 @@ from workflows.plans.content.objects.values import (
     Stage,
     YearValue,
 )
-from workflows.plans.content.projects.coordinates import is_swapped
-from workflows.plans.content.storage.working_copy import WorkingCopy, new_uid
+from saanphaen.workflows.plans.content.projects.coordinates import is_swapped
+from saanphaen.workflows.plans.content.storage.working_copy import WorkingCopy, new_uid
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from saanphaen.engine import UnitOfWork
 
 B = TypeVar("B", bound=Body)
 

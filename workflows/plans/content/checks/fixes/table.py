@@ -14,20 +14,20 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.money import to_baht
-from workflows.core.numbers import format_number
-from workflows.plans.content.checks.findings import ContentFinding, Gap, misplaced_guidelines
-from workflows.plans.content.checks.fixes import edits
-from workflows.plans.content.checks.fixes.edits import Editor, FixAction
-from workflows.plans.content.checks.indicator_targets import surpassed_targets
-from workflows.plans.content.editing.name_resolution import match_candidates
-from workflows.plans.content.objects.issue_numbers import item_label
-from workflows.plans.content.objects.kinds import BODIES, Activity, Indicator, Project
-from workflows.plans.content.objects.name_matching import is_link_target
-from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.unmatched_names import OFFICE_FIELD, PLACE_FIELD
-from workflows.plans.content.objects.values import Kind, Likeness, Stage
+from saanphaen.workflows.core.fiscal_years import to_buddhist_year
+from saanphaen.workflows.core.money import to_baht
+from saanphaen.workflows.core.numbers import format_number
+from saanphaen.workflows.plans.content.checks.findings import ContentFinding, Gap, misplaced_guidelines
+from saanphaen.workflows.plans.content.checks.fixes import edits
+from saanphaen.workflows.plans.content.checks.fixes.edits import Editor, FixAction
+from saanphaen.workflows.plans.content.checks.indicator_targets import surpassed_targets
+from saanphaen.workflows.plans.content.editing.name_resolution import match_candidates
+from saanphaen.workflows.plans.content.objects.issue_numbers import item_label
+from saanphaen.workflows.plans.content.objects.kinds import BODIES, Activity, Indicator, Project
+from saanphaen.workflows.plans.content.objects.name_matching import is_link_target
+from saanphaen.workflows.plans.content.objects.tree import Content
+from saanphaen.workflows.plans.content.objects.unmatched_names import OFFICE_FIELD, PLACE_FIELD
+from saanphaen.workflows.plans.content.objects.values import Kind, Likeness, Stage
 
 CORRECTION = "correction"
 DISMISSAL = "dismissal"
