@@ -28,6 +28,7 @@ from saanphaen.web.cli.doctor import (
 from saanphaen.web.cli.doctor.findings import DoctorFinding, failing
 from saanphaen.web.cli.doctor.nginx import nginx_logs
 from saanphaen.web.cli.doctor.permissions import certificates
+from saanphaen.web.cli.doctor.services import outdated_services
 from saanphaen.web.core.config.service_files import installation_command, runs_in_image
 from saanphaen.web.core.config.settings import Settings
 from saanphaen.web.core.config.settings_file import SettingsFile
@@ -82,6 +83,7 @@ def _run_checks(settings: Settings, file: SettingsFile | None) -> Iterator[Docto
     yield from certificates()
     if file is not None:
         yield from nginx_logs(settings)
+        yield from outdated_services(settings)
     checks = [partial(check, settings) for check in _MACHINE_CHECKS]
     # The check "told" has a finding only if the administrators' addresses could be read from the database.
     checks.append(

@@ -26,6 +26,7 @@ UNLESS_SYSTEMD: Final = "test -e /run/systemd/system || "
 _SETTINGS_OPTION: Final = re.compile(r"--settings|SAANPHAEN_SETTINGS=")
 _READ_BY_CRON: Final = re.compile(r"[\w-]+", re.ASCII)  # cron(8) ignores file names with a dot
 _SERVICE_COMMAND: Final = re.compile(r"^[^#].* (serve|worker)\b", re.MULTILINE)
+_OUTDATED_START: Final = " -m web.cli"  # Releases before 2.0.0 wrote it if the `saanphaen` script was missing.
 
 
 def installation_command(settings: Path) -> list[str]:
@@ -64,6 +65,14 @@ def active_cron_lines(own_file: Path | None, table: str) -> list[str]:
         if not line.lstrip().startswith("#") and belongs_to_installation(own_file, line)
     ]
     return [line for line in lines if not (UNLESS_SYSTEMD in line and SYSTEMD_RUNTIME_DIR.is_dir())]
+
+
+def outdated_service_files(own_file: Path | None) -> list[Path]:
+    """Return an installation's systemd units and cron files that start a module that no longer exists."""
+    files = sorted([*UNITS.glob("saanphaen*.service"), *CRON.parent.glob(f"{CRON.name}*")])
+    return [
+        file for file in files if any(_OUTDATED_START in line for line in active_cron_lines(own_file, _text_of(file)))
+    ]
 
 
 def cron_file_of(own_file: Path) -> Path:
