@@ -218,4 +218,4 @@ def test_other_files_are_refused_and_leave_nothing_behind(store: DirectoryStore,
     with pytest.raises(FileRefused):
         store.put(io.BytesIO(content))
 
-    assert not [path for path in store._root.rglob("*") if path.is_file()]
+    assert not [path for path in store.root.rglob("*") if path.is_file()]

@@ -35,7 +35,7 @@ def reason_of(store: DirectoryStore, content: bytes, name: str = "", declared: s
     """Send a file that must be refused; returns why, after a look at the disk."""
     with pytest.raises(FileRefused) as refused:
         store.receive(io.BytesIO(content), name=name, declared=declared)
-    assert not [path for path in store._root.rglob("*") if path.is_file()]
+    assert not [path for path in store.root.rglob("*") if path.is_file()]
     return refused.value.facts["reason"]
 
 
@@ -325,7 +325,7 @@ def test_a_file_over_the_limit_is_given_up_at_the_limit(tmp_path: Path) -> None:
         store.receive(source)
 
     assert len(source.left) > 18 * MB
-    assert not [path for path in store._root.rglob("*") if path.is_file()]
+    assert not [path for path in store.root.rglob("*") if path.is_file()]
 
 
 def test_the_same_bytes_are_kept_once_and_survive_who_sent_them_second(store: DirectoryStore) -> None:
@@ -357,4 +357,4 @@ def test_whoever_takes_back_alone_leaves_nothing(store: DirectoryStore) -> None:
     kept.drop()
     refused.drop()
 
-    assert not [path for path in store._root.rglob("*") if path.is_file()]
+    assert not [path for path in store.root.rglob("*") if path.is_file()]

@@ -12,12 +12,11 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from saanphaen.workflows.core.files.errors import ImageRefused
-from saanphaen.workflows.core.files.image_size import JPEG_START
+from saanphaen.workflows.core.files.image_size import JPEG_START, MAX_PHOTOGRAPH_PIXELS
 from saanphaen.workflows.core.files.kinds import JPEG
 from saanphaen.workflows.core.files.reencoding import (
     DECODING_ERRORS,
     FORMATS,
-    MAX_PHOTOGRAPH_PIXELS,
     MAX_PIXELS,
     EncodedImage,
     refusing_bad_images,

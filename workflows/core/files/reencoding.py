@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from saanphaen.workflows.core.files.errors import ImageRefused
-from saanphaen.workflows.core.files.image_size import JPEG_START, PNG_START
+from saanphaen.workflows.core.files.image_size import JPEG_START, PNG_START, allow_large_photographs
 from saanphaen.workflows.core.files.kinds import JPEG, PNG
 from saanphaen.workflows.core.files.limits import MEGABYTE
 
@@ -22,7 +22,6 @@ if TYPE_CHECKING:
 
 MAX_BYTES: Final = 20 * MEGABYTE
 MAX_PIXELS: Final = 50_000_000
-MAX_PHOTOGRAPH_PIXELS: Final = 210_000_000  # for a baseline JPEG, which is decoded at a fraction of its size
 LONGEST_SIDE: Final = {JPEG: 3_508, PNG: 7_016}  # an A4 page at 300 and 600 dpi
 FORMATS: Final = ("PNG", "JPEG", "GIF", "BMP", "TIFF", "WEBP")
 _PNG_CHUNKS: Final = frozenset({b"IHDR", b"PLTE", b"tRNS", b"IDAT"})
@@ -91,7 +90,7 @@ def refusing_bad_images(data: bytes) -> Iterator[None]:
 
     if len(data) > MAX_BYTES:
         raise ImageRefused(reason="too_large")
-    Pillow.MAX_IMAGE_PIXELS = MAX_PHOTOGRAPH_PIXELS  # Its own limit is below what phones take. Callers check ours.
+    allow_large_photographs()
     try:
         yield
     except (Pillow.DecompressionBombError, Pillow.DecompressionBombWarning) as error:

@@ -7,6 +7,7 @@ from saanphaen.workflows.plans.content.objects.values import Party
 from saanphaen.workflows.plans.content.project_reader.duplicates import find_duplicates, project_identity
 from saanphaen.workflows.plans.content.similarity.similar_pairs import areas_of, find_similar_pairs
 from tests.support.organization.demo_people import browser_of
+from tests.support.pages.edit_forms import send_edit_form
 from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.working_copy import FINDINGS
 from tests.support.plans.writing import WRITERS, add_content_object, content_of
@@ -18,7 +19,7 @@ def test_national_links_are_suggested_until_a_person_confirms_them(drafting):
     suggested = "//*[@data-suggested]//input[not(@checked)]/@value"
 
     assert fetch_texts(planner, page, suggested) == ["strategy:ด้านที่ 2", "master:ประเด็นที่ 5"]
-    planner.post(page, {"node": "master:ประเด็นที่ 5"})
+    send_edit_form(planner, page, {"node": "master:ประเด็นที่ 5"})
     assert fetch_texts(planner, page, suggested) == ["strategy:ด้านที่ 2"]
 
 
