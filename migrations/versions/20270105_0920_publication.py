@@ -55,6 +55,8 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("document_id", name=op.f("pk_plan_publication_task")),
     )
     op.create_index(op.f("ix_plan_publication_task_instance_id"), "plan_publication_task", ["instance_id"])
+    # An older generated book may show a number that table cells divide. It is hidden until the worker has checked it.
+    op.execute(sa.table("paper_public_book", sa.column("stamp")).update().values(stamp=""))
 
 
 def downgrade() -> None:

@@ -12,6 +12,7 @@ from pypdf.annotations import Text
 from saanphaen.workflows.core.files.kinds import DOCX, PDF, PNG
 from saanphaen.workflows.core.personal_data.citizen_numbers import find_citizen_numbers
 from saanphaen.workflows.core.personal_data.documents import DocumentCheck, PersonalDataFinding, check_document
+from saanphaen.workflows.core.personal_data.masking import NUMBER_PLACEHOLDER, PUBLIC_OUTPUT
 from saanphaen.workflows.simulation.replay.player import sample_pdf
 from tests.support.files import word_files
 from tests.support.files.hostile_files import PDF as DAMAGED_PDF
@@ -60,6 +61,12 @@ def with_parts(content, parts):
         "1234 5678 9012 1",
         "123-456-789-0121",
         "เลขบัตร 123/4567/890/121",
+        "1 234 567 890 121",
+        f"7{NUMBER}5,000",
+        f"รหัสโครงการ {NUMBER}",
+        NUMBER.replace("-", " " * 15),
+        f"เลขบัตร {DIGITS}¹",
+        "\n".join(" ".join(f"{row}{DIGITS}") for row in (4, 5)),
         " ".join(DIGITS),
         pytest.param("250 " * 998 + NUMBER, id="after a long table"),
         "\n\t".join(f"4{DIGITS}"),
@@ -67,6 +74,7 @@ def with_parts(content, parts):
 )
 def test_a_citizen_number_is_found_as_people_write_it(text):
     assert DIGITS in find_citizen_numbers(text)
+    assert NUMBER_PLACEHOLDER in PUBLIC_OUTPUT.mask(text)
 
 
 @pytest.mark.parametrize(
@@ -83,6 +91,12 @@ def test_a_citizen_number_is_found_as_people_write_it(text):
         "1234567\n\t890121",
         " ".join(f"3232{DIGITS}4545"),
         "0000000000000",
+        "ความพึงพอใจของประชาชน\n\t12\n\t34\n\t56\n\t78\n\t90\n\t121",
+        "ผู้ถือบัตรสวัสดิการ 1234\n\t56789\n\t0121",
+        "เป้าหมาย 123 456 78 90 121",
+        "สุโขทัย 12345 67890 121.5",
+        "12345\n\t67890\n\t121",
+        "พิกัด 552340 2023411",
     ],
 )
 def test_figures_and_codes_are_not_citizen_numbers(text):
@@ -94,9 +108,11 @@ WORD_FILES = {
     "runs": word_files.document(p("เลข 1-23", r("45-678", word_files.BOLD), "90-12-1")),
     "cells": word_files.document(table(("ลำดับ", *NUMBER.split("-")))),
     "boxes": word_files.document(table(tuple(DIGITS))),
+    "numbered rows of boxes": word_files.document(table(("4", *DIGITS), ("5", *DIGITS))),
     "footnote": word_files.document(p(CLEAN), footnotes=p(NUMBER)),
     "comment": word_files.document(p(CLEAN), comments=p(NUMBER)),
     "deleted": word_files.document(p("1-2345-", f"<w:del>{r('67890-12-1')}</w:del><w:ins>{r('99')}</w:ins>")),
+    "inserted and deleted": word_files.document(p(f"<w:ins><w:del>{r(NUMBER)}</w:del></w:ins>")),
     "header": with_parts(word_files.document(p(CLEAN)), {"word/header2.xml": f"<hdr><p>{NUMBER}</p></hdr>"}),
     "properties": with_parts(word_files.document(p(CLEAN)), {"docProps/custom.xml": f"<a><b>1</b><b>{DIGITS}</b></a>"}),
     "description": word_files.document(p(f'<w:r><w:docPr descr="{NUMBER}"/></w:r>')),
@@ -109,6 +125,18 @@ WORD_FILES = {
 @pytest.mark.parametrize("place", WORD_FILES)
 def test_every_part_of_a_word_file_is_searched(checked, place):
     assert checked(WORD_FILES[place]) == DocumentCheck(FOUND, is_complete=True)
+
+
+def test_the_points_of_a_chart_are_not_one_number(checked):
+    chart = {"word/charts/chart1.xml": "<chart><pt><v>1234567</v></pt><pt><v>890121</v></pt></chart>"}
+    assert checked(with_parts(word_files.document(p(CLEAN)), chart)) == DocumentCheck(is_complete=True)
+
+
+@pytest.mark.parametrize(("title", "found"), [(NUMBER, FOUND), ("Draft", ())])
+def test_what_an_editor_deleted_from_a_pdf_is_still_searched(checked, title, found):
+    writer = PdfWriter(io.BytesIO(sample_pdf(title)), incremental=True)
+    writer.metadata = {"/Title": "Plan"}
+    assert checked(writer.write(io.BytesIO())[1].getvalue(), PDF) == DocumentCheck(found, is_complete=True)
 
 
 def test_names_and_phone_numbers_are_reported_apart(checked):

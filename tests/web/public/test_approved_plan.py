@@ -14,6 +14,7 @@ from saanphaen.migrations import versions
 from saanphaen.web.public.outline import PublicPlanOutline
 from saanphaen.workflows.core.files.reencoding import reencode
 from saanphaen.workflows.core.richtext.blocks import Block, BlockKind, Run
+from saanphaen.workflows.core.richtext.grid import build_table
 from saanphaen.workflows.data.models import Series
 from saanphaen.workflows.data.releases.commands import withdraw
 from saanphaen.workflows.participation.documents.public_books import PublicBookPrinter
@@ -89,6 +90,21 @@ def test_the_generated_book_waits_until_its_pictures_are_confirmed(office):
     with office.engine.unit_of_work(office.actor("planner")) as uow:
         confirm_pictures(uow, office.key, [image.sha256])
     assert bare("สภาพทั่วไป") in book_text(citizen)
+
+
+def test_a_citizen_number_that_cells_or_a_link_divide_is_masked_on_the_page_and_in_the_book(office):
+    tables = ([["สมาชิก", "1", "2345", "67890", "12", "1", "4,500"]], [[*"1234567890121"]])
+    blocks = [Block(id=f"t{len(rows[0])}", kind=BlockKind.TABLE, table=build_table(rows)) for rows in tables]
+    runs = (Run(text="ประธาน 1-2345-"), Run(text="67890-12-1 ตำบลแสนทอง", link="https://example.org/"))
+    submit(office, Section(name="สภาพทั่วไป", blocks=(*blocks, Block(id="a", runs=runs))))
+    approve(office)
+    PublicBookPrinter(office.engine, site="").print_due()
+    citizen = office.app.test_client()
+    chapter = html.fromstring(citizen.get(f"{PLAN}/read").text).xpath("//a[strong='สภาพทั่วไป']/@href")[-1]
+    for text in (bare(html.fromstring(citizen.get(chapter).text).text_content()), book_text(citizen)):
+        assert "67890" not in text
+        assert all(bare(kept) in text for kept in ("สมาชิก", "4,500", "ประธาน", "ตำบลแสนทอง"))
+    assert "แสนทอง" not in citizen.get(f"{PLAN}/read?q=67890").text
 
 
 @pytest.mark.both_databases

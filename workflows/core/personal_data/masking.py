@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from typing import Any, Final
 
 from saanphaen.engine import mended
+from saanphaen.workflows.core.personal_data.citizen_numbers import citizen_number_spans
 from saanphaen.workflows.core.personal_data.numbers import PersonalNumberKind, find_numbers, to_keyboard_characters
 from saanphaen.workflows.core.personal_data.patterns import NAME, THREAT, compiled_patterns
 
@@ -38,6 +39,7 @@ class Profile:
     mistyped: bool = True  # whether 13 plain digits with a wrong check digit count as an ID number
     known_names: re.Pattern[str] | None = None
     strict: bool = False  # whether doubtful names and LINE IDs stay, as official text requires
+    like_books: bool = False  # whether it also finds every citizen number for which a book is kept private
 
     def split_by_data_kind(self, text: str) -> list[tuple[str, str]]:
         """Split a text into pieces, each with the kind of its data or with an empty kind."""
@@ -85,6 +87,8 @@ class Profile:
         """Return the start, end and kind of each match, ordered by position and then longest first."""
         plain = to_keyboard_characters(cleaned)
         spans = [(start, end, kind.value) for start, end, kind in find_numbers(plain, mistyped=self.mistyped)]
+        if self.like_books:
+            spans += [(*span, PersonalNumberKind.ID_NUMBER.value) for span in citizen_number_spans(plain)]
         for kind, pattern in compiled_patterns(self.kinds, strict=self.strict):
             spans += [(*match.span(match.lastindex or 0), kind) for match in pattern.finditer(plain)]
         if self.known_names is not None:
@@ -106,7 +110,7 @@ PUBLIC_ANSWER: Final = Profile(PUBLIC.kinds - {"link", "plate"})
 PUBLIC_VENUE: Final = Profile(PUBLIC_ANSWER.kinds - {"address"})
 """Masks the venue of a public meeting, but keeps its address."""
 
-PUBLIC_OUTPUT: Final = Profile(PUBLIC_VENUE.kinds, mistyped=False, strict=True)
+PUBLIC_OUTPUT: Final = Profile(PUBLIC_VENUE.kinds, mistyped=False, strict=True, like_books=True)
 """Masks everything that the public site sends. Plans and statistics may contain codes of 13 digits."""
 
 DOCUMENT: Final = Profile(frozenset({NAME}), mistyped=False, strict=True)

@@ -16,14 +16,14 @@ from decimal import Decimal
 from typing import IO, Any, Final, NamedTuple
 from zipfile import ZipFile, is_zipfile
 
-_SCAN_PIXELS: Final = (
-    150_000  # A picture of 500 by 300 pixels can show an ID card. A smaller one is taken for an emblem.
-)
+# A picture of 500 by 300 pixels can show an ID card. A smaller one is taken for an emblem.
+_SCAN_PIXELS: Final = 150_000
 _SPARSE_PAGE_BYTES: Final = 1_000  # Drawing instructions this short cannot hold a number in outlined letters.
 _MIN_LETTERS: Final = 20  # A scanned page may still carry its page number as text.
 _LETTERS: Final = re.compile("[ก-๙a-zA-Z0-9]")
 _NOT_FILLERS: Final = re.compile(r"[^\s.…_-]")
 _INLINE_IMAGE: Final = re.compile(rb"(?:^|\s)BI\s*/")
+_END_OF_REVISION: Final = re.compile(rb"startxref\s+[1-9]\d*\s+%%EOF")
 # Older Thai fonts draw shifted letters and marks from the private use area, and PDFs keep those codes.
 _SHIFTED_GLYPHS: Final = dict(enumerate("ฐิีึื่้๊๋์่้๊๋์ญัํ็่้๊๋์ฺุู", start=0xF700))
 # The entries of a PDF comment, form field, link or bookmark that a person fills in, or that lead to more of them.
@@ -38,9 +38,10 @@ _TECHNICAL_PART: Final = re.compile(
     r"mimetype|layout-cache|.*/|.*\.(?:odttf|ttf|otf|fntdata)|.*/(?:printerSettings\d*\.bin|thumbnail\.\w+)"
 )
 _PARAGRAPHS: Final = frozenset({"p", "h", "si", "is"})  # The last two hold the text of a spreadsheet cell.
-# The text that follows each XML element for a table cell, line break, tab, space or hyphen.
+# The text that follows each XML element for a table cell or row, line break, tab, space or hyphen.
 _SEPARATORS: Final = {
     **dict.fromkeys(("tc", "table-cell", "c", "si"), "\t"),
+    **dict.fromkeys(("tr", "table-row", "row"), ";"),
     **dict.fromkeys(("br", "cr", "line-break"), "\n"),
     "tab": " ",
     "s": " ",
@@ -64,9 +65,28 @@ class Part(NamedTuple):
 
 
 def _pdf_parts(file: IO[bytes]) -> Iterator[Part]:
+    """Yield the parts of a PDF, and then what only its earlier revisions have.
+
+    An editor usually saves by appending the changes, so a number that was deleted is still in the file.
+    """
+    file.seek(0)
+    content = file.read()
+    seen = set()
+    for part in _revision_parts(content):
+        seen.add(part._replace(page=None))
+        yield part
+    for revision in _END_OF_REVISION.finditer(content, 0, content.rfind(b"endobj")):
+        with suppress(Exception):  # What precedes the marker is not always a complete PDF.
+            for part in _revision_parts(content[: revision.end()]):
+                if (earlier := part._replace(page=None)) not in seen:
+                    seen.add(earlier)
+                    yield earlier
+
+
+def _revision_parts(content: bytes) -> Iterator[Part]:
     from pypdf import PdfReader
 
-    reader = PdfReader(file)
+    reader = PdfReader(io.BytesIO(content))
     has_text = False
     for number, page in enumerate(reader.pages, start=1):
         text = ""
@@ -154,12 +174,12 @@ def _is_small_picture(content: bytes) -> bool:
 
 
 def _xml_text(content: bytes) -> str:
-    """Return a part's text and typed attributes. Tracked changes are read both as accepted and as rejected."""
+    """Return a part's text and typed attributes. Tracked changes are read as accepted, as rejected and as shown."""
     from defusedxml.ElementTree import fromstring  # type: ignore[import-untyped]
 
     root = fromstring(content)
     has_changes = any(_local(element.tag) == "del" for element in root.iter())
-    readings = ["".join(_element_texts(root, skipped)) for skipped in (("del", "ins") if has_changes else ("",))]
+    readings = ["".join(_element_texts(root, skipped)) for skipped in (("del", "ins", "") if has_changes else ("",))]
     attributes = (
         _spelled_out(value)
         for element in root.iter()
@@ -180,8 +200,8 @@ def _element_texts(element: Any, skipped: str, *, is_inline: bool = False) -> It
     yield _spelled_out(element.text or "")
     for child in element:
         yield from _element_texts(child, skipped, is_inline=is_inline or is_paragraph)
-    ends_line = is_paragraph or (bool(element.text) and not is_inline)
-    yield "\n" * ends_line + _SEPARATORS.get(name, "") + (element.tail or "")
+    is_value = bool(element.text) and not (is_inline or is_paragraph)  # such as a point of a chart
+    yield "\n" * is_paragraph + "\n\t" * is_value + _SEPARATORS.get(name, "") + (element.tail or "")
 
 
 def _spelled_out(text: str) -> str:

@@ -32,6 +32,7 @@ from saanphaen.workflows.plans.content.diff.block_text import block_lines
 from saanphaen.workflows.plans.content.objects.kinds import Body, Section
 from saanphaen.workflows.plans.content.objects.tree import Content
 from saanphaen.workflows.plans.content.objects.values import Place
+from saanphaen.workflows.plans.content.publication.chapters import without_citizen_numbers
 from saanphaen.workflows.plans.content.publication.editions import (
     approved_edition,
     find_public_content,
@@ -299,9 +300,9 @@ def find_draft(session: Session, round_: Round) -> Content | None:
 
 
 def public_content(session: Session, document: Document, number: int | None) -> Content | None:
-    """Return the content of a sealed edition without the catalogue's unreleased and withdrawn figures."""
+    """Return the content of a sealed edition without citizen numbers and unreleased or withdrawn figures."""
     content = find_public_content(session, document, number)
-    return without_unreleased_baselines(session, content) if content else None
+    return without_unreleased_baselines(session, without_citizen_numbers(content)) if content else None
 
 
 def draft_books(session: Session, round_: Round) -> list[Book]:
