@@ -97,12 +97,26 @@ def test_what_cannot_be_read_is_refused_with_its_reason(content: bytes, reason: 
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "cp874"])
-@pytest.mark.parametrize("text", ["หญิง", "ก,ข\t๑\x0b๒\r\n", "-,-,-,–,…,“”,(ก)", "<meta charset=cp874>ลำดับ"])
+@pytest.mark.parametrize(
+    "text",
+    ["ชาย", "฿100,a\n", "a,b\n" * 80_000 + "น่าน", "ก,ข\t๑\x0b๒\r\n", "-,-,-,–,…,“”,(ก)", "<meta charset=cp874>ลำดับ"],
+    ids=range(6),
+)
 def test_short_and_untidy_texts_are_decoded(text, encoding):
     assert decode(text.encode(encoding)) == text
 
 
-@pytest.mark.parametrize("text", ["Project,Budget (฿)\nRoad,฿100\n", "code,unit\n" + "x1,°\n" * 50, "name\nA๑\n"])
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Project,Budget (฿)\nRoad,฿100\n",
+        "code,unit\n" + "x1,°\n" * 50,
+        "name\nA๑\n",
+        "°C,day\n",
+        "#฿,name\n",
+        "\u200bname\n",
+    ],
+)
 def test_symbols_in_an_english_list_do_not_become_thai_letters(text):
     assert decode(text.encode()) == text
 

@@ -8,7 +8,6 @@ from __future__ import annotations
 import os
 import re
 from dataclasses import replace
-from math import inf
 from pathlib import Path
 from typing import IO, Final
 
@@ -145,11 +144,11 @@ def decode(content: bytes) -> str:
     """
     from charset_normalizer import from_bytes
 
-    # The library rules out each encoding in which the whole file is invalid, and ranks the others by how tidy a sample
-    # looks. Tables are untidy, so no score disqualifies. With a longer sample, the ฿ or é of an English list in UTF-8
-    # would score better as Thai letters. An edited web page may declare an outdated encoding, so that is ignored.
+    # With an empty sample, the library takes the first encoding in which the whole file is valid. It would otherwise
+    # prefer the tidiest text, and the ฿ or ° of an English list in UTF-8 looks tidier as Thai letters. An edited web
+    # page may declare an outdated encoding, so that is ignored.
     match = from_bytes(
-        content, cp_isolation=_OFFICE_ENCODINGS, steps=1, chunk_size=4, threshold=inf, preemptive_behaviour=False
+        content, cp_isolation=_OFFICE_ENCODINGS, steps=1, chunk_size=0, preemptive_behaviour=False
     ).best()
     if match is None:
         raise FileUnreadable(
