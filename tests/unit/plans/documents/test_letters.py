@@ -126,7 +126,10 @@ def test_a_fault_of_the_wording_names_its_line(right: str, wrong: str, trouble: 
     assert (refused.value.trouble, refused.value.line) == (trouble, line)
 
 
-@pytest.mark.parametrize("picture", [b"GIF89a", PICTURE[:40], PICTURE + bytes(600_000)], ids=range(3))
+HUGE_JPEG = b"\xff\xd8\xff\xc0\0\x0b\x08\xff\xff\xff\xff\x01\x01\x11\0\xff\xda\0\x02"  # 65,535 pixels a side
+
+
+@pytest.mark.parametrize("picture", [b"GIF89a", PICTURE[:40], PICTURE + bytes(600_000), HUGE_JPEG], ids=range(4))
 def test_an_emblem_that_cannot_be_printed_is_refused(picture: bytes) -> None:
     with pytest.raises(EmblemRefused):
         check_emblem(picture, DAY)

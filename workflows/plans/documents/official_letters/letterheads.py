@@ -11,6 +11,7 @@ from sqlalchemy import case, select
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.database.read_cache import once_per_reading, shared_row
+from saanphaen.workflows.core.files.errors import FileRefused
 from saanphaen.workflows.core.files.image_size import read_image_size
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.positions.titles import position_title
@@ -67,7 +68,10 @@ def check_emblem(picture: bytes, day: dt.date) -> None:
     Raises:
         EmblemRefused: The picture is not a printable PNG or JPEG, or is too large.
     """
-    pixels = read_image_size(picture)
+    try:
+        pixels = read_image_size(picture)
+    except FileRefused as error:
+        raise EmblemRefused from error
     if len(picture) > MAX_EMBLEM_BYTES or pixels is None or any(side not in _ALLOWED_PIXELS for side in pixels):
         raise EmblemRefused
     facts = replace(sample_facts(LetterKind.ANNOUNCEMENT, day), emblem=picture)
