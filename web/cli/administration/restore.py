@@ -69,6 +69,7 @@ def command(
     from saanphaen.web.administration.restores.restore import restore_backup
     from saanphaen.web.cli.administration.restore_report import finish_and_report
     from saanphaen.web.cli.context import read_settings, report_database, settings_file
+    from saanphaen.web.conversions.pending import read_pending_conversions
     from saanphaen.web.core.config.databases import sqlite_file, url_without_pooler
     from saanphaen.web.core.config.running_processes import find_running_processes
     from saanphaen.web.core.config.settings_file import MACHINE
@@ -118,6 +119,8 @@ def command(
             f"The database is at {restored.manifest.revision}: run `saanphaen db upgrade` next. It finishes the restore"
             " and lists what you must check."
         )
+    elif read_pending_conversions(url):
+        print_line("The backup holds data that is not converted yet: run `saanphaen db upgrade` to finish the restore.")
     else:
         finish_and_report(url, settings)
 

@@ -5,6 +5,8 @@ from __future__ import annotations
 from pathlib import Path
 
 from saanphaen.engine import open_database
+from saanphaen.workflows.install import open_engine
+from saanphaen.workflows.organization.positions.appointments import register_person
 from tests.support.command import Command
 
 OLD_REVISION = "20261124_1200"
@@ -57,7 +59,9 @@ def test_an_upgrade_creates_the_positions_of_newer_roles(prepared: Command) -> N
     assert code == "auditor@TH"
 
 
-def test_a_pending_conversion_is_reported_until_the_upgrade_runs_it(prepared: Command) -> None:
+def test_a_pending_conversion_is_reported_until_the_upgrade_runs_it(prepared: Command, tmp_path) -> None:
+    with open_engine(prepared.url) as engine, engine.unit_of_work() as uow:
+        register_person(uow.session, "สมศรี ใจดี")  # A backup refuses a database without people.
     database = open_database(prepared.url)
     with database.begin() as connection:
         connection.exec_driver_sql("DELETE FROM data_conversion WHERE number = 11")
@@ -67,6 +71,11 @@ def test_a_pending_conversion_is_reported_until_the_upgrade_runs_it(prepared: Co
     for line in ("users list", "deploy", "db current", "doctor"):
         answer = prepared(*line.split())
         assert (answer.exit_code != 0, "saanphaen db upgrade" in answer.output) == (True, True), line
+
+    backup = str(tmp_path / "pending.tar.gz")
+    assert (written := prepared("backup", backup)).exit_code == 0, written.output
+    restored = prepared("restore", backup, "--force")
+    assert (restored.exit_code, "saanphaen db upgrade" in restored.output) == (0, True), restored.output
 
     assert "Converted the data" in prepared("db", "upgrade").stdout
     assert "Nothing to do" in prepared("db", "upgrade").stdout
