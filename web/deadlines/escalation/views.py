@@ -84,9 +84,6 @@ def _find_policy(read: Reading, name: str) -> EscalationPolicy | None:
     return policy
 
 
-# Earlier releases stored an approval request as its raw form. These functions convert such forms into commands.
-
-
 def _describe_level_json(_read: Reading, level_json: str) -> str:
     (level,) = describe_levels(parse_levels(level_json))
     return "; ".join((level.recipients, *level.details))

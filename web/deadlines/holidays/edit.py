@@ -131,9 +131,6 @@ def _submit(holiday_id: int | None) -> str | tuple[str, int] | Response:
     return redirect(url_for("holidays.change", revision=revision), code=303)
 
 
-# Earlier releases stored an approval request as its raw form. These functions convert such forms into commands.
-
-
 def _render_edit_page(
     form: Form, existing: StoredHoliday | None = None, moves: MovedDueDates | None = None, *, changed: bool = False
 ) -> str:

@@ -94,9 +94,6 @@ def announced_submit() -> str | tuple[str, int] | Response:
     return redirect(url_for("holidays.change", revision=saved.result), code=303)
 
 
-# Earlier releases stored an approval request as its raw form. These functions convert such forms into commands.
-
-
 def _render_hours_page(read: Reading, form: Form, moves: MovedDueDates | None = None, *, changed: bool = False) -> str:
     rows = working_hours_in_force(read.session)
     offices = unit_names(read.session, {row.area for row in rows if row.area not in dict(area_choices())})
