@@ -172,8 +172,7 @@ class _Exchange:
         removed = cluster.content().every(Project)[-1]
         cluster.do(content.remove, removed.uid, revision=removed.revision, with_parts=True)
 
-        path = self._offer_path(province, "withdrawn")
-        assert province.planner.post(f"{province.url}{path}/withdraw", {}).status_code == 303
+        province.withdraw_offer(self._offer_path(province, "withdrawn"))
         _set_amount(province.office, self.uids["replaced"], 990_000_35)
         province.submit("/offers", "/offers", uid=self.uids["replaced"], note="ปรับวงเงินตามราคากลาง")
         self._send_offers()

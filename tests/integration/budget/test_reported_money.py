@@ -227,7 +227,7 @@ def test_a_withdrawal_takes_back_amounts_that_a_later_report_only_repeated(offic
     report_paving(office, 5, 1)
     (wrong,) = report_paving(office, 5, 4)
     report_paving(office, 5, 4, obstacles="ฝน")
-    response = office.browser("planner").post(f"/budget/1/progress/withdraw?report={wrong}")
+    response = office.browser("planner").post(f"/take-back/report/{wrong}", {"reason": "บันทึกผิด"})
     assert (response.location, millions(office)[:2]) == ("/budget/1/projects/1", (1, 4))
 
 

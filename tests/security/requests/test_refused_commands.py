@@ -72,7 +72,7 @@ def test_no_command_ends_on_a_bare_page_or_cuts_what_was_typed(permission_site: 
     who, address, thing = found
     faults = {}
     page = {"proof_from": address} if "GET" in methods_at(permission_site, address) else {}  # as a browser names it
-    if route.endpoint in {"budget.withdraw", "project_changes.withdraw", "surveys.delete", "stakeholders.remove"}:
+    if route.endpoint in {"surveys.delete", "stakeholders.remove"}:
         page = {"proof_from": address.rpartition("/")[0]}
     if route.endpoint == "invitations.walk_in":
         page = {"proof_from": address.replace("/walk-ins", "/door")}

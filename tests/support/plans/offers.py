@@ -66,9 +66,12 @@ class PlanDrafters:
         shown = form_in(self.browser.get(address), address)
         return self.send(address, shown | {"outcome": outcome, "reason": reason, **typed})
 
+    def withdraw(self, offer: int, reason: str = "ส่งผิด") -> tuple[int, str]:
+        return self.send(f"/take-back/cluster_offer/{offer}", {"reason": reason})
+
     def send(self, address: str, form: dict) -> tuple[int, str]:
         """Return the status, and the page of a refusal."""
-        answer = self.browser.post(address, {"proof_from": address.removesuffix("/withdraw"), **form})
+        answer = self.browser.post(address, {"proof_from": address, **form})
         return answer.status_code, answer.text
 
     def reads(self, path: str, below: object = "") -> list[str]:

@@ -208,7 +208,7 @@ def _url_replacements(
     yield "<unit>/partnerships", f"TH-{52 if known else 99}/partnerships"
     yield from ((f"<int:{name}_id>", 1) for name in ("commitment", "proof"))
     yield "/deliveries/<int:entry_id>", "/deliveries/1"
-    yield "<any(close, reopen, withdraw):transition>", "close"
+    yield "<any(close, reopen):transition>", "close"
     yield "<path:about>", "water"
     yield from (("<int:visit_id>", 1), ("<int:site_photo_id>", 1))
     yield "<scope>/<int:fiscal_year>", "TH-52/2575" if known else "TH-99/2575"

@@ -119,7 +119,7 @@ def test_a_withdrawn_letter_stays_counted_until_its_money_leaves_the_totals(offi
     first = send(planner, "1,000", reference=ARABIC).location
     send(planner, "500", reference=OTHER)
     office.clock.advance(minutes=1)
-    planner.post(f"{first}/withdraw", {"reason": "บันทึกผิด"})
+    planner.post(f"/take-back/statement/{first.rpartition('/')[2]}", {"reason": "บันทึกผิด"})
     office.clock.advance(minutes=1)
 
     refused = send(planner, "1,000", reference=ARABIC)
@@ -136,7 +136,7 @@ def test_a_letter_that_was_withdrawn_as_the_latest_can_be_entered_again(office):
     planner = planner_with_year(office)
     send(planner, "500", reference=OTHER)
     latest = send(planner, "1,000", reference=ARABIC).location
-    planner.post(f"{latest}/withdraw", {"reason": "บันทึกผิด"})
+    planner.post(f"/take-back/statement/{latest.rpartition('/')[2]}", {"reason": "บันทึกผิด"})
 
     assert send(planner, "1,000", reference=ARABIC).status_code == 303
     assert (total(office).allotted, reported(office)) == (1500_00, [])

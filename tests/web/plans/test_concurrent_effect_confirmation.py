@@ -85,7 +85,7 @@ def test_an_intake_is_not_closed_as_if_a_plan_were_missing_that_is_just_passed(s
     assert story.post(task, "/complete", fields_of(again)).status_code == 303
     assert [row["unit"] for row in story.task("regional_review").variables["plans"]] == [LAMPANG]
     desk = story.browser(NESDC)
-    assert desk.post(f"/tasks/{task.id}/take-back", {"reason": "ปิดเร็วไป"}).status_code == 303
+    assert desk.post(f"/take-back/task/{task.id}", {"reason": "ปิดเร็วไป"}).status_code == 303
     assert story.open() == ["close_intake"]
 
 

@@ -193,7 +193,7 @@ def test_notices_open_the_finished_case_and_reopening_withdraws_them(product):
         (message,) = messages(product, PLANNER, task, kind)
         assert "data-matter-standing" in planner.get(planner.get(f"/notifications/{message.id}").location).text
 
-    assert browser(product, HEAD).post(f"/tasks/{task.id}/take-back").status_code == 303
+    assert browser(product, HEAD).post(f"/take-back/task/{task.id}", {"reason": "บันทึกผิด"}).status_code == 303
     withdrawal, notice = messages(product, PLANNER, task, MessageKind.PROCESS_NOTICE)
     assert (withdrawal.facts["how"], notice.facts["withdrawn"]) == ("reopened", True)
 
@@ -268,7 +268,7 @@ def test_approvers_are_told_of_a_later_correction_and_the_last_can_withdraw(prod
     browser(product, PLANNER).post(f"/corrections/completed_task/{sent.id}", {"correction": "ยอดผิด"})
 
     assert changes_told(product, HEAD, task) == ["corrected"]
-    assert browser(product, HEAD).post(f"/tasks/{task.id}/take-back").status_code == 303
+    assert browser(product, HEAD).post(f"/take-back/task/{task.id}", {"reason": "บันทึกผิด"}).status_code == 303
 
 
 def test_an_approver_is_told_when_a_return_voids_the_agreement_and_when_it_is_withdrawn(product):
@@ -276,7 +276,7 @@ def test_an_approver_is_told_when_a_return_voids_the_agreement_and_when_it_is_wi
     answer(product, first)
     answer(product, second, "return")
 
-    browser(product, GOVERNOR).post(f"/tasks/{second.id}/take-back")
+    browser(product, GOVERNOR).post(f"/take-back/task/{second.id}", {"reason": "บันทึกผิด"})
 
     assert changes_told(product, HEAD, first) == ["restored", "returned"]
 
@@ -323,7 +323,7 @@ def test_a_request_for_the_work_outlasts_a_task_between_approvals_and_a_withdraw
     browser(product, PLANNER).post(f"/corrections/completed_task/{sent.id}", {"correction": "ยอดผิด"})
     (between,) = answer(product, first, confirms=True)
     answer(product, between)
-    assert browser(product, ADMIN).post(f"/tasks/{between.id}/take-back").status_code == 303
+    assert browser(product, ADMIN).post(f"/take-back/task/{between.id}", {"reason": "บันทึกผิด"}).status_code == 303
     assert changes_told(product, PLANNER, first) == []
 
     (last,) = answer(product, between)
@@ -379,7 +379,7 @@ def test_a_requester_stays_excluded_when_a_colleague_sends_the_request_again(pro
     with product.engine.unit_of_work(SYSTEM) as uow:
         appoint(uow.session, colleague_id, PLANNER, start=uow.now, actor=SYSTEM, now=uow.now)
     colleague = product.browser(colleague_id, PLANNER)
-    assert colleague.post(f"/tasks/{sent.id}/take-back").status_code == 303
+    assert colleague.post(f"/take-back/task/{sent.id}", {"reason": "บันทึกผิด"}).status_code == 303
     assert colleague.post(f"/tasks/{sent.id}/complete", {"v:comment": "95,000"}).status_code == 303
 
     with product.engine.reading() as read:

@@ -19,7 +19,6 @@ from saanphaen.web.core.pagination import int_cursor, offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
-from saanphaen.web.core.withdrawals.views import take_back
 from saanphaen.workflows.budget.ledger.follow_up import DOCUMENTS
 from saanphaen.workflows.budget.ledger.lines import load_statement_lines
 from saanphaen.workflows.budget.ledger.models import Withdrawal
@@ -33,7 +32,6 @@ def add_routes(blueprint: Blueprint) -> None:
     blueprint.get("/<int:year_id>/statements/new")(entry)
     blueprint.post("/<int:year_id>/statements/new")(record)
     blueprint.get("/<int:year_id>/statements/<int:statement_id>")(statement)
-    blueprint.post("/<int:year_id>/statements/<int:statement_id>/withdraw")(withdraw)
 
 
 @signed_in
@@ -96,13 +94,3 @@ def record(year_id: int) -> Response | tuple[str, int]:
     statement_id, created = saved.result
     flash(_("The statement was recorded.") if created else _("This statement is already recorded."), "done")
     return redirect(url_for(".statement", year_id=year_id, statement_id=statement_id), 303)
-
-
-@signed_in
-@describe_route(_l("Withdraw this statement"), expect.UNIT_PLANNERS.checked)
-def withdraw(year_id: int, statement_id: int) -> Response | tuple[str, int]:
-    """Withdraw a statement that was recorded in error."""
-    with reading() as read:
-        load_writable_year(read, year_id)
-        get_ledger_statement(read.session, year_id, statement_id)
-    return take_back("statement", statement_id)

@@ -27,7 +27,6 @@ from saanphaen.web.core.pagination import PAGE_SIZE, cursor_page, int_cursor
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import signed_in
-from saanphaen.web.core.withdrawals.views import take_back
 from saanphaen.web.organization.approvals.forms import redirect_to_waiting_request, send_for_confirmation
 from saanphaen.workflows.budget.ledger.balances import load_year_position
 from saanphaen.workflows.budget.ledger.models import YearProject
@@ -150,14 +149,6 @@ def show(change_id: int) -> str:
     """Show a change with its route and decisions."""
     with reading() as read:
         return render_template("project_changes/show.html", page=_load_change_page(read, change_id))
-
-
-@blueprint.post("/project-changes/<int:change_id>/withdraw")
-@signed_in
-@describe_route(_l("Withdraw the request"), expect.UNIT_PLANNERS.checked)
-def withdraw(change_id: int) -> ResponseReturnValue:
-    """Withdraw a pending change."""
-    return take_back("change-request", change_id)
 
 
 @blueprint.route("/project-changes/<int:change_id>/from-paper", methods=["GET", "POST"])

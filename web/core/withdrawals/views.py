@@ -39,21 +39,9 @@ def ask(entry_kind: str, entry_id: int) -> tuple[str, int]:
 @signed_in
 @describe_route(_l("Withdraw an entry"), expect.UNIT_PLANNERS.checked)
 def submit(entry_kind: str, entry_id: int) -> Response | tuple[str, int]:
-    """Take an entry back."""
-    return take_back(entry_kind, entry_id)
-
-
-def take_back_page(kind: str, entry_id: int) -> tuple[str, int]:
-    """Return the page with an empty form."""
-    entry = _load(kind, entry_id)
-    return _render(entry, TakeBackForm(), take_back_url(kind, entry_id))
-
-
-def take_back(kind: str, entry_id: int, *, needs_reason: bool = True) -> Response | tuple[str, int]:
-    """Withdraw an entry with the posted reason, or show the page with the error. Features' own routes call this too."""
-    entry = _load(kind, entry_id)
+    """Withdraw an entry with the posted reason, or show the page with the error."""
+    entry = _load(entry_kind, entry_id)
     form = TakeBackForm()
-    form.change("reason", required=needs_reason)
     try:
         if submit_for_approval := entry.submit:
             saved = bool(form.attempt(lambda: submit_for_approval(form.reason)))
@@ -62,13 +50,19 @@ def take_back(kind: str, entry_id: int, *, needs_reason: bool = True) -> Respons
     except StateConflict:
         if entry.explain is None:
             raise
-        page, _status = _render(entry, form, take_back_url(kind, entry_id))
+        page, _status = _render(entry, form, take_back_url(entry_kind, entry_id))
         return page, 409
     if not saved:
-        return _render(entry, form, take_back_url(kind, entry_id))
+        return _render(entry, form, take_back_url(entry_kind, entry_id))
     if entry.done:
         flash(entry.done, "done")
     return redirect(entry.done_url or entry.url, 303)
+
+
+def take_back_page(kind: str, entry_id: int) -> tuple[str, int]:
+    """Return the page with an empty form."""
+    entry = _load(kind, entry_id)
+    return _render(entry, TakeBackForm(), take_back_url(kind, entry_id))
 
 
 def _load(kind: str, entry_id: int) -> Entry:

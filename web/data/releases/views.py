@@ -13,12 +13,10 @@ from saanphaen.web.core.composition import Reading, current_or_new_reading, dire
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import signed_in
-from saanphaen.web.core.withdrawals.views import take_back
 from saanphaen.web.data.catalogues import editable_measure
 from saanphaen.web.data.releases.forms import ReleaseForm
 from saanphaen.web.data.releases.submission import MeasureSubmission
 from saanphaen.workflows.data.models import Measure
-from saanphaen.workflows.data.releases import commands
 from saanphaen.workflows.data.releases.models import Release
 from saanphaen.workflows.data.releases.preview import default_terms
 from saanphaen.workflows.data.releases.queries import find_release
@@ -65,14 +63,6 @@ def release(measure_id: int) -> ResponseReturnValue:
         return redirect(url_for(".show", measure_id=measure_id), code=303)
     with reading() as read:
         return _render_form(read, editable_measure(read, measure_id), form), form.status
-
-
-@blueprint.post("/withdraw")
-@signed_in
-@describe_route(_l("Withdraw the data"), expect.MEASURE_OWNERS)
-def withdraw(measure_id: int) -> ResponseReturnValue:
-    """Remove a measure from the public site."""
-    return take_back(commands.RELEASE_ENTRY, measure_id, needs_reason=False)
 
 
 def _render_form(read: Reading, measure: Measure, form: ReleaseForm) -> str:

@@ -20,7 +20,6 @@ from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import signed_in
-from saanphaen.web.core.withdrawals.views import take_back
 from saanphaen.web.participation.committees import agenda_items, documents, forms, seats
 from saanphaen.web.participation.committees.page import attendance_refusal, load_meeting, redirect_after_save, render
 from saanphaen.web.participation.committees.session_forms import AttendanceForm
@@ -164,7 +163,7 @@ def _suggested_closing_time(meeting: Meeting, now: dt.datetime) -> dt.time | Non
 def change(meeting_id: int) -> tuple[str, int] | Response:
     """Change the agenda, or complete the meeting's current step."""
     action = MeetingAction()
-    if submit_form := {"add": _add_items, "close": _close, "cancel": _cancel}.get(action.act):
+    if submit_form := {"add": _add_items, "close": _close}.get(action.act):
         with reading() as read:
             meeting = load_meeting(read, meeting_id, write=True)
         return submit_form(meeting)
@@ -255,7 +254,3 @@ def _submitted_message(meeting: Meeting) -> str:
     if unresolved_count := sum(not item.outcome for item in meeting.items):
         return str(_("The minutes are submitted. Items without a resolution: %(count)s.", count=unresolved_count))
     return str(_("The minutes are submitted."))
-
-
-def _cancel(meeting: Meeting) -> tuple[str, int] | Response:
-    return take_back(meetings.MEETING_ENTRY, meeting.id)

@@ -28,7 +28,6 @@ from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.record_forms import Form
 from saanphaen.web.core.stored_files import damaged_file_response, open_stored, send_bytes
 from saanphaen.web.core.users.current_user import Capacity
-from saanphaen.web.core.withdrawals.views import take_back
 from saanphaen.web.participation.partnerships import labels
 from saanphaen.web.participation.partnerships.forms import (
     DeliveryForm,
@@ -277,25 +276,11 @@ def deliver(partnership_id: int, commitment_id: int) -> ResponseReturnValue:
     return _form_page(form, partnership, heading=_("Record a delivery"), commitment=commitment)
 
 
-@blueprint.post(f"{_PARTNERSHIP_PATH}/deliveries/<int:entry_id>/withdraw")
-@signed_in
-@describe_route(_l("Withdraw this delivery"), expect.UNIT_PLANNERS.checked)
-def withdraw_delivery(partnership_id: int, entry_id: int) -> ResponseReturnValue:
-    """Withdraw a delivery that was recorded wrongly."""
-    with reading() as read:
-        deliveries.find_delivery(
-            _load_partnership(read, partnership_id), entry_id, current_access(PlanningOfficeAccess)
-        )
-    return take_back(deliveries.DELIVERY_ENTRY, entry_id)
-
-
-@blueprint.post(f"{_PARTNERSHIP_PATH}/<any(close, reopen, withdraw):transition>")
+@blueprint.post(f"{_PARTNERSHIP_PATH}/<any(close, reopen):transition>")
 @signed_in
 @describe_route(_l("Close the partnership"), expect.UNIT_PLANNERS.checked)
 def change_state(partnership_id: int, transition: str) -> ResponseReturnValue:
-    """Close an agreement with its result, or reopen or withdraw it with a reason."""
-    if transition == "withdraw":
-        return take_back(commands.AGREEMENT_ENTRY, partnership_id)
+    """Close an agreement with its result, or reopen it with a reason."""
     command = {"close": commands.close, "reopen": commands.reopen}[transition]
     with reading() as read:
         _load_partnership(read, partnership_id, write=True)

@@ -5,6 +5,7 @@ from contextlib import closing
 from sqlalchemy import select
 
 from saanphaen.workflows.plans.models import Opinion
+from tests.support.pages.edit_forms import OpenForm
 from tests.support.participation.opinion_pages import OpinionRegisterClient
 from tests.support.participation.opinions import group_opinions, open_hearing
 from tests.support.plans.drafting import LAMPANG
@@ -30,12 +31,13 @@ def test_an_opinion_is_replaced_until_it_is_grouped(database_url, tmp_path):
         office, stranger = (OpinionRegisterClient(product, own.candidate_groups[0]).browser for own in (task, other))
         reply(product, task, "ขอฝาย")
         reply(product, other, "ขอถนน")
-        assert stranger.post(f"/tasks/{task.id}/take-back").status_code in {403, 404}
+        assert stranger.post(f"/take-back/task/{task.id}", {"reason": "บันทึกผิด"}).status_code in {403, 404}
 
         for sent, corrected in (("ขอฝาย", "ขอสระ"), ("ขอสระ", "ขอคลอง")):
             reopen = f"/tasks/{task.id}/take-back"
             assert reopen in office.get(f"/tasks/{task.id}").text
-            assert [office.post(reopen).status_code for _click in range(2)] == [303, 409]
+            form = OpenForm(office, reopen, "reason")
+            assert [form.send({"reason": "บันทึกผิด"}).status_code for _click in range(2)] == [303, 409]
             assert set(stored_opinions(product)) == {"ขอถนน"}
             (task,) = (new for new in open_tasks(product) if new.candidate_groups == task.candidate_groups)
             assert sent in office.get(f"/tasks/{task.id}").text
@@ -43,5 +45,5 @@ def test_an_opinion_is_replaced_until_it_is_grouped(database_url, tmp_path):
 
         group_opinions(product, "น้ำ", [stored_opinions(product)["ขอคลอง"]], "declined", "ไม่มีงบประมาณ")
         assert "/take-back" not in office.get(f"/tasks/{task.id}").text
-        assert office.post(f"/tasks/{task.id}/take-back").status_code == 409
+        assert office.post(f"/take-back/task/{task.id}", {"reason": "บันทึกผิด"}).status_code == 409
         assert set(stored_opinions(product)) == {"ขอคลอง", "ขอถนน"}

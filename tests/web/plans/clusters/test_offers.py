@@ -110,7 +110,7 @@ def test_provinces_offer_while_they_write_and_read_what_the_cluster_makes_of_eac
     assert cluster.answer(second, "declined", "อยู่ในจังหวัดเดียว")[0] == 303
     assert refuses(cluster.answer(second, "taken", turn="0"), 409, "ระหว่างนี้")
     assert refuses(cluster.answer(first, "declined"), 422, "ยังอยู่ในแผน"), "another offer is merged into it"
-    assert refuses(lampang.send(f"{lampang.offers}/{second}/withdraw", {}), 409, "ระหว่างนี้")
+    assert lampang.withdraw(second, reason="")[0] == 422
     assert (lampang.reads(STATES), lampang.reads("//*[@data-reason]")[1]) == (
         ["taken", "declined"],
         "เหตุผล: อยู่ในจังหวัดเดียว",
@@ -247,7 +247,7 @@ def _late(cluster: PlanDrafters, lampang: PlanDrafters, lamphun: PlanDrafters, r
         assert offered == [f"แบบ {form}.1 และแบบ {form}.1-1"]
     late, later = lampang.offer(road), lampang.offer(lampang.write("โครงการตลาดร่วม", "5201", 3_000))
     assert product.open(CLUSTER) == ["consolidate", "settle_addendum"], "one task settles both"
-    assert lampang.send(f"{lampang.offers}/{later}/withdraw", {})[0] == 303
+    assert lampang.withdraw(later)[0] == 303
     assert lampang.reads(STATES) == ["taken", "late", "withdrawn"]
     assert [names for _name, _state, names in cluster.inputs()[2:]] == [[ROAD], []]
     task = f"/tasks/{product.task(CLUSTER, 'settle_addendum').id}"
@@ -380,7 +380,7 @@ def test_a_task_that_repeats_the_offers_after_the_closing_makes_no_addendum(
 ) -> None:
     cluster, lampang, lamphun = sides
     first = lampang.offer(lampang.write(FIRE, "5208", 1_000_000))
-    lamphun.send(f"{lamphun.offers}/{lamphun.offer(lamphun.write(ROAD, '5104', 9_000))}/withdraw", {})
+    lamphun.withdraw(lamphun.offer(lamphun.write(ROAD, "5104", 9_000)))
     closing = f"/tasks/{cluster.product.task(CLUSTER, 'close_gathering').id}"
     cluster.browser.post(f"{closing}/claim")
     asked = cluster.browser.post(f"{closing}/complete", form_in(cluster.browser.get(closing), "/complete"))

@@ -99,7 +99,7 @@ def test_a_return_and_each_disagreement_give_tasks_that_end_with_their_cause(pro
     cluster.answer(third, "taken")
     assert (tasks(product), cluster.content().money()) == ([], {2028: 4_000})
 
-    assert lampang.send(f"{lampang.offers}/{third}/withdraw", {"reason": "ส่งผิด"})[0] == 303
+    assert lampang.withdraw(third, "ส่งผิด")[0] == 303
     assert (tasks(product), cluster.reads("//@data-group | //@data-position")) == ([], ["waiting", "withdrawn"])
     assert "ส่งผิด" in cluster.told()
     controls = "//@data-ticks | //@data-tick-all | //*[@data-decline]/@href"
@@ -151,7 +151,7 @@ def test_the_action_plan_that_must_not_request_a_shared_project_is_warned(produc
         cluster.answer(offer, "taken")
     assert warned() == [{FIRE: ("province",), ROAD: ("province", "ministry")}, {}]
 
-    lampang.send(f"{lampang.offers}/{fire}/withdraw", {"reason": "ทำเอง"})
+    lampang.withdraw(fire, "ทำเอง")
     assert warned() == [{ROAD: ("province", "ministry")}, {FIRE: ("cluster",)}]
 
 

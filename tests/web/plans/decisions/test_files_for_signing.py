@@ -324,7 +324,8 @@ def test_a_sent_draft_stays_sent_and_after_a_return_the_same_bytes_are_no_correc
     draft = story.task("draft", LAMPANG)
     assert "งานนี้ยังไม่ได้ส่ง" in story.page(draft, "/take-back").text
     to_the_signature(story)
-    for page in (story.page(draft, "/take-back"), story.post(draft, "/take-back", {})):
+    refused = story.browser(draft.candidate_groups[0]).post(f"/take-back/task/{draft.id}", {"reason": "บันทึกผิด"})
+    for page in (story.page(draft, "/take-back"), refused):
         assert "เรื่องดำเนินการต่อไปแล้ว" in page.text
         assert f"/corrections/completed_task/{draft.id}" in page.text
 

@@ -34,7 +34,8 @@ def test_a_signature_is_confirmed_once_for_the_edition_shown_and_cannot_be_reope
     assert story.engine.task(task.id).state == "assigned"
     assert [story.post(task, "/complete", carried).status_code for _ in range(2)] == [303, 303]
     assert story.engine.task(task.id).state == "completed"
-    assert story.post(task, "/take-back", {}).status_code == 409
+    signer = story.browser(task.candidate_groups[0])
+    assert signer.post(f"/take-back/task/{task.id}", {"reason": "บันทึกผิด"}).status_code == 409
 
 
 def test_a_reversible_step_asks_nothing_and_opens_the_next_unclaimed_task(product):

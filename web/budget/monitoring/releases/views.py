@@ -20,7 +20,6 @@ from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import signed_in
-from saanphaen.web.core.withdrawals.views import take_back
 from saanphaen.workflows.budget.ledger.errors import BudgetChanged, ImpossibleFigures
 from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress, why_not_publish
 from saanphaen.workflows.budget.monitoring.releases.preview import build_snapshot
@@ -68,14 +67,6 @@ def release(year_id: int) -> Response | tuple[str, int]:
         return _render_preview(year_id), 409
     flash(_("The figures were released."), "done")
     return redirect(url_for(".show", year_id=year_id), 303)
-
-
-@blueprint.post("/withdraw")
-@signed_in
-@describe_route(_l("Remove from the public site"), expect.UNIT_PLANNERS)
-def withdraw(year_id: int) -> Response | tuple[str, int]:
-    """Remove the year from the public site."""
-    return take_back("public-progress", year_id, needs_reason=False)
 
 
 def _render_preview(year_id: int, *, outdated: bool = False) -> str:

@@ -39,14 +39,13 @@ from saanphaen.web.core.task_forms.checks import marks_to_confirm, read_confirme
 from saanphaen.web.core.task_forms.widgets import WidgetState
 from saanphaen.web.core.task_panels.registry import Panels
 from saanphaen.web.core.task_panels.slots import Contribution
-from saanphaen.web.core.withdrawals.views import take_back
 from saanphaen.web.organization.accounts.unattended_tasks import unattended_among
 from saanphaen.web.processes.tasks.waiting_block import WaitingBlock, waiting_blocks
 from saanphaen.workflows.budget.ledger.errors import BudgetNotFound
 from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
 from saanphaen.workflows.budget.monitoring.reports.form_input import CHANGED
-from saanphaen.workflows.budget.monitoring.reports.models import ProgressReport, ReportRequest
+from saanphaen.workflows.budget.monitoring.reports.models import ReportRequest
 from saanphaen.workflows.budget.monitoring.reports.periods import is_monthly, set_monthly
 from saanphaen.workflows.budget.monitoring.reports.queries import (
     ProjectProgress,
@@ -255,20 +254,6 @@ def frequency(year_id: int) -> Response:
         set_monthly(uow, year_id, monthly=FrequencyAction().every == "month")
     flash(_("The new frequency applies from next month."), "done")
     return redirect(url_for(".index", year_id=year_id), 303)
-
-
-@blueprint.post("/progress/withdraw")
-@signed_in
-@describe_route(_l("Withdraw this report"), expect.UNIT_PLANNERS)
-def withdraw(year_id: int) -> Response | tuple[str, int]:
-    """Withdraw a report that was recorded in error."""
-    with reading() as read:
-        load_writable_year(read, year_id)
-        report_id = int_cursor("report") or 0
-        project_id = read.session.scalar(select(ProgressReport.project_id).filter_by(id=report_id, year_id=year_id))
-    if project_id is None:
-        return redirect(url_for(".index", year_id=year_id), 303)
-    return take_back("report", report_id, needs_reason=False)
 
 
 def _render_report_form(

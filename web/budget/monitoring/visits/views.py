@@ -37,7 +37,6 @@ from saanphaen.web.core.permissions.access_expectations import describe_route, s
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.runtime.cpu_slots import heavy_computation
 from saanphaen.web.core.task_panels.registry import Panels
-from saanphaen.web.core.withdrawals.views import take_back
 from saanphaen.web.plans.attachments.images import send_image
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
 from saanphaen.workflows.budget.monitoring.visits import commands, photos
@@ -122,16 +121,6 @@ def follow_up(year_id: int, visit_id: int) -> Response | tuple[str, int]:
     if form.submit(lambda uow: commands.assign_follow_up(uow, year_id, visit_id, form.reason, form.due_on)):
         return _redirect_to_visit(year_id, visit_id, _("The follow-up task is assigned."))
     return _render_visit(year_id, visit_id, form), form.status
-
-
-@blueprint.post("/visits/<int:visit_id>/withdraw")
-@signed_in
-@describe_route(_l("Withdraw this visit"), expect.UNIT_PLANNERS)
-def withdraw(year_id: int, visit_id: int) -> Response | tuple[str, int]:
-    """Withdraw a visit that was recorded in error."""
-    with reading() as read:
-        _load_editable_visit(read, year_id, visit_id)
-    return take_back("visit", visit_id, needs_reason=False)
 
 
 @blueprint.post("/visits/<int:visit_id>/photos")

@@ -21,7 +21,6 @@ from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import background, signed_in
 from saanphaen.web.core.text.funders import FUNDER_LABELS
-from saanphaen.web.core.withdrawals.views import take_back
 from saanphaen.web.plans.projects.blueprint import blueprint
 from saanphaen.web.plans.projects.cluster_offers.access import open_proposal
 from saanphaen.web.plans.projects.cluster_offers.duplicates import duplicates_of
@@ -46,8 +45,8 @@ from saanphaen.workflows.plans.content.objects.funders import Funder
 from saanphaen.workflows.plans.content.offers.answering import record_offer_answer
 from saanphaen.workflows.plans.content.offers.follow_up import acknowledge
 from saanphaen.workflows.plans.content.offers.marking import mark_funder, plan_to_mark
-from saanphaen.workflows.plans.content.offers.queries import OfferState, get_offer_holder, get_offer_with_history
-from saanphaen.workflows.plans.content.offers.sending import OFFER_ENTRY, offer_projects
+from saanphaen.workflows.plans.content.offers.queries import OfferState
+from saanphaen.workflows.plans.content.offers.sending import offer_projects
 from saanphaen.workflows.plans.content.similarity.duplicate_search import (
     DuplicateSearchRunner,
     SearchProgress,
@@ -293,17 +292,6 @@ def answer_offer(cycle: str, unit: str, offer_id: int) -> Response:
             url_for("projects.show_offer", cycle=cycle, unit=unit, offer_id=offer_id, left=leftover_uid), code=303
         )
     return redirect(received_url(cycle, unit), code=303)
-
-
-@blueprint.post("/offers/<int:offer_id>/withdraw")
-@signed_in
-@describe_route(_l("Withdraw the offer"), expect.DRAFT_EDITORS.not_found)
-def withdraw_offer(cycle: str, unit: str, offer_id: int) -> Response | tuple[str, int]:
-    """Withdraw a province's offer. One that has been answered needs a reason."""
-    with reading() as read:
-        holder = get_offer_holder(read.session, plan_to_write(read, cycle, unit), read.now)
-        get_offer_with_history(read.session, holder, offer_id, Offer.province == unit)
-    return take_back(OFFER_ENTRY, offer_id, needs_reason=False)
 
 
 def _external_partners(plan_key: str) -> list[str]:

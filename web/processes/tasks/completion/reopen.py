@@ -10,7 +10,6 @@ from flask import url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
-from werkzeug.wrappers import Response
 
 from saanphaen.engine import Task, UnitOfWork
 from saanphaen.web.core.composition import Reading, reading
@@ -37,14 +36,6 @@ from saanphaen.workflows.processes.tasks.drafts import draft_authors
 def ask_take_back(task_id: str) -> tuple[str, int]:
     """Show what reopening a task will change, or why it is too late."""
     return withdrawals.take_back_page(COMPLETED_TASK.name, _visible_id(task_id))
-
-
-@blueprint.post("/tasks/<task_id>/take-back")
-@signed_in
-@describe_route(_l("Withdraw a task you completed"), expect.TASK_VIEWERS.conflict)
-def take_back(task_id: str) -> tuple[str, int] | Response:
-    """Reopen a task. This route needs no reason."""
-    return withdrawals.take_back(COMPLETED_TASK.name, _visible_id(task_id), needs_reason=False)
 
 
 def _visible_id(task_id: str) -> int:

@@ -140,21 +140,6 @@ def offers_of_project(session: Session, cluster: Document, key: tuple[str, str])
     return offers_to(session, cluster, Offer.province == key[0], Offer.uid == key[1])
 
 
-def get_offer_with_history(
-    session: Session, cluster: Document, offer_id: int, *conditions: ColumnElement[bool]
-) -> tuple[OfferWithState, list[OfferWithState]]:
-    """Return an offer, and all offers of its project.
-
-    Raises:
-        PlanNotFound: The cluster's plan has no such offer.
-    """
-    row = session.scalar(select(Offer).where(Offer.id == offer_id, Offer.document_id == cluster.id, *conditions))
-    if row is None:
-        raise PlanNotFound(f"Expected an offer {offer_id} to {cluster.plan_key}, but there is none.")
-    project_offers = offers_of_project(session, cluster, (row.province, row.uid))
-    return next(offer for offer in project_offers if offer.row is row), project_offers
-
-
 def cluster_project_uids(content: Content, offers: Iterable[OfferWithState]) -> dict[tuple[str, str], str]:
     """Map each provincial project to the uid of the cluster's project that copies it or has it merged in."""
     copies = {key: item.uid for key, item in copies_by_origin(content).items() if isinstance(item.body, Project)}

@@ -44,14 +44,12 @@ _LEDGER = {
     "budget.schedule": Versioned(ScheduleForm, "test_an_extension_needs_a_letter_and_keeps_the_original_end"),
     "budget.record": OwnVersion("revision", "test_letters_add_up_and_can_be_corrected_or_withdrawn"),
     "withdrawals.submit": CHANGES_STATE,
-    "budget.withdraw": CHANGES_STATE,
     "budget_statements.read_file": ADDS,
     "budget_statements.apply": PREVIEWED,
     "budget_statements.confirm": OwnVersion("seen", "test_a_pool_is_matched_and_corrected_with_one_save"),
     "budget_statements.save_split": OwnVersion("version", "test_bad_input_is_explained_and_kept"),
     "budget_statements.add_project": ADDS,
     "project_changes.new": OwnVersion("seen", "test_an_old_form_does_not_silently_revert_a_change"),
-    "project_changes.withdraw": CHANGES_STATE,
     "project_changes.record": CHANGES_STATE,
 }
 _MONITORING = {
@@ -62,7 +60,6 @@ _MONITORING = {
     "progress_sheet.apply": PREVIEWED,
     "progress.record": OwnVersion("seen", "test_an_older_report_form_keeps_a_colleagues_values"),
     "progress.frequency": NoOverwrite("It sets one of two frequencies, so two people who change it agree."),
-    "progress.withdraw": CHANGES_STATE,
     "plan_indicators.record": Versioned(ActualForm, "test_an_actual_value_does_not_replace_a_colleagues_unseen"),
     "signals.decide": OwnVersion("seen", "test_postponed_and_dismissed_warnings_stay_quiet"),
     "contracts.record": ADDS,
@@ -71,7 +68,6 @@ _MONITORING = {
     "visits.record": ADDS,
     "visits.correct": Versioned(CorrectVisitForm, "test_an_older_correction_of_a_visit_keeps_a_colleagues_changes"),
     "visits.follow_up": NoOverwrite("It assigns the first follow-up task of a visit, and refuses a second one."),
-    "visits.withdraw": CHANGES_STATE,
     "visits.report_photo": ADDS,
     "visits.upload": ADDS,
     "visits.review": OwnVersion("seen", "test_an_older_page_does_not_replace_a_colleagues_caption"),
@@ -81,7 +77,6 @@ _MONITORING = {
     "delivery_releases.release": OwnVersion(
         "previewed", "test_only_the_previewed_snapshot_is_public_until_it_is_withdrawn"
     ),
-    "delivery_releases.withdraw": CHANGES_STATE,
 }
 _EVALUATION = {
     "evaluation.save": Versioned(NoteForm, "test_no_text_is_lost_in_a_conflict"),

@@ -22,9 +22,6 @@ ROUTES = {
         "file-<id>", "test_files_are_imported_together_unless_they_change_a_value_or_have_a_question"
     ),
     "data_releases.release": Versioned(ReleaseForm, _RENAMED),
-    "data_releases.withdraw": NoOverwrite(
-        "It withdraws whichever release is public, and every release stays on record."
-    ),
     "bulk_releases.release": Versioned(BulkReleaseForm, _RENAMED),
     "data_subscriptions.add": ADDS,
     "data_subscriptions.change": (

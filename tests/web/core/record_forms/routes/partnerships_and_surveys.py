@@ -9,7 +9,6 @@ ROUTES = {
     "partnerships.edit": Versioned(EditAgreementForm, "test_edits_to_different_cells_are_merged"),
     "partnerships.sign": CHANGES_STATE,
     "partnerships.deliver": OwnVersion("seen", "test_an_owner_records_help_in_kind_and_a_double_click_counts_once"),
-    "partnerships.withdraw_delivery": CHANGES_STATE,
     "partnerships.change_state": CHANGES_STATE,
     "partnerships.offer_list": NoOverwrite("It declines only the held offers up to the last one that the page showed."),
     "surveys.create": ADDS,

@@ -81,7 +81,6 @@ ROUTES = {
     "projects.start_intake": ADDS,
     "projects.text_submit": READS,
     "projects.text_take": OwnVersion("seen", "test_a_document_is_previewed_taken_and_taken_anew_around_what_was_typed"),
-    "projects.withdraw_offer": CHANGES_STATE,
     "references.upload_tree": PREVIEWED,
     "registration.send": NoOverwrite("It adds a plan. A plan that it supersedes stays on record."),
     "writing.add": ADDS,

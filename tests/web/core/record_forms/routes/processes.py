@@ -66,6 +66,5 @@ ROUTES = {
         "decision", "test_a_record_is_corrected_in_the_words_of_its_body_until_the_next_has_acted"
     ),
     "tasks.release": NoOverwrite("Only the holder or an administrator releases a task, and its draft stays with it."),
-    "tasks.take_back": CHANGES_STATE,
     "tasks.unite": CHANGES_STATE,
 }
