@@ -47,7 +47,8 @@ def refusals() -> dict[str, DomainError | EngineError]:
     """Return one of each code, also of files that nothing has imported yet."""
     for file in (one for package in ("engine", "workflows", "web") for one in (ROOT / package).rglob("*.py")):
         if re.search(r'^    code(: \S+)? = "', file.read_text(encoding="utf-8"), re.MULTILINE):
-            import_module(".".join(file.relative_to(ROOT).with_suffix("").parts).removesuffix(".__init__"))
+            module = ".".join(file.relative_to(ROOT).with_suffix("").parts).removesuffix(".__init__")
+            import_module(f"saanphaen.{module}")
     found = {kind.code: kind.__new__(kind) for kind in (*kinds_of(DomainError), *kinds_of(EngineError))}
     for one in found.values():
         one.facts = dict(FACTS)
