@@ -364,7 +364,7 @@ def test_a_notice_needs_an_agenda_and_is_withdrawn_until_the_meeting_begins(offi
     with office.engine.unit_of_work(office.actor("secretary")) as uow:
         record_attendance(uow, meeting.id, Attendance([1, 2, 3, 4], {}))
     browser = english_browser(office, "secretary")
-    assert OpenForm(browser, undo, "reason").send({"reason": "ออกเร็วไป"}).status_code == 409
+    assert browser.post(f"/take-back/task/{undo.split('/')[2]}", {"reason": "ออกเร็วไป"}).status_code == 409
     submitted = browser.post(url, {"act": "close"}, follow_redirects=True).text
     assert "The minutes are submitted. Items without a resolution: 1." in submitted
     assert "data-undo" in submitted
