@@ -124,11 +124,28 @@ def _ensure_demo_data(settings: Settings, *, fresh: bool) -> None:
 
 def _upgrade(settings: Settings) -> None:
     """Upgrade a demo that an earlier version loaded."""
-    from saanphaen.engine import ProcessEngine
+    from saanphaen.engine import ProcessEngine, head_revision
     from saanphaen.web.cli.data_upgrade import upgrade_data
+    from saanphaen.web.core.config.databases import read_schema_revision
 
+    if read_schema_revision(settings.database_url) not in {None, head_revision()}:
+        _refuse_unless_demo(settings)
     ProcessEngine.open(settings.database_url, migrate=True, engine_only=False).close()
     upgrade_data(settings)
+
+
+def _refuse_unless_demo(settings: Settings) -> None:
+    """Refuse a database that the demo did not make, without upgrading it, as that cannot be taken back."""
+    from sqlalchemy import inspect, select
+
+    from saanphaen.web.administration.backups.data_folder import connect
+    from saanphaen.workflows.core.models import Setting
+    from saanphaen.workflows.simulation.demo.marker import DEMO_SETTING, DemoRefused
+
+    with connect(settings.database_url) as connection:
+        has_settings = inspect(connection).has_table(Setting.__tablename__)
+        if not (has_settings and connection.scalar(select(Setting.name).filter_by(name=DEMO_SETTING))):
+            raise DemoRefused
 
 
 def _ensure_office_key(settings: Settings) -> None:
@@ -176,7 +193,7 @@ def _load(settings: Settings, url: str) -> None:
     from sqlalchemy import update
 
     from saanphaen.engine import SystemClock
-    from saanphaen.web.administration.backups.data_folder import DEMO_IDENTITY
+    from saanphaen.web.administration.backups.data_folder import DEMO_IDENTITY, DataFolder
     from saanphaen.web.administration.backups.models import Installation
     from saanphaen.web.cli import demo_processes
     from saanphaen.web.core.demo_clock import DemoClock
@@ -201,7 +218,8 @@ def _load(settings: Settings, url: str) -> None:
         create_demo_accounts(engine)
         if is_new:
             with engine.unit_of_work() as uow:
-                uow.session.execute(update(Installation).values(id=DEMO_IDENTITY))
+                is_untied = Installation.id != DataFolder(settings.data_dir).owner()  # `db upgrade` may have tied them.
+                uow.session.execute(update(Installation).where(is_untied).values(id=DEMO_IDENTITY))
             add_sample_import(engine)
             add_sample_proposal(engine)
         search_indexer(engine, translate_text).run_due()
@@ -210,9 +228,7 @@ def _load(settings: Settings, url: str) -> None:
 
 
 def _delete_demo_database(settings: Settings, path: Path | None) -> None:
-    from saanphaen.engine import ProcessEngine
     from saanphaen.web.administration.backups.data_folder import DEMO_IDENTITY, DataFolder, belong_together
-    from saanphaen.workflows.simulation.demo.marker import DemoRefused, is_demo
 
     if path is None:
         raise click.ClickException(
@@ -220,12 +236,7 @@ def _delete_demo_database(settings: Settings, path: Path | None) -> None:
         )
     if not path.exists():
         return
-    engine = ProcessEngine.open(settings.database_url, migrate=True, engine_only=False)
-    try:
-        if not is_demo(engine):
-            raise DemoRefused
-    finally:
-        engine.close()
+    _refuse_unless_demo(settings)
     if belong_together(settings.database_url, settings.data_dir):
         DataFolder(settings.data_dir).assign(DEMO_IDENTITY)
     _remove_sqlite_files(path)

@@ -19,9 +19,13 @@ from pathlib import Path
 import pytest
 from sqlalchemy import select
 
+from saanphaen.web.cli.demo import _ensure_demo_data
+from saanphaen.web.core.config.settings import Settings
 from saanphaen.web.core.config.settings_file import without_installation
 from saanphaen.workflows.install import open_engine
 from saanphaen.workflows.plans.documents.models import Printing
+from saanphaen.workflows.simulation.demo.marker import DemoRefused
+from tests.support.command import Command
 from tests.support.engine.bpmn import process
 from tests.support.engine.host_program import run_host
 from tests.support.environment.distributions import contents, contents_of_sdist, install, sdist, wheel_of_a_git_url
@@ -288,6 +292,17 @@ def test_a_database_that_it_did_not_make_is_refused_untouched(sqlite_url: str, t
     engine = open_engine(sqlite_url)
     assert len(engine.instances()) == 1
     engine.close()
+
+
+@pytest.mark.parametrize("fresh", [False, True])
+def test_an_older_database_that_it_did_not_make_is_not_upgraded(sqlite_url: str, tmp_path: Path, fresh: bool) -> None:
+    command = Command(sqlite_url, tmp_path)
+    assert command("db", "downgrade", "20270104_0900", "--yes").exit_code == 0
+
+    with pytest.raises(DemoRefused):
+        _ensure_demo_data(Settings(database_url=sqlite_url, data_dir=tmp_path, demo=True), fresh=fresh)
+
+    assert "database 20270104_0900" in command("db", "current").stdout
 
 
 def test_fresh_throws_away_only_what_the_demo_made(folder: Path, sqlite_url: str, tmp_path: Path) -> None:
