@@ -28,10 +28,11 @@ def upgrade() -> None:
         sa.Column("id", sa.Text(), nullable=False),
         sa.Column("earlier_uploads", sa.Text(), nullable=False),
         sa.Column("decided_until", sa.DateTime(timezone=True), nullable=True),
+        sa.Column("restores", sa.JSON(), nullable=False),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_web_installation")),
     )
     uploads = op.get_bind().scalars(sa.text(_SAMPLE_OF_UPLOADS))
-    op.bulk_insert(installation, [{"id": secrets.token_hex(16), "earlier_uploads": " ".join(uploads)}])
+    op.bulk_insert(installation, [{"id": secrets.token_hex(16), "earlier_uploads": " ".join(uploads), "restores": {}}])
     op.create_table(
         "unused_file",
         sa.Column("sha256", sa.Text(), nullable=False),

@@ -116,6 +116,7 @@ def test_the_database_returns_to_the_moment_between_two_signatures(server):
     assert signatures(server) == {}
     output = server.run(recover_database(moment), *blocks(PAGE, FILES_AND_ANCHORS))
 
+    assert "Everybody is signed out" in output
     assert "1 anchors: every anchor holds" in output
     assert "every chain holds" in output
     assert signatures(server) == first_signature

@@ -138,6 +138,25 @@ def test_a_planner_releases_a_book_on_record_and_can_take_that_back(product, boo
     assert 'id="differences"' not in auditor.get(f"/audit/plans/{REGISTERED}").text
 
 
+def test_a_restore_keeps_a_withdrawn_ruling_and_backups_need_the_public_copy(product, tmp_path):
+    register(product, SCAN, "scan.pdf")
+    planner = browser_of(product, PLANNER)
+    submit(planner, PAGE, "reason", "อ่านครบทุกหน้า")
+    assert product.cli("backup", str(tmp_path / "monday.backup")).exit_code == 0
+    submit(planner, PAGE, "withdraws")
+    replace(planner, CLEAN, "right.docx")
+    DirectoryStore(product.files).path_of(hashlib.sha256(CLEAN).hexdigest()).unlink()
+    failed = product.cli("backup", str(tmp_path / "tuesday.backup"))
+    assert (failed.exit_code, "right.docx" in failed.stderr) == (1, True)
+    product.engine.close()
+
+    restored = product.cli("restore", str(tmp_path / "monday.backup"), "--force")
+
+    assert restored.exit_code == 0, restored.output
+    with closing(Product(product.cli.url, tmp_path)) as reopened:
+        assert (served(reopened), len(tasks(reopened))) == (None, 1)
+
+
 def test_clearing_the_matches_does_not_confirm_what_could_not_be_searched(product):
     register(product, word_files.document(word_files.p(NUMBER), related={"scan": picture(size=(800, 500))}))
     planner = browser_of(product, PLANNER)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from enum import StrEnum
 
+from sqlalchemy import JSON
 from sqlalchemy.orm import Mapped, mapped_column
 
 from saanphaen.engine import Base
@@ -20,6 +21,8 @@ class Installation(Base):
     earlier_uploads: Mapped[Txt]
     # The time up to which the last restore has carried over what was decided about accounts.
     decided_until: Mapped[Moment | None]
+    # For each restore that has led to this database, its time and that of its backup, both in UTC and ISO 8601.
+    restores: Mapped[dict[str, str]] = mapped_column(JSON)
 
 
 class OperatorActionKind(StrEnum):

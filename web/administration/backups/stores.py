@@ -137,6 +137,7 @@ def referenced_upload_hashes(connection: Connection) -> frozenset[str]:
         # content is in the database
         "plan_file": "SELECT DISTINCT sha256 FROM plan_file WHERE role <> 'content'",
         "plan_return_file": "SELECT DISTINCT sha256 FROM plan_return_file",
+        "plan_publication_decision": "SELECT copy_sha256 FROM plan_publication_decision WHERE copy_sha256 IS NOT NULL",
         "content_image": "SELECT DISTINCT sha256 FROM content_image",
         "site_photo": "SELECT sha256 FROM site_photo UNION SELECT small_sha256 FROM site_photo",
         "partnership_file": "SELECT DISTINCT sha256 FROM partnership_file",

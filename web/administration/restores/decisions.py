@@ -22,7 +22,7 @@ Row: TypeAlias = dict[str, Any]
 
 _TERM: Final = "id person_id recorded_at valid_to end_reason"
 _COLUMNS: Final = {
-    "web_installation": "id decided_until",
+    "web_installation": "id decided_until restores",
     "service_account": "name created_at revoked_at revoked_by suspended_at",
     "web_account": "id person_id created_at password_hash must_choose address_mark disabled_at",
     "web_second_factor": "account_id sealed last_step enabled_at",
@@ -38,12 +38,18 @@ _COLUMNS: Final = {
     "seal_certificate": "fingerprint unit pem subject valid_from valid_until registered_at replaced_at withdrawn_at",
     "site_photo": "sha256 approved_at",
     "opinion_contact": "opinion_id",
-    "plan_opinion": "id given_at",
+    "plan_opinion": "id given_at state ground ground_note public_text",
+    "opinion_act": "consultation_id group_id text",
+    "plan_publication_decision": "id at withdrawn_at",
+    "plan_withholding": "id document_id sha256 name withholds reason actor capacity at",
+    "data_release": "id measure_id withdrawn reason recorded_at",
+    "delivery_release": "id year_id recorded_at ended_at",
+    "partnership": "id unit state is_public revision",
     "web_privacy_act": "at kind person_id actor capacity reason counts",
     "content_change": "at old new",
 }
 _ONLY_WHERE: Final = {
-    "plan_opinion": ("state", "withdrawn"),
+    "opinion_act": ("act", "struck"),
     "web_privacy_act": ("kind", "anonymise"),
     "content_change": ("act", "erased"),
 }
@@ -51,7 +57,7 @@ _ONLY_WHERE: Final = {
 
 @dataclass(frozen=True, slots=True)
 class Decisions:
-    """The rows of one database that record who has access and what was erased."""
+    """The rows of one database that record who has access, and what was erased or taken off the public site."""
 
     tables: dict[str, list[Row]]  # A table that the database does not have yet is left out.
     anonymised_rows: dict[str, list[Row]]  # whole rows in which a reference has replaced a name
@@ -65,6 +71,10 @@ class Decisions:
     def decided_until(self) -> dt.datetime | None:
         """Return up to when the database holds the decisions that an earlier restore carried over."""
         return next((moment(row["decided_until"]) for row in self.rows("web_installation")), None)
+
+    def restores(self) -> dict[str, str]:
+        """Return the database's `Installation.restores`."""
+        return next((row["restores"] for row in self.rows("web_installation")), {})
 
 
 def read_decisions(connection: Connection) -> Decisions:

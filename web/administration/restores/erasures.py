@@ -16,7 +16,6 @@ from saanphaen.web.administration.restores.accounts import REASON
 from saanphaen.web.administration.restores.decisions import Decisions, Row, TableReader, moment, row_values
 from saanphaen.web.administration.restores.erased_names import find_erased_names
 from saanphaen.web.administration.restores.report import Carried
-from saanphaen.workflows.budget.monitoring.visits.models import Photo
 from saanphaen.workflows.organization.models import Person
 from saanphaen.workflows.participation.opinions.intake.public_submission import withdraw
 from saanphaen.workflows.participation.opinions.models import Contact
@@ -58,10 +57,10 @@ def repeat_anonymisations(uow: UnitOfWork, later: Decisions, acts: list[Row]) ->
 
 
 def repeat_withdrawals(uow: UnitOfWork, later: Decisions, *, is_complete: bool) -> Counter[Carried]:
-    """Withdraw opinions again. If `later` is complete, also follow its deletions of addresses and photographs."""
+    """Withdraw opinions again. If `later` is complete, also follow its deletions of their senders' addresses."""
     session = uow.session
     carried: Counter[Carried] = Counter()
-    for row in later.rows("plan_opinion"):
+    for row in (row for row in later.rows("plan_opinion") if row.get("state") == OpinionState.WITHDRAWN):
         opinion = session.get(Opinion, row["id"])
         if opinion and opinion.given_at == moment(row["given_at"]) and opinion.state != OpinionState.WITHDRAWN:
             withdraw(session, round_of(session, opinion.consultation_id), opinion)
@@ -73,12 +72,6 @@ def repeat_withdrawals(uow: UnitOfWork, later: Decisions, *, is_complete: bool) 
         if contact.opinion_id not in with_contact:
             session.delete(contact)
             carried[Carried.CONTACTS] += 1
-    # A photograph that was deleted by mistake is a reason to restore, so it returns, but not to the public.
-    public = {row["sha256"] for row in later.rows("site_photo") if row["approved_at"]}
-    for photo in session.scalars(select(Photo).where(Photo.approved_at.is_not(None))):
-        if photo.sha256 not in public:
-            photo.approved_by = photo.approved_at = None
-            carried[Carried.PHOTOS] += 1
     return carried
 
 

@@ -19,6 +19,7 @@ from saanphaen.web.administration.restores.erasures import (
     repeat_withdrawals,
 )
 from saanphaen.web.administration.restores.handover import Handover, Predecessor
+from saanphaen.web.administration.restores.publications import carry_unpublishing
 from saanphaen.web.administration.restores.report import Carried, RestoreReport
 from saanphaen.web.administration.restores.revocations import carry_revocations
 from saanphaen.web.administration.restores.suspension import suspend_access, suspended_access
@@ -66,6 +67,8 @@ def _take_over(uow: UnitOfWork, handover: Handover, report: RestoreReport, keep_
         suspend_access(uow)
         report.is_complete = False
     report.is_planned_move = handover.is_planned_move
+    _installation(uow).restores = _installation(uow).restores | {uow.now.isoformat(): handover.made_at}
+    session.flush()
     report.has_own_folder = _tie_folder(uow, handover, own)
 
 
@@ -75,7 +78,7 @@ def _carry_over(
     """Apply the decisions of a database of this installation, and return whether they are all that were made."""
     later = predecessor.decisions
     skipped = people_ahead(uow, later, keep_sessions=keep_sessions)
-    is_complete = predecessor.continues(handover.counts) and not skipped
+    is_complete = predecessor.continues(handover, _installation(uow).restores) and not skipped
     report.carried.update(carry_revocations(uow, later, is_complete=is_complete))
     report.carried.update(carry_accounts(uow, later, skipped=skipped))
     report.carried.update(carry_staff(uow, later, skipped=skipped))
@@ -83,6 +86,7 @@ def _carry_over(
     uow.session.flush()
     acts = missing_anonymisations(uow, later)
     report.carried.update(repeat_anonymisations(uow, later, acts))
+    report.carried.update(carry_unpublishing(uow, later, is_complete=is_complete))
     report.anonymisations += (f"{act['at'][:10]}, {act['reason']}" for act in acts)
     if is_complete:
         uow.session.execute(update(Installation).values(decided_until=latest_activity(later)))
@@ -105,6 +109,10 @@ def _tie_folder(uow: UnitOfWork, handover: Handover, own: list[Predecessor]) -> 
     if before.is_free or (before.shares_uploads and not before.owner):
         folder.assign(database.id)
     return folder.belongs_to(database)
+
+
+def _installation(uow: UnitOfWork) -> Installation:
+    return uow.session.scalars(select(Installation)).one()
 
 
 def _has_administrator(uow: UnitOfWork) -> bool:

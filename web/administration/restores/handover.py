@@ -42,10 +42,16 @@ class Predecessor:
             return self.identity == identity
         return not set(self.fingerprints).isdisjoint(fingerprints)
 
-    def continues(self, backup_counts: Mapping[str, int]) -> bool:
-        """Return whether work went on in this database after the backup, so that it knows every later decision."""
-        has_all_rows = all(self.counts.get(name, 0) >= backup_counts.get(name, 0) for name in _GROWING_TABLES)
-        return has_all_rows and not self.is_loaded_backup
+    def continues(self, backup: Handover, backup_restores: Mapping[str, str]) -> bool:
+        """Return whether work went on in this database after the backup, so that it knows every later decision.
+
+        A database that was restored from Monday's backup does not continue Tuesday's, however much it has grown since.
+        """
+        restores = self.decisions.restores()
+        missed_a_restore = not backup_restores.keys() <= restores.keys()
+        left_backup_out = any(made_at < backup.made_at for at, made_at in restores.items() if at not in backup_restores)
+        has_all_rows = all(self.counts.get(name, 0) >= backup.counts.get(name, 0) for name in _GROWING_TABLES)
+        return has_all_rows and not (missed_a_restore or left_backup_out or self.is_loaded_backup)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -63,6 +69,7 @@ class Handover:
     """Everything that is needed to finish a restore."""
 
     identity: str  # the backup's; empty for one of 1.1.0 or earlier
+    made_at: str  # the backup's time in UTC, in ISO 8601
     counts: dict[str, int]  # the backup's rows by table
     is_planned_move: bool  # whether it is certain that nothing was decided after the backup
     folder: FolderBefore

@@ -26,6 +26,11 @@ class Carried(StrEnum):
     NAMES = "other erased names"
     OPINIONS = "withdrawn opinions"
     CONTACTS = "deleted addresses of opinions"
+    REDACTIONS = "phrases struck from answers"
+    HIDDEN_OPINIONS = "withheld opinions and changed public texts"
+    FILES = "withheld files and withdrawn rulings on files"
+    RELEASES = "withdrawn statistics and progress"
+    PARTNERSHIPS = "partnerships that are no longer public"
     PHOTOS = "photographs that are no longer public"
 
 

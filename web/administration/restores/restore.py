@@ -7,11 +7,12 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
+from sqlalchemy import select
 from sqlalchemy.exc import DBAPIError
 
-from saanphaen.engine import SystemClock, head_revision, knows_revision, open_database
+from saanphaen.engine import SystemClock, UnitOfWork, head_revision, knows_revision, open_database
 from saanphaen.web.administration.backups.archive import BackupReader, ProgressCallback, open_archive
-from saanphaen.web.administration.backups.data_folder import DataFolder
+from saanphaen.web.administration.backups.data_folder import DataFolder, read_identity
 from saanphaen.web.administration.backups.database_kinds import store_at
 from saanphaen.web.administration.backups.disk_space import refuse_if_disk_full
 from saanphaen.web.administration.backups.errors import (
@@ -31,9 +32,11 @@ from saanphaen.web.administration.backups.stores import (
     RestoreTarget,
     Store,
     count_rows_by_table,
+    referenced_upload_hashes,
     verify_audit_log,
 )
 from saanphaen.web.administration.backups.upload_folder import UploadFolder
+from saanphaen.web.administration.operations.models import SeenTime
 from saanphaen.web.administration.restores.handover import Handover, Predecessor, inspect_folder, read_predecessors
 from saanphaen.web.administration.restores.later_work import check_move, note_move
 from saanphaen.web.administration.restores.unfinished import NAME_PREFIX
@@ -131,6 +134,7 @@ def restore_backup(
                     is_planned_move |= move.is_planned
                 handover = Handover(
                     identity=manifest.installation,
+                    made_at=manifest.made_at,
                     counts=dict(manifest.counts),
                     is_planned_move=is_planned_move,
                     folder=folder_before,
@@ -153,6 +157,22 @@ def restore_backup(
         previous_database_note=previous_database_note,
         is_outdated=manifest.revision != head_revision(),
     )
+
+
+def record_recovery(uow: UnitOfWork, data_dir: Path) -> None:
+    """Treat a database that other tools have recovered like a restore whose replaced database is lost."""
+    connection = uow.session.connection()
+    recovered_until = uow.session.scalars(select(SeenTime.latest_at)).one()
+    handover = Handover(
+        identity=read_identity(connection).id,
+        made_at=recovered_until.isoformat(timespec="seconds"),
+        counts={},
+        is_planned_move=False,
+        folder=inspect_folder(DataFolder(data_dir), referenced_upload_hashes(connection)),
+        predecessors=[],
+    )
+    record = _as_setting(handover)
+    uow.session.add(Setting(name=record.name, value=record.value))
 
 
 def _ensure_compatible(manifest: Manifest, store: Store, *, despite_audit: bool) -> None:

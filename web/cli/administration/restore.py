@@ -35,6 +35,9 @@ if TYPE_CHECKING:
 @click.option(
     "--planned-move", is_flag=True, help="Suspend nothing, because the old server was stopped before this backup."
 )
+@click.option(
+    "--suspend-access", is_flag=True, help="Only suspend tokens and links, after other tools recovered the database."
+)
 @click.option("--resume-access", is_flag=True, help="Only resume the tokens and links that a restore has suspended.")
 @click.option("--files-only", is_flag=True, help="Only bring back the uploads that the current database needs.")
 def command(
@@ -46,6 +49,7 @@ def command(
     despite_missing_files: bool,
     despite_later_work: bool,
     planned_move: bool,
+    suspend_access: bool,
     resume_access: bool,
     files_only: bool,
 ) -> None:
@@ -75,10 +79,14 @@ def command(
     from saanphaen.web.core.config.settings_file import MACHINE
 
     needs_file = force or despite_audit or despite_missing_files or despite_later_work or planned_move
-    if files_only and (file is not None or needs_file or resume_access):
+    if files_only and (file is not None or needs_file or resume_access or suspend_access):
         raise click.UsageError("Expected --files-only without FILE, and with no other option than --file-store.")
-    if resume_access and (file is not None or needs_file or file_store is not None):
-        raise click.UsageError("Expected --resume-access without FILE, and with no other option.")
+    has_other_input = file is not None or needs_file or file_store is not None or (resume_access and suspend_access)
+    if (resume_access or suspend_access) and has_other_input:
+        raise click.UsageError("Expected --resume-access or --suspend-access without FILE, and with no other option.")
+    if suspend_access:
+        _suspend_access(read_settings())
+        return
     if resume_access:
         _resume_access()
         return
@@ -133,6 +141,16 @@ def _configured_sqlite_file() -> Path | None:
     file = settings_file()
     setting = None if file is None else file.settings.get("SAANPHAEN_DATABASE_URL")
     return sqlite_file(setting.value) if setting is not None and setting.value.startswith("sqlite:") else None
+
+
+def _suspend_access(settings: Settings) -> None:
+    from saanphaen.web.administration.restores.restore import record_recovery
+    from saanphaen.web.cli.administration.restore_report import finish_and_report
+    from saanphaen.web.cli.context import open_installation
+
+    with open_installation() as engine, engine.unit_of_work() as uow:
+        record_recovery(uow, settings.data_dir)
+    finish_and_report(settings.database_url, settings)
 
 
 def _resume_access() -> None:

@@ -18,7 +18,6 @@ from saanphaen.workflows.install import is_prepared, open_engine
 _NEVER_CARRIED: Final = (
     "Accounts, tokens, positions and links that were created after the backup are gone. Create them again.",
     "Changes to the two-person rule, closed offices, and rejected or withdrawn requests for approval are undone.",
-    "Opinions that were withheld, and data or files that were withdrawn from the public site, are public again.",
     "Deleted files, photographs and survey replies are back. Emails that were queued are sent again.",
 )
 _UNKNOWN: Final = (
@@ -27,6 +26,7 @@ _UNKNOWN: Final = (
     "Ask people to repeat changes to passwords, email addresses, second factors and linked work accounts.",
     "Calendar feeds, invitation and survey links and seal certificates are valid as they were. Revoke them again.",
     "Repeat every anonymisation (`saanphaen privacy anonymise`) and every withdrawal of an opinion.",
+    "Take off the public site again: opinions, phrases in answers, files, statistics, progress, partnerships, photos.",
 )
 
 

@@ -70,11 +70,16 @@ def withdraw(uow: UnitOfWork, measure_id: int, reason: str = "") -> None:
     measure = _lock_measure(uow, measure_id)
     if len(reason) > MAX_REASON_LENGTH:
         raise InvalidField(field="reason")
-    if last := find_release(uow.session, measure_id):
+    end_release(uow, measure, reason)
+
+
+def end_release(uow: UnitOfWork, measure: Measure, reason: str) -> None:
+    """Withdraw a measure's release, if it has one. The caller checks the permission."""
+    if last := find_release(uow.session, measure.id):
         _add_release_row(
             uow, measure, withdrawn=True, title=last.title, body=last.body, sha256=last.sha256, reason=reason
         )
-        note_withdrawal(uow, RELEASE_ENTRY, measure_id, reason)
+        note_withdrawal(uow, RELEASE_ENTRY, measure.id, reason)
         notify(uow.session, measure.catalogue, uow.now)
 
 

@@ -9,7 +9,7 @@ import os
 import ssl
 import threading
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from dataclasses import dataclass, field
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -20,7 +20,7 @@ from click.testing import CliRunner, Result
 from sqlalchemy import Connection, text
 from typing_extensions import override
 
-from saanphaen.engine import ProcessEngine, SigningKey, SystemClock, open_database
+from saanphaen.engine import SYSTEM, ProcessEngine, SigningKey, SystemClock, open_database
 from saanphaen.web.administration.backups.data_folder import DataFolder, identity_at
 from saanphaen.web.administration.operations.worker import HeartbeatWriter
 from saanphaen.web.cli import cli
@@ -105,6 +105,18 @@ class Installation:
             found = count_rows_by_table(connection)
         engine.dispose()
         return found
+
+
+def succeed(installation, *arguments):
+    result = installation(*map(str, arguments))
+    assert result.exit_code == 0, result.output
+    return result.stdout
+
+
+@contextmanager
+def working(installation):
+    with closing(open_engine(installation.url)) as engine, engine.unit_of_work(SYSTEM) as uow:
+        yield uow
 
 
 def unguard(connection: Connection) -> None:

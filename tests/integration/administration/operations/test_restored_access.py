@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 import json
-from contextlib import closing, contextmanager
+from contextlib import closing
 from dataclasses import replace
 
 import pytest
@@ -18,7 +18,6 @@ from saanphaen.web.organization.accounts.credentials import one_time_links, sess
 from saanphaen.web.organization.accounts.credentials.one_time_links import LinkStatus, Purpose
 from saanphaen.web.organization.accounts.models import Account, Identity, SecondFactor, WebSession
 from saanphaen.workflows.administration.service_accounts.authentication import find_caller, hash_service_token
-from saanphaen.workflows.install import open_engine
 from saanphaen.workflows.notifications.models import Address
 from saanphaen.workflows.notifications.preference_commands import add_address
 from saanphaen.workflows.organization.models import Person, PositionAppointment
@@ -26,25 +25,13 @@ from saanphaen.workflows.organization.positions.appointments import record_depar
 from saanphaen.workflows.participation.invitations import links
 from saanphaen.workflows.participation.invitations.models import PersonalLink
 from saanphaen.workflows.plans.seals.models import SealCertificate
-from tests.integration.administration.operations.conftest import Installation, checks
+from tests.integration.administration.operations.conftest import Installation, checks, succeed, working
 from tests.support.engine.bpmn import process
 
 NAMES = {"malee": "นางมาลี สมมติดี", "somsak": "นายสมศักดิ์ สมมติงาม", "wichai": "นายวิชัย สมมติชอบ"}
 GUEST = "นายแขก สมมติเยือน"
 BEFORE_IDENTITY = "20270104_0900"
 REFERENCE = "[บุคคล 1A2B3C4D]"
-
-
-def succeed(installation, *arguments):
-    result = installation(*map(str, arguments))
-    assert result.exit_code == 0, result.output
-    return result.stdout
-
-
-@contextmanager
-def working(installation):
-    with closing(open_engine(installation.url)) as engine, engine.unit_of_work(SYSTEM) as uow:
-        yield uow
 
 
 def account(uow, person):
@@ -242,6 +229,39 @@ def test_a_database_that_is_older_than_the_backup_brings_no_old_password_back(in
         succeed(other, "restore", backup, "--force")
         with working(other) as uow:
             assert account(uow, "malee").password_hash == "new"
+
+
+@pytest.mark.both_databases
+def test_restoring_a_later_backup_after_an_earlier_one_keeps_its_feeds_and_links(
+    installation, monday, tmp_path, set_clock
+):
+    def add_link():
+        with working(installation) as uow:
+            uow.session.add(links.new_link("survey", uow.now + dt.timedelta(days=9)))
+
+    set_clock(minutes=1)
+    add_link()
+    with working(installation) as uow:
+        add_address(uow.session, "malee", "line", lookup="tuesday", address="", now=uow.now)
+    succeed(installation, "backup", tmp_path / "tuesday.backup")
+    expected, _variables, _states = access(installation)
+    for _repeat in range(2):
+        assert "Suspended" not in succeed(installation, "restore", monday, "--force")
+    add_link()  # It gets the ID of Tuesday's link.
+
+    succeed(installation, "restore", tmp_path / "tuesday.backup", "--force")
+
+    rows, _variables, tokens = access(installation)
+    assert (rows[6:], set(tokens.values())) == (expected[6:], {"suspended"})
+
+
+@pytest.mark.both_databases
+def test_access_can_be_suspended_after_other_tools_recovered_the_database(installation, secrets):
+    assert "--resume-access" in succeed(installation, "restore", "--suspend-access")
+    assert set(states(installation).values()) == {"suspended"}
+    assert link_status(installation, secrets[1]) is LinkStatus.SUSPENDED
+    succeed(installation, "restore", "--resume-access")
+    assert set(states(installation).values()) == {"active"}
 
 
 def test_another_installation_decides_nothing_and_keeps_its_folder(installation, monday):

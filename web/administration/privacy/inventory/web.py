@@ -102,7 +102,7 @@ TABLES: Final = (
     ),
     table("web_clock", Treatment.NONE, "", NO_PERSONAL_DATA),
     table("job_queue", Treatment.NONE, "plain:kind,key,payload,error", NO_PERSONAL_DATA),
-    table("web_installation", Treatment.NONE, "plain:id,earlier_uploads", NO_PERSONAL_DATA),
+    table("web_installation", Treatment.NONE, "plain:id,earlier_uploads,restores", NO_PERSONAL_DATA),
     table("unused_file", Treatment.NONE, "plain:sha256", NO_PERSONAL_DATA),
     table("web_worker", Treatment.NONE, "plain:name", NO_PERSONAL_DATA),
     table("web_anchor_delivery", Treatment.NONE, "plain:channel", NO_PERSONAL_DATA),

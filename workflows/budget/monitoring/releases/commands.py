@@ -60,6 +60,11 @@ def unpublish_year_progress(uow: Context, year_id: int, reason: str = "") -> Non
     """Remove a year from the public site. Earlier releases do not become public again."""
     writable_year(uow, year_id)
     if current := current_release(uow.session, year_id):
-        current.ended_at = uow.now
-        log_year_event(uow, year_id, LedgerAction.UNPUBLISHED)
-        note_withdrawal(uow, "public-progress", year_id, reason)
+        end_year_release(uow, current, reason)
+
+
+def end_year_release(uow: Context, release: DeliveryRelease, reason: str) -> None:
+    """Withdraw a year's current release. The caller checks the permission."""
+    release.ended_at = uow.now
+    log_year_event(uow, release.year_id, LedgerAction.UNPUBLISHED)
+    note_withdrawal(uow, "public-progress", release.year_id, reason)

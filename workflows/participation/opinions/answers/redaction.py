@@ -48,6 +48,11 @@ def redact_phrase(uow: UnitOfWork, round_: Round, group_id: int, phrase: str) ->
     """
     check_drafter(uow, round_)
     lock_round(uow.session, round_)
+    strike_phrase(uow, round_, group_id, phrase)
+
+
+def strike_phrase(uow: UnitOfWork, round_: Round, group_id: int, phrase: str) -> None:
+    """Redact a phrase in a locked round, or raise `NothingStruck`. The caller checks the permission."""
     group = get_group(uow.session, round_, group_id)
     # `mended` normalises Thai spelling, so that the phrase matches however it was typed.
     target = mended(phrase).strip()

@@ -27,6 +27,7 @@ if TYPE_CHECKING:
 MISTAKE: Final = "mistake"
 GROUNDS: Final = ("personal", "sensitive", "abuse", THREAT, "spam", MISTAKE)
 _BATCH_SIZE: Final = 5000
+_IS_ACTIVE: Final = Opinion.state.in_([OpinionState.HELD, OpinionState.IN])
 
 
 def admit_opinions(uow: UnitOfWork, round_: Round, ids: Sequence[int]) -> int:
@@ -65,10 +66,14 @@ def withhold(
     if not any(map(str.isalpha, reason)) or len(reason) > MAX_REASON_LENGTH:
         raise WithholdingRefused(field="reason")
     lock_round(uow.session, round_)
-    is_active = Opinion.state.in_([OpinionState.HELD, OpinionState.IN])
-    _update_opinions(uow, round_, read_individually, is_active, burst="")
+    _update_opinions(uow, round_, read_individually, _IS_ACTIVE, burst="")
+    return exclude_opinions(uow, round_, ids, ground, reason)
+
+
+def exclude_opinions(uow: UnitOfWork, round_: Round, ids: Sequence[int], ground: str, reason: str) -> int:
+    """Withhold opinions of a locked round, and return their number. The caller checks the permission."""
     columns = {"state": OpinionState.WITHHELD, "ground": ground, "ground_note": reason, "public_text": None}
-    if changed_ids := _update_opinions(uow, round_, ids, is_active, **columns):
+    if changed_ids := _update_opinions(uow, round_, ids, _IS_ACTIVE, **columns):
         if regroup(uow.session, round_, None, Opinion.state == OpinionState.WITHHELD):
             end_idle_tasks(uow, round_)
         record_action(

@@ -111,7 +111,12 @@ def withdraw_decision(uow: UnitOfWork, plan_key: str, decision_id: int) -> None:
     decisions = [decision for decision in decisions_in_force(uow.session, document) if decision.id == decision_id]
     if not decisions:
         raise PublicationChanged
-    _withdraw(uow, document, decisions)
+    end_decision(uow, document, decisions[0])
+
+
+def end_decision(uow: UnitOfWork, document: Document, decision: PublicationDecision) -> None:
+    """Withdraw a decision that is in force. The caller checks the permission."""
+    _withdraw(uow, document, [decision])
     update_task(uow, document)
 
 
