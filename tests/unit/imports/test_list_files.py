@@ -125,14 +125,17 @@ def test_a_refusal_quotes_the_first_row_if_no_heading_is_recognised():
     with pytest.raises(FileUnreadable) as refused:
         read_staff(LOST.encode("cp874"), province="TH-52")
 
-    assert f"“{LOST[:12]}" in " ".join(describe_unreadable_spreadsheet(refused.value, "a.csv"))
+    message = " ".join(describe_unreadable_spreadsheet(refused.value, "a.csv"))
+    assert f"“{LOST[:12]}" in message
+    assert "garbled, export the file again." in message
 
 
 def test_the_quoted_row_shows_no_phone_number():
     with pytest.raises(FileUnreadable) as refused:
         read_staff("กขค,081-234-5678".encode(), province="TH-52")
 
-    assert "“กขค”, “[ไม่แสดงเบอร์โทร]”" in " ".join(describe_unreadable_spreadsheet(refused.value, "a.csv"))
+    message = " ".join(describe_unreadable_spreadsheet(refused.value, "a.csv"))
+    assert "“กขค”, “[ไม่แสดงเบอร์โทร]”. If that looks garbled, export the file again." in message
 
 
 def _sheet(cells: str, *, after: str = "") -> bytes:

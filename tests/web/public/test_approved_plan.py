@@ -7,6 +7,8 @@ from decimal import Decimal
 from pathlib import Path
 
 import pytest
+from alembic.migration import MigrationContext
+from alembic.operations import Operations
 from lxml import html
 from sqlalchemy import select
 
@@ -90,6 +92,23 @@ def test_the_generated_book_waits_until_its_pictures_are_confirmed(office):
     with office.engine.unit_of_work(office.actor("planner")) as uow:
         confirm_pictures(uow, office.key, [image.sha256])
     assert bare("สภาพทั่วไป") in book_text(citizen)
+
+
+def test_the_upgrade_hides_a_generated_book_until_the_worker_has_checked_it_again(office):
+    submit(office, Section(name="สภาพทั่วไป", blocks=(Block(id="a", runs=(Run(text="ฝายบ้านดอน"),)),)))
+    approve(office)
+    printer, citizen = PublicBookPrinter(office.engine, site=""), office.app.test_client()
+    printer.print_due()
+    assert citizen.get(f"{PLAN}/book.pdf").status_code == 200
+
+    migration = runpy.run_path(str(Path(versions.__file__).with_name("20270105_0920_publication.py")))
+    with office.engine.unit_of_work() as uow, Operations.context(MigrationContext.configure(uow.session.connection())):
+        migration["downgrade"]()
+        migration["upgrade"]()
+
+    assert citizen.get(f"{PLAN}/book.pdf").status_code == 404
+    assert printer.print_due() == 1
+    assert bare("ฝายบ้านดอน") in book_text(citizen)
 
 
 def test_a_citizen_number_that_cells_or_a_link_divide_is_masked_on_the_page_and_in_the_book(office):

@@ -9,11 +9,14 @@ from lxml import html
 
 from saanphaen.engine import NotAuthorized
 from saanphaen.web.administration.backups.upload_names import describe_uploads
+from saanphaen.web.plans.attachments.personal_data import describe_hold
 from saanphaen.web.public.output_masking import masked, public_on_purpose
 from saanphaen.workflows.core.files.store import DirectoryStore
+from saanphaen.workflows.core.personal_data.documents import DocumentCheck
 from saanphaen.workflows.plans.commands import attach_file
 from saanphaen.workflows.plans.content.publication.decisions import withdraw_decision
 from saanphaen.workflows.plans.content.publication.queries import unused_as_copies
+from saanphaen.workflows.plans.content.publication.rule import Hold
 from saanphaen.workflows.plans.content.publication.worker import PublicationChecker
 from saanphaen.workflows.plans.states import FileRole
 from tests.support.command import Command
@@ -27,6 +30,7 @@ from tests.support.plans.registration import PLANNER, by_command, filled, send, 
 from tests.support.product import Product
 
 PHONE, NUMBER = "080-000-0123", "1-2345-67890-12-1"
+MATCH = "เลขที่ลงท้ายด้วย\u00a00121"
 LEAKING = word_files.document(word_files.p(f"โทร {PHONE} เลขบัตร {NUMBER}"))
 CLEAN = word_files.document(word_files.p("จังหวัดมีฝาย 12 แห่ง"))
 REGISTERED = "FY2566-REG1/TH-52"
@@ -94,18 +98,25 @@ def test_a_book_with_a_citizen_number_is_private_until_a_clean_copy_replaces_it(
     said = register(product, LEAKING)
     planner = browser_of(product, PLANNER)
     (task,) = tasks(product)
-    assert ("…0121" in said, NUMBER in said, served(product)) == (True, False, None)
+    assert ("a number ending in 0121" in said, NUMBER in said, served(product)) == (True, False, None)
     assert "/book/" not in product.app.test_client().get("/p/TH-52").text
-    assert all(text in planner.get(f"/tasks/{task.id}").text for text in ("…0121", PAGE))
+    assert all(text in planner.get(f"/tasks/{task.id}").text for text in (MATCH, PAGE))
     stale = form_on(planner, PAGE, "reason") | {"reason": "รหัสครุภัณฑ์"}
 
     assert replace(planner, LEAKING, "same.docx").status_code == 422
     assert replace(planner, word_files.document(word_files.p(NUMBER)), "again.docx").status_code == 303
+    page = planner.get(PAGE).text
+    assert ("ยังไม่เผยแพร่ไฟล์ใหม่นี้" in page, "สำหรับเผยแพร่แล้ว" in page, "ใช้เผยแพร่แทน" in page) == (
+        True,
+        False,
+        False,
+    )
     refused = planner.post(PAGE, stale)
     assert (refused.status_code, "รหัสครุภัณฑ์" in refused.text) == (409, True)
     assert (served(product), tasks(product)) == (None, [task])
 
     assert replace(planner, CLEAN, "right.docx").status_code == 303
+    assert "“again.docx” สำหรับเผยแพร่แล้ว" in planner.get(PAGE).text
     with product.engine.reading() as read:
         assert unused_as_copies(read.session, [hashlib.sha256(CLEAN).hexdigest(), "other"]) == {"other"}
         assert "right.docx" in str(describe_uploads(read.session.connection(), [hashlib.sha256(CLEAN).hexdigest()]))
@@ -136,6 +147,33 @@ def test_a_planner_releases_a_book_on_record_and_can_take_that_back(product, boo
     for kind in ("publication_decided", "publication_decision_withdrawn"):
         assert "อ่านครบทุกหน้า" in auditor.get(f"/audit?v:act={kind}").text
     assert 'id="differences"' not in auditor.get(f"/audit/plans/{REGISTERED}").text
+
+
+@pytest.mark.parametrize("place", ["release", "task"])
+def test_a_reason_with_a_citizen_number_is_refused_at_its_field(product, place):
+    register(product, SCAN, "scan.pdf")
+    planner = browser_of(product, PLANNER)
+    url, name = (PAGE, "reason") if place == "release" else (f"/tasks/{tasks(product)[0].id}", "v:reason")
+    typed = f"read it, {NUMBER} is absent"
+
+    def give(reason, page):
+        (form,) = html.fromstring(page.text).xpath(f"//form[.//*[@name='{name}']]")
+        values = dict(form.form_values()) | {name: reason}
+        values.pop("check_answers", None)  # The user has confirmed.
+        return planner.post(form.action or url, values)
+
+    refused = give(typed, planner.get(url))
+
+    (field,) = html.fromstring(refused.text).xpath(f"//*[@name='{name}'][@aria-invalid='true']")
+    assert (refused.status_code, field.value.strip(), len(tasks(product))) == (422, typed, 1)
+    assert "เหตุผลมีเลขประจำตัวประชาชน" in refused.text
+    give("read it, 0121 is absent", refused)
+    assert tasks(product) == []
+
+
+@pytest.mark.parametrize(("pages", "words"), [((1,), "on page\u00a01 cannot"), ((1, 4), "on pages\u00a01, 4 cannot")])
+def test_unsearchable_pages_are_named_as_pages(pages, words):
+    assert words in describe_hold("scan.pdf", DocumentCheck(unread_pages=pages), Hold.UNSEARCHABLE)
 
 
 def test_a_restore_keeps_a_withdrawn_ruling_and_backups_need_the_public_copy(product, tmp_path):
@@ -183,7 +221,7 @@ def test_the_task_ends_and_stays_away_when_the_book_is_no_longer_meant_for_the_p
 def test_a_book_that_is_registered_on_the_page_is_private_too(product):
     sent = send(browser_of(product, PLANNER), filled(book=upload(LEAKING, "book.docx")))
     head = browser_of(product, "province_office_head@TH-52")
-    assert "…0121" in html.fromstring(head.get(sent.location).text).xpath("string(//*[@data-book-private])")
+    assert MATCH in html.fromstring(head.get(sent.location).text).xpath("string(//*[@data-book-private])")
     head.post(f"{sent.location}/confirm")
     assert served(product) is None
     work(product)

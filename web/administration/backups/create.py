@@ -31,6 +31,7 @@ from saanphaen.web.administration.backups.manifest import (
     UPLOADS_PREFIX,
     Manifest,
 )
+from saanphaen.web.administration.backups.nightly_folder import ensure_backup_folder
 from saanphaen.web.administration.backups.stores import Dump
 from saanphaen.web.administration.backups.upload_folder import UploadFolder, sha256_of
 from saanphaen.web.core.config.databases import describe_database, ensure_installed
@@ -68,8 +69,7 @@ def make_backup(
         DatabaseUnavailable: There is no installation, or it does not answer.
         BackupRefused: There is nothing to back up, no place for it, or a program is missing; nothing is left behind.
     """
-    if not path.parent.is_dir():
-        raise BackupRefused(f"Expected a folder for the backup, but there is no {path.parent}.")
+    ensure_backup_folder(path.parent)
     store = store_at(database_url)
     ensure_installed(database_url)
     uploads = UploadFolder.of_installation(data_dir)

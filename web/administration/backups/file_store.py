@@ -21,7 +21,8 @@ from typing import Final
 
 from saanphaen.web.administration.backups.archive import ProgressCallback
 from saanphaen.web.administration.backups.disk_space import refuse_if_disk_full
-from saanphaen.web.administration.backups.errors import BackupRefused, FileStoreBusy
+from saanphaen.web.administration.backups.errors import FileStoreBusy
+from saanphaen.web.administration.backups.nightly_folder import ensure_backup_folder
 from saanphaen.web.administration.backups.upload_folder import UploadFolder, sync_directory
 
 FOLDER_NAME: Final = "file-store"
@@ -161,8 +162,7 @@ class FileStore:
     @contextmanager
     def _changing(self, *, wait: bool) -> Iterator[None]:
         root = self.files.root
-        if not root.parent.is_dir():
-            raise BackupRefused(f"Expected a folder for the backup, but there is no {root.parent}.")
+        ensure_backup_folder(root.parent)
         with refuse_if_disk_full(
             f"Expected room for the uploaded files in {root}, but the disk is full. The files that are there are"
             " intact. Free some space and repeat the command."

@@ -16,7 +16,7 @@ from saanphaen.web.administration.backups.archive import ProgressCallback, open_
 from saanphaen.web.administration.backups.errors import NoBackup
 from saanphaen.web.administration.backups.file_store import FileStore
 from saanphaen.web.administration.backups.models import OperatorAction, OperatorActionKind
-from saanphaen.web.administration.backups.nightly_folder import list_backups
+from saanphaen.web.administration.backups.nightly_folder import ensure_backup_folder, list_backups
 from saanphaen.web.administration.backups.upload_folder import UploadFolder
 
 
@@ -69,6 +69,7 @@ def find_lost_uploads(
 
 def recover_from_backups(uploads: UploadFolder, lost: Iterable[str], backup_dir: Path) -> frozenset[str]:
     """Bring lost uploads back from the file store and the nightly backups, and return those that were found there."""
+    ensure_backup_folder(backup_dir)
     store = FileStore(backup_dir).files
     wanted = set(lost)
     recovered = {name for name in wanted if store.path_of(name).is_file() and uploads.write(name, store.read(name))}

@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Final
 
 from saanphaen.engine import SystemClock
-from saanphaen.web.administration.backups.errors import NoBackup
+from saanphaen.web.administration.backups.errors import BackupRefused, NoBackup
 from saanphaen.web.administration.backups.manifest import Manifest
 
 _BACKUP_PATTERN: Final = "saanphaen-*.backup"
@@ -36,6 +36,16 @@ class StoredBackup:
     is_misdated: bool
     installation: str  # its identity; empty in a backup of 1.1.0 or earlier
     lost_files: frozenset[str]  # the missing and altered uploads whose loss was not accepted
+
+
+def ensure_backup_folder(folder: Path) -> None:
+    """Refuse a missing folder. Creating it would hide the backups on a disk that is not mounted."""
+    if not folder.is_dir():
+        raise BackupRefused(
+            f"Expected a folder for the backup, but there is no {folder}. It may be on a disk that is not mounted and"
+            " that holds earlier copies. Mount that disk, or, if the folder is lost or new, create it with the same"
+            " owner as the data folder. Then repeat the command."
+        )
 
 
 def new_backup_path(folder: Path, now: dt.datetime) -> Path:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING
 
 import click
@@ -57,6 +57,7 @@ def upgrade(revision: str) -> None:
         _check_published_files(settings)
     if (settings := read_settings()).data_dir.is_dir():
         adopt_data_folder(settings)
+        _report_foreign_data_folder(settings)
     if converted:
         print_line("Converted the data of earlier versions.")
     elif before == after:
@@ -107,6 +108,17 @@ def current(ctx: click.Context) -> None:
     if pending := read_pending_conversions(url):
         print_line(f"pending  conversions {', '.join(map(str, pending))}: run `saanphaen db upgrade`")
         ctx.exit(1)
+
+
+def _report_foreign_data_folder(settings: Settings) -> None:
+    """Warn of another installation's data folder. It is no error, because an empty database may be prepared there."""
+    from saanphaen.web.administration.backups.data_folder import DataFolder, identity_at
+    from saanphaen.web.cli.doctor.data_folder import describe_mismatch
+
+    identity = identity_at(settings.database_url)
+    with suppress(OSError):  # `doctor` reports a folder that cannot be read.
+        if not DataFolder(settings.data_dir).belongs_to(identity):
+            click.echo(str(describe_mismatch(identity, settings)), err=True)
 
 
 def _database_url() -> str:

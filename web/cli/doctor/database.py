@@ -76,8 +76,10 @@ def check_database(settings: Settings) -> Iterator[DoctorFinding]:
     timeout = settings.database_patience.total_seconds()
     try:
         if read_schema_revision(settings.database_url, timeout=timeout) is None:
-            yield failing("database", _l("There is no installation in this database: `saanphaen init` creates one."))
-            yield from installation_identity(DatabaseIdentity(""), settings)
+            # `init` refuses the data folder of another installation, so it is no remedy then.
+            yield from list(installation_identity(DatabaseIdentity(""), settings)) or [
+                failing("database", _l("There is no installation in this database: `saanphaen init` creates one."))
+            ]
             return
         database = open_database(settings.database_url, patience=timeout)
     except (DatabaseUnavailable, DBAPIError) as error:

@@ -128,7 +128,7 @@ def register(
         except DomainError as error:
             raise _to_cli_error(error) from error
         for label, text in (*total_facts(registration), *list_facts(registration), *book_facts(books)):
-            for line in text.splitlines():
+            for line in text.replace("\u00a0", " ").splitlines():
                 click.echo("".join(filter(str.isprintable, f"{label}: {line}")), err=True)
     if as_json:
         print_as_json({"plan": key})

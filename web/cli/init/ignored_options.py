@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from typing import Final
 
 import click
+from click.core import ParameterSource
 from flask_babel import gettext as _
 
 from saanphaen.web.cli.init.choices import is_served_directly, listen_address
@@ -35,6 +36,8 @@ def report_ignored_options(interview: Interview, file: SettingsFile) -> None:
     """
     current = _DEFAULTS | {name: entry.value for name, entry in file.settings.items()}
     for flag, setting in _SETTINGS.items():
+        if click.get_current_context().get_parameter_source(flag.replace("-", "_")) is ParameterSource.ENVIRONMENT:
+            continue  # Nobody passed the option, and the variable does take effect.
         option_value = interview.flag_value(flag)
         if option_value is None or _without_password(canonical(option_value)) == _without_password(
             current.get(setting, "")

@@ -82,11 +82,13 @@ def describe_hold(name: str, check: DocumentCheck | None, hold: Hold, *, most: i
             found=_join_findings(check.citizen_numbers, most),
         )
     elif check.unread_pages:
+        pages = _join_truncated([str(page) for page in check.unread_pages], most)
+        is_one_page = len(check.unread_pages) == 1
         text = _(
-            "“%(name)s” stays private until a planner confirms it, because these pages have pictures or text that "
-            "cannot be searched: %(pages)s",
+            "“%(name)s” stays private until a planner confirms it, because pictures or text on %(pages)s cannot be "
+            "searched.",
             name=name,
-            pages=_join_truncated([str(page) for page in check.unread_pages], most),
+            pages=_("page\u00a0%(page)s", page=pages) if is_one_page else _("pages\u00a0%(pages)s", pages=pages),
         )
     else:
         text = _(
@@ -98,8 +100,14 @@ def describe_hold(name: str, check: DocumentCheck | None, hold: Hold, *, most: i
 
 
 def _join_findings(findings: Sequence[PersonalDataFinding], most: int = _MAX_LISTED) -> str:
-    texts = [_("%(text)s (page %(page)s)", text=text, page=page) if page else text for text, page in findings]
-    return _join_truncated(texts, most)
+    return _join_truncated([_describe_finding(finding) for finding in findings], most)
+
+
+def _describe_finding(finding: PersonalDataFinding) -> str:
+    text, page = finding
+    if text.startswith("…"):  # The search keeps only the last digits of an ID number, such as "…0017".
+        text = _("a number ending\u00a0in\u00a0%(digits)s", digits=text[1:])
+    return str(_("%(text)s (page %(page)s)", text=text, page=page)) if page else text
 
 
 def _join_truncated(texts: list[str], most: int) -> str:

@@ -26,6 +26,7 @@ _MATCHES: Final = {
     "year": r"\d+",
     "text": ".+",
 }
+_PLAN_TITLE: Final = "{plan} พ.ศ. {text}"  # such as "แผนพัฒนาจังหวัดน่าน พ.ศ. 2566–2570", with any suffix
 _MAX_GENERATED_LENGTH: Final = 400
 
 
@@ -126,7 +127,7 @@ def _patterns() -> list[tuple[re.Pattern[str], str]]:
 
 @cache
 def _subject_patterns() -> list[re.Pattern[str]]:
-    return [_compiled(thai) for thai in _read("subjects")]
+    return [_compiled(thai) for thai in (*_read("subjects"), _PLAN_TITLE)]
 
 
 def _compiled(thai: str) -> re.Pattern[str]:

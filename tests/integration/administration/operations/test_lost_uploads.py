@@ -112,6 +112,39 @@ def test_a_file_that_a_backup_has_is_brought_back_instead(site, nightly):
     assert (site.minutes.read_bytes(), site.letter.read_bytes()) == (b"minutes.pdf", b"letter.pdf")
 
 
+@pytest.mark.parametrize("remedy", ["mount", "create"])
+def test_a_missing_backup_folder_is_refused_with_remedies_that_work(site, nightly, tmp_path, remedy):
+    nightly()
+    site.minutes.unlink()
+    disk = (tmp_path / "backups").rename(tmp_path / "unmounted")
+    for refused in (accept(site), nightly()):
+        assert (refused.exit_code, "Mount that disk" in refused.stderr, "create it" in refused.stderr) == (
+            1,
+            True,
+            True,
+        )
+
+    if remedy == "mount":
+        disk.rename(tmp_path / "backups")
+    else:
+        (tmp_path / "backups").mkdir()
+
+    assert (accept(site).exit_code, nightly().exit_code, site.minutes.exists()) == (0, 0, remedy == "mount")
+
+
+def test_doctor_and_the_upgrade_explain_a_mistyped_database(sqlite_url, no_pages, tmp_path):
+    site = Installation(sqlite_url, tmp_path, no_pages)
+    assert "belongs to" not in site("db", "upgrade").output
+    DataFolder(tmp_path).assign("real")
+    mistyped = Installation(f"sqlite:///{tmp_path}/mistyped.db", tmp_path, no_pages)
+
+    found = checks(mistyped)
+    upgraded = mistyped("db", "upgrade")
+
+    assert (found["identity"][0], "database" in found) == ("failing", False)
+    assert (upgraded.exit_code, "belongs to another installation" in upgraded.stderr) == (0, True)
+
+
 def test_a_wrong_database_deletes_no_backup_and_its_own_backups_never_count(site, nightly, set_clock, tmp_path):
     assert nightly().exit_code == 0
     (real,) = (tmp_path / "backups").glob("*.backup")

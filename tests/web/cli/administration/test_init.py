@@ -84,6 +84,15 @@ def test_it_ends_with_a_link_and_run_again_changes_nothing(machine: Machine) -> 
     assert "nothing left to do" in machine.begin().stdout.splitlines()[-1]
 
 
+def test_a_mistyped_database_in_the_environment_is_not_taken_for_an_option(alone: Machine, monkeypatch) -> None:
+    alone.begin()
+    monkeypatch.setenv("SAANPHAEN_DATABASE_URL", f"{alone.url}x")
+
+    refused = alone("init", "--yes", "--language", "en")
+
+    assert ("Correct SAANPHAEN_DATABASE_URL" in refused.stderr, "has no effect" in refused.output) == (True, False)
+
+
 def test_settings_and_keys_are_for_the_service_alone(alone: Machine) -> None:
     made = alone.begin(
         "--site-url",

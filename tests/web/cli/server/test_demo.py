@@ -19,6 +19,7 @@ from pathlib import Path
 import pytest
 from sqlalchemy import select
 
+from saanphaen.web.administration.backups.data_folder import DEMO_IDENTITY, DataFolder, identity_at
 from saanphaen.web.cli.demo import _ensure_demo_data
 from saanphaen.web.core.config.settings import Settings
 from saanphaen.web.core.config.settings_file import without_installation
@@ -303,6 +304,24 @@ def test_an_older_database_that_it_did_not_make_is_not_upgraded(sqlite_url: str,
         _ensure_demo_data(Settings(database_url=sqlite_url, data_dir=tmp_path, demo=True), fresh=fresh)
 
     assert "database 20270104_0900" in command("db", "current").stdout
+
+
+def test_it_keeps_the_identity_that_the_data_folder_records(sqlite_url: str, tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.setattr("saanphaen.workflows.simulation.demo.build.load", lambda *_arguments, **_options: True)
+    for sample in ("sample_import.add_sample_import", "sample_proposal.add_sample_proposal"):
+        monkeypatch.setattr(f"saanphaen.web.simulation.demo.{sample}", lambda _engine: None)
+    assert Command(sqlite_url, tmp_path)("db", "upgrade").exit_code == 0
+    recorded = DataFolder(tmp_path).owner()
+    assert recorded not in {"", DEMO_IDENTITY}
+
+    monkeypatch.setattr(
+        "saanphaen.web.cli.demo._restore", lambda _settings, new, **_options: shutil.copy(os.devnull, new)
+    )
+
+    for url in (sqlite_url, f"sqlite:///{tmp_path}/demo.db"):  # the folder's own database, and a new one
+        _ensure_demo_data(Settings(database_url=url, data_dir=tmp_path, demo=True), fresh=False)
+
+    assert (DataFolder(tmp_path).owner(), identity_at(sqlite_url).id) == (recorded, recorded)
 
 
 def test_fresh_throws_away_only_what_the_demo_made(folder: Path, sqlite_url: str, tmp_path: Path) -> None:

@@ -104,6 +104,10 @@ def test_the_project_change_table_explains_its_case_numbers(office, admin, langu
         ("คำขอเปลี่ยนแปลงโครงการที่ 1/2570", "Project change request 1/2570"),
         ("ประชุม ก.บ.จ. ครั้งที่ 3/2569", "Provincial committee meeting 3/2569"),
         ("งบประมาณ พ.ศ. 2570 รอบ 31/12/2569", "Budget for fiscal year 2027, period ending 31/12/2026"),
+        (
+            "แผนพัฒนาจังหวัดน่าน พ.ศ. 2566–2570 (ลงทะเบียนจากหนังสือ นร 1112/1)",
+            "Nan development plan 2023–2027 (registered from letter นร 1112/1)",
+        ),
         ("ยกร่างแผน", "ยกร่างแผน"),
     ],
 )

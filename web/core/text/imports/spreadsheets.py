@@ -23,6 +23,7 @@ from saanphaen.workflows.core.money import format_baht
 from saanphaen.workflows.core.personal_data.numbers import PersonalNumberKind
 from saanphaen.workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 from saanphaen.workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from saanphaen.workflows.imports.readers.interpretation.model import TableGap
 from saanphaen.workflows.imports.readers.owners.report import EMPTY_NAME
 from saanphaen.workflows.imports.readers.values.areas import thai_area_name
 
@@ -309,7 +310,7 @@ def _describe_first_row(error: FileUnreadable) -> list[str]:
     """Quote the first row of a file in which no headings were found, so that garbled text is plain to see."""
     if not error.first_row or (error.found_table and error.found_table.headings):
         return []
-    return [_("The first row reads: %(text)s.", text=error.first_row)]
+    return [_("The first row reads: %(text)s. If that looks garbled, export the file again.", text=error.first_row)]
 
 
 def _describe_found_table(error: FileUnreadable) -> list[str]:
@@ -321,6 +322,8 @@ def _describe_found_table(error: FileUnreadable) -> list[str]:
     found = _("A table was found (%(place)s) with these headings: %(text)s.", place=place, text=table.headings or "–")
     labels = {**COLUMNS, **COLUMNS_BY_KIND.get(str(error.facts.get("kind")), {})}
     field = labels.get(table.required_field) or import_field_label(table.required_field)
+    if table.headings and table.gap is TableGap.REQUIRED_COLUMN:
+        found = f"{found} {_('If they look garbled, export the file again.')}"
     return [found, str(TABLE_GAPS[table.gap]) % {"field": field}]
 
 

@@ -13,7 +13,7 @@ from saanphaen.workflows.plans.content.publication.models import Ruling
 RULINGS: Final = {
     Ruling.CLEAR: _l("The matches are not citizen numbers"),
     Ruling.CONFIRM: _l("Confirmed to show no citizen number"),
-    Ruling.REPLACE: _l("Published instead of the edition's file"),
+    Ruling.REPLACE: _l("Uploaded to replace the edition's file"),
     Ruling.KEEP_PRIVATE: _l("Kept private"),
 }
 

@@ -104,7 +104,13 @@ def replace(cycle: str, unit: str, file_id: int) -> ResponseReturnValue:
     if form.validate() and (copy := form.copy):
         search_uploaded_book(copy.stored)
         if form.submit(lambda uow: decisions.replace_book(uow, key, form.sha256 or "", copy)):
-            flash(_("“%(new)s” has replaced “%(old)s” for the public.", new=copy.name, old=book.name), "done")
+            with reading() as read:
+                is_private = _get_book(read, _planned_document(read, key), file_id).hold is not None
+            names = {"new": copy.name, "old": book.name}
+            if is_private:
+                flash(_("“%(new)s” has replaced “%(old)s”, but it is kept private too.", **names), "due")
+            else:
+                flash(_("“%(new)s” has replaced “%(old)s” for the public.", **names), "done")
             return redirect(publication_url(document), code=303)
     return form.render("publication/replace.html", document=document, book=book, back=publication_url(document))
 
@@ -141,7 +147,8 @@ def _render_files(read: Reading, document: Document, sent: Form) -> str:
     in_force = decisions_in_force(read.session, document)[::-1]
     page = offset_page("page", len(in_force))
     forms = {book.stored.sha256: ReleaseForm(instance=book.stored.sha256[:12]) for book in files.books if book.hold}
-    is_offered = isinstance(sent, ReleaseForm) and sent.sha256 in forms and sent.refusal is None
+    is_correctable = sent.refusal is None or bool(sent.refusal.field_keys)
+    is_offered = isinstance(sent, ReleaseForm) and sent.sha256 in forms and is_correctable
     if isinstance(sent, ReleaseForm) and is_offered:
         forms[sent.sha256] = sent
     cycle, _slash, unit = document.plan_key.partition("/")

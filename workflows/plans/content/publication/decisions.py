@@ -11,9 +11,15 @@ from typing import TYPE_CHECKING, Final
 
 from saanphaen.engine import Actor, NotAuthorized
 from saanphaen.workflows.core.files.kinds import DOCX, ODT, PDF
+from saanphaen.workflows.core.personal_data.citizen_numbers import find_citizen_numbers
 from saanphaen.workflows.organization.approvals.commands import Attachment
 from saanphaen.workflows.organization.assignees import REGISTRATION
-from saanphaen.workflows.plans.content.publication.errors import CopyInvalid, NoPictureChosen, PublicationChanged
+from saanphaen.workflows.plans.content.publication.errors import (
+    CitizenNumberInReason,
+    CopyInvalid,
+    NoPictureChosen,
+    PublicationChanged,
+)
 from saanphaen.workflows.plans.content.publication.models import PublicationDecision, Ruling
 from saanphaen.workflows.plans.content.publication.queries import reviewable_files
 from saanphaen.workflows.plans.content.publication.rule import Book, Hold, decisions_in_force, private_pictures
@@ -46,6 +52,7 @@ def release_book(uow: UnitOfWork, plan_key: str, sha256: str, ruling: str, reaso
         NotAuthorized: The actor is not a planner of the plan.
         PublicationChanged: The plan has no book with these bytes that waits for this ruling.
         ReasonRequired: There is no reason.
+        CitizenNumberInReason: The reason contains a citizen number.
     """
     document = _lock_for_planner(uow, plan_key)
     book = _get_book(uow, document, sha256)
@@ -53,6 +60,8 @@ def release_book(uow: UnitOfWork, plan_key: str, sha256: str, ruling: str, reaso
         raise PublicationChanged
     if not reason.strip():
         raise ReasonRequired("Expected a reason for releasing the file, but there is none.", field="reason")
+    if any(find_citizen_numbers(reason)):
+        raise CitizenNumberInReason
     _record(uow, document, [PublicationDecision(sha256=sha256, name=book.name, ruling=ruling, reason=reason)])
 
 

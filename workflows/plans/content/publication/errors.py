@@ -27,3 +27,11 @@ class CopyInvalid(DomainError):
 
     code = "public_copy_invalid"
     user_message = N_("Attach the corrected book as a PDF or Word file. It must differ from the present file.")
+
+
+class CitizenNumberInReason(DomainError):
+    """Expected a reason without a citizen number, because it is stored permanently, but it has one."""
+
+    code = "citizen_number_in_reason"
+    fields = ("reason",)
+    user_message = N_("The reason contains a citizen number. Delete it, or give only its last four digits.")

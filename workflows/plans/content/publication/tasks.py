@@ -11,8 +11,10 @@ from typing import Final
 from saanphaen import engine
 from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.core.personal_data.citizen_numbers import find_citizen_numbers
 from saanphaen.workflows.organization.assignees import PUBLICATION_CHECK
 from saanphaen.workflows.organization.structure.calendar_areas import proposed_due_day
+from saanphaen.workflows.plans.content.publication.errors import CitizenNumberInReason
 from saanphaen.workflows.plans.content.publication.models import PublicationDecision, PublicationTask, Ruling
 from saanphaen.workflows.plans.content.publication.queries import undecided_files
 from saanphaen.workflows.plans.errors import ReasonRequired
@@ -73,6 +75,8 @@ def _keep_private(context: ActorContext, task: PublicationTask, event: engine.ev
     reason = str(event.variables.get("reason") or "").strip()
     if not reason:
         raise ReasonRequired("Expected a reason for keeping the files private, but there is none.")
+    if any(find_citizen_numbers(reason)):
+        raise CitizenNumberInReason
     document = context.session.get_one(Document, task.document_id, with_for_update=True)
     files = undecided_files(context.session, document, context.now)
     names = {book.stored.sha256: book.name for book in files.books}
