@@ -57,6 +57,7 @@ class Rehearsal:
         config: EngineConfig | None = None,
         beside: Iterable[Mapping[str, bytes]] = (),
         url: str = "sqlite://",
+        engine_only: bool = True,
     ) -> None:
         """Open the private engine and deploy the files.
 
@@ -70,6 +71,7 @@ class Rehearsal:
             config: The engine's settings.
             beside: The files of called processes, with dependencies first.
             url: The database URL. The default is an in-memory database.
+            engine_only: False also creates the planning application's tables, for handlers that read them.
 
         Raises:
             DeploymentRejected: The files fail validation. The error's `problems` lists the reasons.
@@ -80,7 +82,7 @@ class Rehearsal:
         self._instance: Instance | None = None
         # The rehearsal itself acts as the external worker, so the checks for missing workers are disabled.
         config = replace(config or EngineConfig(), unserved_after=None, lapsed_leases=None)
-        self.engine = ProcessEngine.open(url, clock=self._clock, ports=ports, config=config)
+        self.engine = ProcessEngine.open(url, clock=self._clock, ports=ports, config=config, engine_only=engine_only)
         try:
             for called in beside:
                 self.engine.deploy(called)

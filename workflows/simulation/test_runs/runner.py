@@ -144,7 +144,12 @@ class Trial:
             listeners=(self._recorder,),
         )
         self._rehearsal = Rehearsal(
-            environment.files, now=script.begins, ports=ports, config=_CONFIG, beside=environment.called
+            environment.files,
+            now=script.begins,
+            ports=ports,
+            config=_CONFIG,
+            beside=environment.called,
+            engine_only=False,
         )
         try:
             self._start(environment.process_id, script.variables)
