@@ -8,6 +8,7 @@ assigned to it. Steps such as `HOLD_MEETING_STEP` are pairs of a process ID and 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import asdict
 from typing import Final, NamedTuple
 
@@ -42,6 +43,7 @@ from saanphaen.workflows.participation.opinions.process.waivers import is_public
 from saanphaen.workflows.participation.opinions.public_queries import PublicRound, as_public, sealed_hash
 from saanphaen.workflows.participation.opinions.rounds import Round, find_round_of_task, round_of
 from saanphaen.workflows.plans.access.masked_variables import masked_variables
+from saanphaen.workflows.plans.content.errors import SealBroken
 from saanphaen.workflows.plans.content.publication.rule import books_of, private_pictures_of
 from saanphaen.workflows.plans.editions.lifecycle import find_document, last_edition
 from saanphaen.workflows.plans.editions.required_files import (
@@ -90,12 +92,15 @@ def books_slots(read: Reading, task: Task) -> Contribution | None:
         return None
     books = books_of(read.session, *published)
     readable = (book for book in books if _may_read(read, published[0], book.original))
+    picture_count = 0
+    with suppress(SealBroken):  # The task's own checks report that, and the signer must be able to return the plan.
+        picture_count = len(private_pictures_of(read.session, *published))
     context = {
         "names": [book.name for book in books if task.element_id == SIGN_INVITATION_STEP and not book.hold],
         "checks": [
             asdict(concern) for book in readable for concern in book_concerns(book.name, book.check, book.rulings)
         ],
-        "picture_count": len(private_pictures_of(read.session, *published)),
+        "picture_count": picture_count,
         "has_content": task.element_id == SIGN_INVITATION_STEP and sealed_hash(read.session, *published) is not None,
     }
     return Contribution("opinions/slots/books.html", context)
