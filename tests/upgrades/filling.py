@@ -51,9 +51,14 @@ def rows(url: str, tables: Sequence[Table]) -> dict[str, set[str]]:
     """Return what stands in the tables."""
     database = open_database(url)
     with database.connect() as connection:
-        found = {table.name: {repr(tuple(row)) for row in connection.execute(select(table))} for table in tables}
+        found = {table.name: {repr(tuple(row)) for row in connection.execute(_kept_columns(table))} for table in tables}
     database.dispose()
     return found
+
+
+def _kept_columns(table: Table):
+    """Select all columns but two that an upgrade drops, because they only repeat others for a downgrade."""
+    return select(*(column for column in table.c if column.name not in {"former_heading", "former_field"}))
 
 
 def _tables(connection: Connection) -> list[Table]:

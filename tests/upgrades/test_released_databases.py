@@ -163,8 +163,9 @@ def test_a_database_goes_down_to_its_release_and_up_again(long_released: Release
 )
 def test_whatever_people_have_written_survives_the_way_up_and_down(long_released: Released) -> None:
     url = long_released.load("planning")
-    # The upgrade brings the worker's next time for each budget year forward, and rebuilds the index of projects.
-    derived = {"completion_schedule", "content_project"}
+    # The upgrade brings the worker's next time for each budget year forward, rebuilds the index of projects, and has
+    # the generated books checked again.
+    derived = {"completion_schedule", "content_project", "paper_public_book"}
     tables = [table for table in filling.fill(url, "old") if table.name not in derived]
     before = filling.rows(url, tables)
 
@@ -173,7 +174,7 @@ def test_whatever_people_have_written_survives_the_way_up_and_down(long_released
     downgrade_schema(url, long_released.manifest["revision"])
 
     after = filling.rows(url, tables)
-    given_up = _GIVEN_UP.get(long_released.folder.name, set())
+    given_up = _GIVEN_UP.get(long_released.folder.name, set()) | (_NO_WAY_BACK & before.keys())
     assert {name for name in before if before[name] - after[name]} == given_up
     assert {name for name in before if not after[name] - before[name]} == given_up | (_REPLACED & before.keys())
     written = {word for found in after.values() for row in found for word in re.findall(r"'(\w+)'", row)}
@@ -211,6 +212,8 @@ def test_the_product_takes_the_files_of_its_earlier_releases(release: Path) -> N
 _IN_EVERY_RELEASE = {"consultation", "provincial-plan", "cluster-plan", "national-review", "planning-cycle"}
 # What is made anew, and not brought along: sessions, counted sign-ins, and who may take a task that is no longer open.
 _GIVEN_UP = {"0.1.0": {"bpm_task_candidate", "web_session", "web_sign_in_failure"}}
+# The upgrade keeps these column mappings under a hash of their heading, from which no downgrade can restore it.
+_NO_WAY_BACK = {"web_list_column"}
 # A downgrade restores the old rows of these tables. Later imports have a format that the release cannot read.
 _REPLACED = {"web_content_list", "web_staff_list"}
 

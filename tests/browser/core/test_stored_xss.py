@@ -17,7 +17,7 @@ from flask import Flask
 from playwright.sync_api import Browser, BrowserContext, Page, expect
 from sqlalchemy import text
 
-from saanphaen.engine import HandlerContext, Ports, ProcessEngine, open_database, upgrade
+from saanphaen.engine import HandlerContext, Ports, ProcessEngine, open_database
 from saanphaen.web import create_app
 from saanphaen.web.core.config.settings import Settings
 from saanphaen.web.core.display.people_directory import OrganizationDirectory
@@ -133,8 +133,8 @@ def app(tmp_path_factory: pytest.TempPathFactory, poison: PayloadWriter) -> Iter
     path.write_bytes(gzip.decompress((RELEASES / "0.1.0" / "planning.db.gz").read_bytes()))
     url = f"sqlite:///{path}"
     database = open_database(url)
-    upgrade(database, engine_only=False)
     told = json.loads((RELEASES / "0.1.0" / "manifest.json").read_text("utf-8"))
+    planning.upgrade(url)
     planning.go_on(url, told["planning"]["played"], SCENES)
     clock = ManualClock(planning.scenes_of(url, fy2570.script())[SCENES - 1].at)
     _break_things(url, clock)

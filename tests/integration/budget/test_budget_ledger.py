@@ -180,7 +180,7 @@ def test_two_changes_cannot_hold_the_same_money(ledger):
 def test_a_resubmission_keeps_money_corrections_and_changes(ledger):
     road, water, *_rest = project_rows()
     ledger.record("act", NewLine("a", 100, shares={FAIR: 100}))
-    ledger.run(correct_project, ROAD, ProjectDetails("TH-55-A1", "", "5501", {}), revision=1)
+    ledger.run(correct_project, ROAD, ProjectDetails("TH-55-A1", "", "5501", {}))
     ledger.run(amend_project, water, state=ProjectState.CANCELLED)
     with ledger.engine.unit_of_work() as uow:
         open_year(uow, ledger.unit, 2572, [replace(road, name="new"), water])

@@ -326,6 +326,7 @@ QUEUES = {
 }
 # The base classes, and the variant of `FormRenderer` that only builds the demo.
 NOT_QUEUES = {"Runner", "LeasedRunner", "QueueRunner", "DocumentRenderer", "PackJob", "EmailQueue", "ParallelRenderer"}
+NOT_QUEUES |= {"PublicationChecker"}  # It claims nothing. test_private_files.py gives it a file that it cannot read.
 
 
 @pytest.mark.parametrize("stage", ["claim", "work", "record"])

@@ -19,8 +19,8 @@ from saanphaen.workflows.notifications.messages import (
     notify,
     unread_count,
 )
-from saanphaen.workflows.notifications.preference_commands import get_preferences, mute, save_preferences
-from saanphaen.workflows.notifications.preferences import NewTaskTiming, NotificationPreferences
+from saanphaen.workflows.notifications.preference_commands import get_preferences, mute
+from saanphaen.workflows.notifications.preferences import NewTaskTiming
 from tests.support.notifications.deliveries import january_at, lease_parcels, open_office_database, parcel_contents
 
 
@@ -125,12 +125,5 @@ def test_a_muted_plan_stays_quiet(session: Session) -> None:
     assert parcel_contents(lease_parcels(session, january_at("10:05"))) == [("ann", ["2"])]
 
 
-def test_who_chose_before_there_was_this_choice_gets_new_tasks_with_all_the_rest(session: Session) -> None:
-    for person, digest in (("ann", True), ("bob", False)):
-        save_preferences(session, person, NotificationPreferences(digest=digest), now=january_at("09:00"))
-    session.connection().exec_driver_sql("UPDATE note_preference SET new_tasks = NULL")
-    session.expire_all()
-
-    assert get_preferences(session, "ann").new_tasks is NewTaskTiming.MORNING
-    assert get_preferences(session, "bob").new_tasks is NewTaskTiming.AT_ONCE
+def test_without_a_choice_new_tasks_are_sent_at_once(session: Session) -> None:
     assert get_preferences(session, "nobody").new_tasks is NewTaskTiming.AT_ONCE

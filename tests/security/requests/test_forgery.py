@@ -49,6 +49,7 @@ LEFT_BY: Final = {
     "plan_exchange.download_file": LEFT_BY_DOWNLOADING,
     "plans.content.show": LEFT_BY_DOWNLOADING,
     "plans.files.download": LEFT_BY_DOWNLOADING,
+    "plans.publication.download": LEFT_BY_DOWNLOADING,
     "plans.returns.download": LEFT_BY_DOWNLOADING,
     "feeds.feed": {("note_address", "used_at")},
 }

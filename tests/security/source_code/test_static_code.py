@@ -28,7 +28,6 @@ ALLOWED = {
     ): "previews: the input is escaped, and so is every text that masking changes",
     ("workflows/core/files/limited_process.py", "starts programs"): "our own parser scripts, without a shell",
     ("workflows/core/files/limited_process.py", "runs code"): "the child runs the parser script that our code names",
-    ("workflows/plans/seals/later_changes.py", "starts programs"): "imports only the error for a timeout",
     (
         "workflows/plans/documents/rendering/pdf.py",
         "starts programs",

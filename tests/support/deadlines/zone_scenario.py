@@ -46,7 +46,9 @@ def run_zone_scenario() -> dict[str, Any]:
     """Run it; return every answer that has a moment or a day in it."""
     clock = ManualClock(EVENING)
     ports = Ports(calendar=DueDates(lambda _session, unit: areas_of_code(unit)))
-    engine = ProcessEngine.open("sqlite://", clock=clock, ports=ports, config=EngineConfig(zone=BANGKOK))
+    engine = ProcessEngine.open(
+        "sqlite://", clock=clock, ports=ports, config=EngineConfig(zone=BANGKOK), engine_only=False
+    )
     with engine.unit_of_work() as uow:
         seed_holidays(uow.session, uow.now)
     engine.deploy(_case().file())

@@ -26,7 +26,9 @@ class Driver:
     def engine(self) -> ProcessEngine:
         """The engine, opened when first asked for."""
         if self._engine is None:
-            self._engine = ProcessEngine.open(self.url, clock=self.clock, ports=self.ports, config=self.config)
+            self._engine = ProcessEngine.open(
+                self.url, clock=self.clock, ports=self.ports, config=self.config, engine_only=False
+            )
         return self._engine
 
     def configure(self, **settings: Any) -> Driver:

@@ -100,7 +100,7 @@ def test_what_a_repair_of_an_earlier_release_has_decided_is_pointed_out(
     invitation = drafting.task(LAMPANG, "sign_invitation").instance_id
     for guard in ("find_decision_obstacles", "find_forged_decisions"):
         monkeypatch.setattr(f"saanphaen.engine.repair.service.{guard}", lambda *_all: ())
-    for module in ("sources", "handlers"):
+    for module in ("review.decision_sources", "process.handlers"):
         monkeypatch.setattr(f"saanphaen.workflows.plans.{module}.ensure_decided", lambda context, *_all: context.actor)
     monkeypatch.setattr(
         "saanphaen.workflows.plans.signing.decision_steps.ReservedDecisionSteps.note_skipped", lambda *_all: None

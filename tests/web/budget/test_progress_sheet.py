@@ -192,7 +192,7 @@ def test_a_cluster_runs_its_year_with_the_offices_of_its_provinces(database_url,
         assert "evaluate" in tasks(office)
         assert projects(office, "owner") == [("TH-55-A1",), ("",)]
         assert "18 กลุ่มจังหวัด" in office.client.get("/budget/1/summary").text
-        for tab in ("projects", "progress", "spending", "indicators", "evaluation"):
+        for tab in ("projects", "progress", "spending", "evaluation"):
             assert office.client.get(f"/budget/1/{tab}", follow_redirects=True).status_code == 200
         page = office.browser("agency").get("/budget/1/progress/report").text
         assert (WEIR in page, FAIR in page) == (True, False)

@@ -254,7 +254,7 @@ def test_a_workbook_is_read_as_the_table_that_it_shows(drafting: Product) -> Non
     assert "วันอังคารที่ 9 มีนาคม 2570" in shown
 
 
-@pytest.mark.parametrize("content", [b"", b"\x00\x01", b"PK\x03\x04"])
+@pytest.mark.parametrize("content", [b"", b"\xfc\xfd", b"PK\x03\x04"])
 def test_a_file_of_another_kind_is_refused_in_words(drafting: Product, content: bytes) -> None:
     answer = switched_browser(drafting, ADMIN).post("/holidays/import", {"file": (io.BytesIO(content), "a.csv")})
 

@@ -21,6 +21,7 @@ from tests.support.imports.import_cases import ADMIN
 from tests.support.imports.import_pages import TREE_FORM, TREE_ROWS, TREE_URL
 from tests.support.imports.list_files import workbook
 from tests.support.organization.demo_people import PLANNER
+from tests.support.pages.edit_forms import send_edit_form
 from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.drafting import LAMPANG as PLAN
 from tests.support.plans.drafting import bring_to_draft
@@ -65,15 +66,15 @@ def test_a_plan_keeps_its_link_through_imports_and_undos(drafting):
     imported(admin)
     assert versions(drafting) == 1
     assert "nesd:1.1" in fetch_texts(planner, above, "//input[@name='node']/@value")
-    assert planner.post(above, {"node": "nesd:1.1"}).status_code == 303
+    assert send_edit_form(planner, above, {"node": "nesd:1.1"}).status_code == 303
 
     second = imported(admin, TREE_ROWS[:2])
     assert "ข้าวอินทรีย์" in fetch_texts(planner, above, "//*[@data-chain]")[0]
     assert [admin.post(f"{url}/undo", {}).status_code for url in (first, second, first)] == [409, 303, 409]
 
-    planner.post(above, {"remove": "nesd:1.1"})
+    send_edit_form(planner, above, {"remove": "nesd:1.1"})
     assert admin.post(f"{first}/undo", {}).status_code == 303
-    assert planner.post(above, {"node": "nesd:1.1"}).status_code == 422
+    assert send_edit_form(planner, above, {"node": "nesd:1.1"}).status_code == 422
     imported(admin)
     assert versions(drafting) == 1
 
@@ -93,7 +94,7 @@ def test_a_link_keeps_its_name_when_a_later_plan_reuses_the_code(drafting):
     for new in ("พลังงานสะอาด", "เมืองน่าอยู่"):
         imported(admin, (TREE_ROWS[0], (code, new)))
         assert seen() == ([f"{code} {old}"], [f"{code} {old}"])
-        planner.post(above, {"node": f"nesd:{code}"})
+        send_edit_form(planner, above, {"node": f"nesd:{code}"})
         assert seen() == ([f"{code} {new}"], [])
         old = new
 

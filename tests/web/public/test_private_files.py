@@ -265,6 +265,20 @@ def prepare_invitation(product, *books):
     product.act(LAMPANG, "plan_meeting", meeting)
 
 
+def test_a_book_that_cannot_be_read_holds_up_no_other(product):
+    write_draft(product)
+    prepare_invitation(product, ("lost.docx", LEAKING))
+    product.cli.environment["SAANPHAEN_PUBLIC_SITE"] = "0"  # The book is left for the worker.
+    register(product, CLEAN)
+    for path in DirectoryStore(product.files).stored_paths():
+        if path.read_bytes() == LEAKING:
+            path.unlink()
+
+    work(product)
+
+    assert served(product) == CLEAN
+
+
 def test_a_consultation_publishes_only_clean_books_and_its_signer_is_told(product):
     write_draft(product)
     prepare_invitation(product, ("book.docx", LEAKING), ("scan.pdf", SCAN), ("annex.docx", CLEAN))

@@ -69,7 +69,7 @@ def active_cron_lines(own_file: Path | None, table: str) -> list[str]:
 
 def outdated_service_files(own_file: Path | None) -> list[Path]:
     """Return an installation's systemd units and cron files that start a module that no longer exists."""
-    files = sorted([*UNITS.glob("saanphaen*.service"), *CRON.parent.glob(f"{CRON.name}*")])
+    files = sorted({*UNITS.glob("saanphaen*.service"), *CRON.parent.glob(f"{CRON.name}*")})
     return [
         file for file in files if any(_OUTDATED_START in line for line in active_cron_lines(own_file, _text_of(file)))
     ]

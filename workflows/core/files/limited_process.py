@@ -36,20 +36,23 @@ class LimitedScript(NamedTuple):
         """Give a file to the script's standard input, and return its exit status and output.
 
         Raises:
-            subprocess.TimeoutExpired: The script ran for more than `timeout` seconds.
+            TimeoutError: The script ran for more than `timeout` seconds.
         """
         import subprocess
 
         source: dict[str, Any] = {"input": file} if isinstance(file, bytes) else {"stdin": file}
-        return subprocess.run(  # noqa: S603 (our own script)
-            self.command(*arguments),
-            stdout=subprocess.PIPE,
-            stderr=subprocess.DEVNULL,
-            env={},
-            timeout=timeout,
-            check=False,
-            **source,
-        )
+        try:
+            return subprocess.run(  # noqa: S603 (our own script)
+                self.command(*arguments),
+                stdout=subprocess.PIPE,
+                stderr=subprocess.DEVNULL,
+                env={},
+                timeout=timeout,
+                check=False,
+                **source,
+            )
+        except subprocess.TimeoutExpired as error:
+            raise TimeoutError from error
 
 
 def _run_in_child() -> None:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import re
-import subprocess
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
@@ -52,10 +51,7 @@ def check_document(file: IO[bytes], media_type: str, *, timeout: float | None = 
     """
     if media_type not in _TYPES_WITH_TEXT:
         return DocumentCheck()
-    try:
-        parts, has_ended = _extract(file, timeout)
-    except subprocess.TimeoutExpired as error:
-        raise TimeoutError from error
+    parts, has_ended = _extract(file, timeout)
     numbers: dict[str, int | None] = {}
     others: dict[str, int | None] = {}
     for part in parts:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 from enum import StrEnum
 from pathlib import Path
-from subprocess import TimeoutExpired
 from typing import Final
 
 from saanphaen.workflows.core.files.limited_process import LimitedScript
@@ -38,6 +37,6 @@ def later_changes(pdf: bytes, sealed_length: int) -> LaterChanges:
     intact_ranges = json.dumps([signature.byte_range for signature in signatures_in(pdf) if signature.is_intact])
     try:
         process = _COMPARISON.run(pdf, sealed_length, intact_ranges, timeout=_TIMEOUT_SECONDS)
-    except TimeoutExpired:
+    except TimeoutError:
         return LaterChanges.OTHER
     return LaterChanges.OTHER if process.returncode else LaterChanges(process.stdout.decode())

@@ -10,6 +10,8 @@ from playwright.sync_api import expect
 from tests.support.files.images import illustrated
 from tests.support.pages.browser import ConsoleErrors, assert_accessible, flaws, sign_in
 from tests.support.participation.opinions import publish_draft, write_draft
+from tests.support.plans.drafting import LAMPANG as PLAN_KEY
+from tests.support.plans.publication import release_files
 from tests.support.plans.working_copy import revise
 from tests.support.plans.writing import DESK, WRITERS
 from tests.support.plans.writing_pages import PUBLIC, newest_file
@@ -28,6 +30,7 @@ def product(sqlite_url, tmp_path):
 def test_a_wide_table_scrolls_by_keyboard_inside_the_page(product, address, phone):
     uid, _image = illustrated(product)
     publish_draft(product)
+    release_files(product, PLAN_KEY)
     revise(product, uid)
     complaints, file = ConsoleErrors(phone), address + newest_file(product)
 

@@ -135,7 +135,6 @@ def test_a_host_keeps_its_tables_its_revision_and_its_package_of_migrations(
         f"sqlite:///{tmp_path / 'host.db'}" if kind == "sqlite" else request.getfixturevalue("postgres").create_empty()
     )
     monkeypatch.setitem(sys.modules, "migrations", types.ModuleType("migrations"))
-    monkeypatch.setitem(sys.modules, "saanphaen.migrations.models", None)
     hosts = open_database(url)
     with hosts.begin() as connection:
         connection.execute(text("CREATE TABLE alembic_version (version_num VARCHAR(32))"))
@@ -143,7 +142,7 @@ def test_a_host_keeps_its_tables_its_revision_and_its_package_of_migrations(
 
     with pytest.raises(DatabaseUnavailable, match="migrate=True"):
         ProcessEngine.open(url)
-    ProcessEngine.open(url, migrate=True).close()
+    ProcessEngine.open(url, migrate=True, engine_only=False).close()
     ProcessEngine.open(url).close()
 
     with hosts.connect() as connection:

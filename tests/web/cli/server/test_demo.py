@@ -42,7 +42,7 @@ REPLAYED = {"SAANPHAEN_SITE_URL": "http://localhost:8000"}  # the snapshot's doc
 WITHOUT_LAST_YEAR = """
 import datetime as dt, types
 from saanphaen.web.cli import main
-from saanphaen.workflows import demo
+from saanphaen.workflows.simulation.demo import build as demo
 demo.last_year = lambda: [types.SimpleNamespace(at=dt.datetime(9000, 1, 1, tzinfo=dt.UTC))]
 main()
 """

@@ -96,7 +96,7 @@ def test_the_history_and_the_files_are_whole_and_no_secret_is_shared(settings, s
 
     start(settings, START + dt.timedelta(days=200))
 
-    assert {path.name for path in settings.data_dir.iterdir()} == {"demo.db", "demo-state", "files"}
+    assert {path.name for path in settings.data_dir.iterdir()} == {"demo.db", "demo-state", "files", "installation-id"}
     store = DirectoryStore(settings.data_dir / "files")
     with closing(open_engine(settings.database_url, clock=DemoClock(settings.demo_dir))) as engine:
         assert not engine.verify_audit().findings

@@ -46,7 +46,7 @@ def test_the_answer_to_a_postponement_is_a_task_on_the_bodys_date_beside_its_nex
     owed = "รอ: หน่วยงานชี้แจงแผนที่เลื่อนการพิจารณา (1 แผน) · ลำปาง"
     assert owed in desk.get(cycle).text
     assert ANSWERING in unit.get("/deadlines?show=all").text
-    assert DOUBT in text_of(desk.get(f"{cycle}/remarks", follow_redirects=True).text, "//*[@data-remarks]")
+    assert DOUBT in text_of(desk.get(f"{cycle}/decisions?show=remarks").text, "//*[@data-remarks]")
     assert f"{DOUBT} ยังไม่ได้ตอบ" in text_of(desk.get(f"{cycle}/decisions").text, "//main")
 
     assert correct(bodies, first, corrections(bodies, first)[1], {"v:fix_by:day": "26"}) == 303

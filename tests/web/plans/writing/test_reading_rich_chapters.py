@@ -15,6 +15,8 @@ from tests.support.pages.page_text import texts_at
 from tests.support.participation.opinions import publish_draft
 from tests.support.participation.public_client import rows, send_public_opinion
 from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.drafting import LAMPANG as PLAN_KEY
+from tests.support.plans.publication import release_files
 from tests.support.plans.rich_chapter import MAP, frozen_blocks, numbered, rich_blocks
 from tests.support.plans.working_copy import revise, rewrite
 from tests.support.plans.writing import DESK, form_in
@@ -63,6 +65,7 @@ def test_typed_text_stays_text_and_a_merged_header_keeps_its_rows(drafting):
 def test_a_citizen_finds_a_table_by_a_cell_and_comments_on_it(drafting):
     uid, _image = illustrated(drafting)
     publish_draft(drafting)
+    release_files(drafting, PLAN_KEY)
     citizen = drafting.app.test_client()
 
     _table, figure = values(citizen.get(f"{PUBLIC}/draft"), "//details//a/@href")
