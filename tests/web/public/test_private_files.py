@@ -16,7 +16,7 @@ from saanphaen.workflows.core.personal_data.documents import DocumentCheck
 from saanphaen.workflows.plans.commands import attach_file
 from saanphaen.workflows.plans.content.publication.decisions import withdraw_decision
 from saanphaen.workflows.plans.content.publication.queries import unused_as_copies
-from saanphaen.workflows.plans.content.publication.rule import Hold
+from saanphaen.workflows.plans.content.publication.rule import Hold, find_check, why_private
 from saanphaen.workflows.plans.content.publication.worker import PublicationChecker
 from saanphaen.workflows.plans.states import FileRole
 from tests.support.command import Command
@@ -276,7 +276,9 @@ def test_a_book_that_cannot_be_read_holds_up_no_other(product):
 
     work(product)
 
-    assert served(product) == CLEAN
+    with product.engine.reading() as read:
+        checks = [find_check(read.session, hashlib.sha256(book).hexdigest()) for book in (LEAKING, CLEAN)]
+    assert [why_private(check) for check in checks] == [Hold.WAITING, None]
 
 
 def test_a_consultation_publishes_only_clean_books_and_its_signer_is_told(product):
