@@ -45,8 +45,9 @@ def describe_mismatch(database: DatabaseIdentity, settings: Settings) -> LazyStr
         )
     return _l(
         "The data folder %(folder)s belongs to another installation than the database %(database)s, so no upload or "
-        "backup is deleted. Correct SAANPHAEN_DATABASE_URL or SAANPHAEN_DATA_DIR. Only if no other database needs the "
-        "folder's files, write %(identity)s into %(file)s.",
+        "backup is deleted. Correct SAANPHAEN_DATABASE_URL or SAANPHAEN_DATA_DIR. If the folder's database is lost, "
+        "run `saanphaen restore` with its backup. Only if nobody needs the folder's files and backups any more, write "
+        "%(identity)s into %(file)s.",
         identity=database.id,
         file=str(DataFolder(settings.data_dir).identity_file),
         **names,
