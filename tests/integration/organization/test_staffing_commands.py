@@ -155,7 +155,7 @@ def holds(engine, effect):
 def records(engine):
     tables = [one for one in Base.metadata.tables.values() if one.name.startswith(("org_", "web_"))]
     with engine.reading() as read:
-        return {table.name: set(read.session.execute(select(table))) for table in tables}
+        return {table.name: set(map(repr, read.session.execute(select(table)))) for table in tables}
 
 
 def test_every_staffing_command_has_a_case():
