@@ -29,6 +29,7 @@ from saanphaen.engine.services.jobs import Outcome
 from saanphaen.engine.services.unclaimed_jobs import UnclaimedJobMonitor
 from saanphaen.engine.store import schema
 from saanphaen.engine.store.database import open_database
+from saanphaen.engine.store.errors import explaining_failed_access
 from saanphaen.engine.unit_of_work import Database, UnitOfWork, open_unit
 
 if TYPE_CHECKING:
@@ -125,7 +126,8 @@ class ProcessEngine(Verbs):
 
         Raises:
             InvalidArgument: The URL is malformed, or is for an unsupported database.
-            DatabaseUnavailable: The database needs `migrate=True`, or its schema is newer than this release.
+            DatabaseUnavailable: The database cannot be reached, its driver is missing, it needs `migrate=True`, or its
+                schema is newer than this release. `facts["reason"]` says which.
         """
         ports = ports or Ports()
         config = config or EngineConfig()
@@ -136,7 +138,8 @@ class ProcessEngine(Verbs):
             patience=config.patience.total_seconds() if config.patience is not None else None,
         )
         try:
-            _prepare_schema(engine, migrate=migrate, engine_only=engine_only)
+            with explaining_failed_access():
+                _prepare_schema(engine, migrate=migrate, engine_only=engine_only)
         except BaseException:
             engine.dispose()
             raise

@@ -8,6 +8,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable, Iterable
 from contextlib import suppress
+from importlib import import_module
 from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import Connection, Dialect, Engine, RootTransaction, create_engine, event, make_url
@@ -18,7 +19,8 @@ from sqlalchemy.exc import ArgumentError, InvalidatePoolError
 from sqlalchemy.pool import StaticPool
 from typing_extensions import override
 
-from saanphaen.engine.errors import InvalidArgument
+from saanphaen.engine.errors import DatabaseUnavailable, InvalidArgument
+from saanphaen.engine.installed import distribution_name
 from saanphaen.engine.store.pooling import read_pooling
 from saanphaen.engine.store.sqlite import sqlite3
 
@@ -149,6 +151,7 @@ def open_database(
 
     Raises:
         InvalidArgument: The URL is malformed, or is for an unsupported database.
+        DatabaseUnavailable: The driver of PostgreSQL is not installed.
     """
     try:
         parsed = make_url(url)
@@ -220,6 +223,13 @@ def _open_write_queue(url: URL, *, timeout: float) -> WriteQueue | None:
 
 
 def _open_postgresql(url: URL, pool_size: int, timeout: float | None) -> Engine:
+    try:
+        import_module("psycopg")
+    except ImportError as error:
+        raise DatabaseUnavailable(
+            f"Expected the driver of PostgreSQL, but it is not installed: install {distribution_name()}[postgres].",
+            reason="driver",
+        ) from error
     from saanphaen.engine.store.outages import Outage, ServerSilent
     from saanphaen.engine.store.postgresql import DRIVER
 

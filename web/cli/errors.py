@@ -36,12 +36,6 @@ def _message_or_docstring(error: Exception) -> str:
     return str(error) or (type(error).__doc__ or "").strip().splitlines()[0]
 
 
-def _describe_missing_module(error: ModuleNotFoundError) -> str:
-    if error.name != "psycopg":
-        return ""
-    return "Expected the driver of PostgreSQL, but it is not installed: pip install 'saanphaen[postgres]'."
-
-
 def _describe_os_error(error: OSError) -> str:
     return f"{error.filename or 'The system'}: {error.strerror}" if error.strerror else ""
 
@@ -66,6 +60,5 @@ _ERROR_FORMATTERS: Final[tuple[tuple[type[Exception], Callable[[Any], str]], ...
     (sqlite3.Error, lambda error: f"Expected a sound database of SQLite, but it says: {_first_line(error)}"),
     (ArgumentError, lambda error: f"Expected the url of a database, but {_first_line(error)}"),
     (CommandError, lambda error: f"Expected a revision of this product, but: {_first_line(error)}"),
-    (ModuleNotFoundError, _describe_missing_module),
     (OSError, _describe_os_error),
 )

@@ -23,6 +23,9 @@ def diagnose_access_error(settings: Settings, error: Exception) -> DoctorFinding
     if isinstance(error, DatabaseUnavailable) and error.facts.get("reason") == "encoding":
         message = _l("The database does not use the encoding UTF8: see docs/administration/installation.md.")
         return failing("database", message, kind=type(error).__name__, cause="encoding")
+    if isinstance(error, DatabaseUnavailable) and error.facts.get("reason") == "driver":
+        message = _l("The driver of PostgreSQL is not installed: install saanphaen[postgres].")
+        return failing("database", message, kind=type(error).__name__, cause="driver")
     path = sqlite_file(settings.database_url)
     if path is None:
         underlying_error = error.__cause__ or error
