@@ -14,7 +14,14 @@ from setuptools.command.sdist import sdist
 HERE = Path(__file__).resolve().parent
 # Each folder is installed as a subpackage of `saanphaen`, whose own module is in engine/top-level/.
 FOLDERS = ("engine", "workflows", "web", "migrations")
-NOT_SHIPPED = ("engine.top-level", "web.frontend.*", "web.prebuilt*", "web.release*", "web.static.dist-*")
+NOT_SHIPPED = (
+    "engine.build-backend*",
+    "engine.top-level",
+    "web.frontend.*",
+    "web.prebuilt*",
+    "web.release*",
+    "web.static.dist-*",
+)
 
 
 def build_assets() -> None:

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, Final
 from sqlalchemy import column, inspect, select, table, text
 
 from saanphaen.engine.errors import DatabaseUnavailable
+from saanphaen.engine.installed import has_planning_application
 from saanphaen.engine.store.database import begin, is_in_memory
 from saanphaen.engine.store.engine_schema import (
     ENGINE_VERSIONS,
@@ -19,6 +20,7 @@ from saanphaen.engine.store.engine_schema import (
     is_engine_only,
     upgrade_engine_tables,
 )
+from saanphaen.engine.store.errors import explaining_failed_access
 from saanphaen.engine.store.sqlite import sqlite3
 
 if TYPE_CHECKING:
@@ -153,7 +155,7 @@ def _copy_tables(engine: Engine, *, engine_only: bool) -> None:
 @contextmanager
 def _changing_schema(engine: Engine) -> Iterator[Connection]:
     """Open a transaction that excludes other upgrades."""
-    with engine.connect() as connection, begin(connection, writes=True):
+    with explaining_failed_access(), engine.connect() as connection, begin(connection, writes=True):
         if connection.dialect.name == "postgresql":
             connection.execute(text("SELECT pg_advisory_xact_lock(:key)"), {"key": _ADVISORY_LOCK})
         ensure_not_newer(_read_current_revision(connection))
@@ -172,6 +174,12 @@ def _upgrade_engine_only(engine: Engine, revision: str) -> bool:
 def _migrate(engine: Engine, revision: str, *, up: bool) -> None:
     from alembic import command
 
+    if not has_planning_application():
+        raise DatabaseUnavailable(
+            "Expected the distribution saanphaen, because this changes the planning application's tables, but only"
+            " saanphaen-engine is installed: change the schema once with saanphaen. Nothing was changed.",
+            reason="engine_only",
+        )
     with _changing_schema(engine) as connection:
         if is_engine_only(connection):
             shared = inspect(connection).has_table(_VERSION_TABLE) or inspect(connection).has_table(

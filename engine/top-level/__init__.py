@@ -8,7 +8,8 @@ Most programs need only these names:
 - `Instance` and `Task` are the results, and `EngineError` is the base class of all errors.
 - `Rehearsal` runs a diagram in a test, with a simulated clock.
 
-The subpackages `workflows` and `web` hold the planning application. Everything loads on first use.
+The subpackages `workflows` and `web` hold the planning application, which the distribution `saanphaen-engine` leaves
+out. Everything loads on first use.
 """
 
 from __future__ import annotations
@@ -29,7 +30,8 @@ else:
 
     def __getattr__(name: str) -> Any:
         if name == "__version__":
-            return import_module("importlib.metadata").version("saanphaen")
+            distribution = import_module("saanphaen.engine.installed").distribution_name()
+            return import_module("importlib.metadata").version(distribution)
         engine = import_module("saanphaen.engine")
         if name != "__all__" and name not in engine.__all__:
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")

@@ -7,6 +7,7 @@ import re
 import subprocess
 import sys
 import tomllib
+from functools import cache
 from importlib.metadata import packages_distributions
 from pathlib import Path
 
@@ -16,6 +17,7 @@ from packaging.utils import canonicalize_name
 ROOT = Path(__file__).resolve().parents[2]
 # Read while developing only: the front end's sources, and where texts are collected from.
 NOT_NEEDED = ("web/frontend/", "web/babel.cfg")
+BUILD_BACKEND = ":!engine/build-backend"
 
 
 def test_every_file_of_the_packages_is_packed() -> None:
@@ -41,22 +43,10 @@ def test_every_imported_package_is_declared_with_bounds():
     extras = project["optional-dependencies"]
     shipped = [Requirement(text) for text in (*project["dependencies"], *extras["postgres"], *extras["push"])]
     declared = {canonicalize_name(requirement.name) for requirement in shipped}
-    unshipped = [":!web/release", ":!web/frontend", ":!tests", ":!docs", ":!setup.py"]
-    search = [
-        "git",
-        "grep",
-        "-hE",
-        r"^ *(import [[:alnum:]_.]+( as .*| +#.*)?$|from [^ ]+ import )",
-        "--",
-        "*.py",
-        *unshipped,
-    ]
-    statements = subprocess.run(search, cwd=ROOT, capture_output=True, check=True, text=True).stdout
-    own = {"saanphaen", "_typeshed"}
-    imported = set(re.findall(r"^ *\w+ (\w+)", statements, re.MULTILINE)) - sys.stdlib_module_names - own
-    providers = packages_distributions()
+    unshipped = [":!web/release", ":!web/frontend", ":!tests", ":!docs", ":!setup.py", BUILD_BACKEND]
+    imported = _imported_packages("*.py", *unshipped)
 
-    undeclared = [name for name in imported if declared.isdisjoint(map(canonicalize_name, providers.get(name, [name])))]
+    undeclared = _not_provided_by(declared, imported)
     unbounded = [
         requirement.name
         for requirement in shipped
@@ -66,3 +56,27 @@ def test_every_imported_package_is_declared_with_bounds():
     assert "flask" in imported
     assert undeclared == []
     assert unbounded == ["tzdata"], "it holds only data, and its version is the year"
+
+
+def test_the_engine_alone_declares_exactly_what_it_imports():
+    engine = tomllib.loads((ROOT / "engine/pyproject.toml").read_text("utf-8"))["tool"]["saanphaen-engine"]
+    declared = set(map(canonicalize_name, engine["dependencies"]))
+    imported = _imported_packages("engine/*.py", "migrations/*.py", BUILD_BACKEND)
+
+    assert _not_provided_by(declared, imported) == ["psycopg"], "it is the extra"
+    assert [name for name in declared if len(_not_provided_by({name}, imported)) == len(imported)] == ["tzdata"]
+
+
+def _imported_packages(*paths):
+    statement = r"^ *(import [[:alnum:]_.]+( as .*| +#.*)?$|from [^ ]+ import )"
+    statements = subprocess.check_output(["git", "grep", "-hE", statement, "--", *paths], cwd=ROOT, text=True)
+    own = {"saanphaen", "_typeshed"}
+    return set(re.findall(r"^ *\w+ (\w+)", statements, re.MULTILINE)) - sys.stdlib_module_names - own
+
+
+def _not_provided_by(distributions, packages):
+    providers = _providers()
+    return [name for name in packages if distributions.isdisjoint(map(canonicalize_name, providers.get(name, [name])))]
+
+
+_providers = cache(packages_distributions)

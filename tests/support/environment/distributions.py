@@ -11,6 +11,7 @@ import tarfile
 import venv
 import zipfile
 import zlib
+from collections.abc import Collection
 from importlib.metadata import distribution
 from pathlib import Path
 
@@ -25,13 +26,13 @@ ROOT = Path(__file__).resolve().parents[3]
 _SOMEBODY = ("-c", "user.name=x", "-c", "user.email=x@example.go.th", "-c", "commit.gpgsign=false")
 
 
-def wheel_of_a_git_url(folder: Path) -> Path:
+def wheel_of_a_git_url(folder: Path, fragment: str = "") -> Path:
     """Build a wheel with pip from the URL of a Git repository that contains only sources."""
     repository = _copy_of_the_sources(folder / "repository")
     for command in (("init", "--quiet"), ("add", "--all"), (*_SOMEBODY, "commit", "--quiet", "--message", "x")):
         subprocess.run(["git", *command], cwd=repository, check=True)
     pip = [sys.executable, "-m", "pip", "wheel", "--quiet", "--no-deps", "--no-build-isolation", "--wheel-dir", folder]
-    subprocess.run([*pip, f"git+{repository.as_uri()}"], check=True, env=environment_for_downloads())
+    subprocess.run([*pip, f"git+{repository.as_uri()}{fragment}"], check=True, env=environment_for_downloads())
     (wheel,) = folder.glob("*.whl")
     return wheel
 
@@ -73,17 +74,26 @@ def _copy_of_the_sources(folder: Path) -> Path:
     return folder
 
 
+def install_alone(wheel: Path, place: Path) -> Path:
+    """Install a wheel without its dependencies into a new environment; return the folder of its packages."""
+    venv.create(place, with_pip=False)
+    subprocess.run([*_pip_install(place), wheel], check=True)
+    return Path(sysconfig.get_path("purelib", "venv", {"base": str(place)}))
+
+
+def _pip_install(place: Path) -> list[str | Path]:
+    return [sys.executable, "-m", "pip", "--python", place / "bin/python", "install", "-q", "--no-deps", "--no-compile"]
+
+
 def install(wheel: Path, place: Path) -> Path:
     """Install a wheel with its lock into a new environment; return the command `saanphaen`."""
-    venv.create(place, with_pip=False)
-    pip = [sys.executable, "-m", "pip", "--python", place / "bin/python", "install", "--quiet", "--no-deps"]
-    subprocess.run([*pip, "--no-compile", wheel], check=True)
+    packages = install_alone(wheel, place)
     if IN_FULL:
         subprocess.run(
-            [*pip, "--no-compile", "--require-hashes", "-r", PRODUCT_LOCK], check=True, env=environment_for_downloads()
+            [*_pip_install(place), "--require-hashes", "-r", PRODUCT_LOCK], check=True, env=environment_for_downloads()
         )
     else:
-        _link_locked_packages(Path(sysconfig.get_path("purelib", "venv", {"base": str(place)})))
+        _link_locked_packages(packages)
     return place / "bin" / "saanphaen"
 
 
@@ -92,8 +102,22 @@ def _link_locked_packages(packages: Path) -> None:
     for line in re.findall(r"^\w[^\\\n]*", PRODUCT_LOCK.read_text("utf-8"), re.MULTILINE):
         locked = Requirement(line)
         if locked.marker is None or locked.marker.evaluate():
-            ours = distribution(locked.name)
-            assert ours.version in locked.specifier, f"Expected {locked}, but found {ours.version}: make setup"
-            for name in {file.parts[0] for file in ours.files or ()} - {"..", "__pycache__"}:
-                if (installed_path := Path(str(ours.locate_file(name)))).exists():  # an egg lists its sources, too
-                    (packages / name).symlink_to(installed_path)
+            _link(locked, packages)
+
+
+def link_requirements(requirements: list[str], packages: Path, extras: Collection[str] = ()) -> None:
+    """Link what pip would install for a distribution's requirements and extras, and nothing else."""
+    for requirement in map(Requirement, requirements):
+        marker = requirement.marker
+        if marker is None or any(marker.evaluate({"extra": extra}) for extra in ("", *extras)):
+            _link(requirement, packages)
+            link_requirements(distribution(requirement.name).requires or [], packages, requirement.extras)
+
+
+def _link(requirement: Requirement, packages: Path) -> None:
+    ours = distribution(requirement.name)
+    assert ours.version in requirement.specifier, f"Expected {requirement}, but found {ours.version}: make setup"
+    for name in {file.parts[0] for file in ours.files or ()} - {"..", "__pycache__"}:
+        installed_path = Path(str(ours.locate_file(name)))
+        if installed_path.exists() and not (packages / name).exists():  # an egg lists its sources, too
+            (packages / name).symlink_to(installed_path)

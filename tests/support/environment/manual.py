@@ -1,5 +1,6 @@
 """The pages of the manual and the code that they show."""
 
+import re
 from functools import cache
 from pathlib import Path
 
@@ -27,3 +28,9 @@ def python_examples(page):
     if "```" not in (text := (ROOT / page).read_text("utf-8")) and "~~~" not in text:
         return []
     return [block.content for block in blocks(page) if is_python(block)]
+
+
+def example_files(page):
+    """Return the files of an example that runs as a program of its own. Each has its name as a heading."""
+    text = (ROOT / page).read_text("utf-8")
+    return dict(re.findall(r"^### `(.+?)`\n.*?^```\w+\n(.*?)^```", text, re.MULTILINE | re.DOTALL))

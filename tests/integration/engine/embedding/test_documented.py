@@ -11,21 +11,16 @@ from pathlib import Path
 import pytest
 
 from saanphaen.engine import InvalidArgument, ProcessEngine
-from tests.support.environment.manual import PAGES, ROOT, blocks, is_python, python_examples
+from tests.support.environment.manual import PAGES, ROOT, blocks, example_files, is_python, python_examples
 
 TESTED_SEPARATELY = {
     "docs/api/v2.md": (1, "tests/web/api/test_v2_sdk.py"),
+    "docs/engine/asyncio.md": (4, "tests/integration/engine/embedding/test_asyncio_example.py"),
     "docs/recipes/add-a-form.md": (1, "tests/web/core/test_documented_form.py"),
 }
 """Pages whose examples need special set-up: the number of examples and the test module that runs them."""
 DIAGRAMS = {"approval.bpmn": "docs/engine/tutorial.md", "order.bpmn": "docs/engine/embedding.md"}
-SHOP_FILES = dict(
-    re.findall(
-        r"^### `(.+?)`\n.*?^```\w+\n(.*?)^```",
-        (ROOT / "docs/engine/embedding.md").read_text("utf-8"),
-        re.MULTILINE | re.DOTALL,
-    )
-)
+SHOP_FILES = example_files("docs/engine/embedding.md")
 """The files of the complete example, which run as a program of their own."""
 
 
@@ -104,4 +99,5 @@ def test_the_whole_program_passes_its_own_tests(tmp_path):
     said = subprocess.run(pytest_, cwd=tmp_path, capture_output=True, text=True, check=False).stdout
 
     assert re.search(r"^5 passed", said, re.MULTILINE), said
+    subprocess.run([sys.executable, "shop.py", "release"], cwd=tmp_path, check=True)
     assert "ORDER-1" in subprocess.check_output([sys.executable, "shop.py"], cwd=tmp_path, text=True)
