@@ -28,6 +28,7 @@ from saanphaen.engine.codec import dumps as write_variables
 from saanphaen.engine.codec import loads as read_variables
 from saanphaen.engine.config import EngineConfig
 from saanphaen.engine.errors import (
+    AsyncCallback,
     ChangeRefused,
     ConcurrentUpdate,
     DatabaseUnavailable,
@@ -251,6 +252,7 @@ __all__ = [
     "AsksAhead",
     "AsksOfTasks",
     "AsksWhen",
+    "AsyncCallback",
     "AuditFinding",
     "AuditReport",
     "AuthorityPolicy",

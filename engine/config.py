@@ -66,7 +66,7 @@ class EngineConfig:
     max_depth: int = 200
     max_name: int = 255
     max_variables_bytes: int = 5_000_000  #: The maximum size of the variables passed to one command.
-    strict_groups: bool = False
+    strict_groups: bool = True
     """Whether an actor without groups is refused a task that has candidates. `Ports.authority` replaces this check."""
 
     def __post_init__(self) -> None:

@@ -254,6 +254,15 @@ class InvalidArgument(EngineError):
     status = HTTPStatus.UNPROCESSABLE_ENTITY
 
 
+class AsyncCallback(InvalidArgument):
+    """Expected a plain function, but it would have to be awaited.
+
+    A port or another callback is async, or returned something to await. `facts["callback"]` names it.
+    """
+
+    code = "async_callback"
+
+
 class ChangeRefused(EngineError):
     """Expected a change that keeps the diagram's steps valid, but this one does not; `why` gives the reason.
 

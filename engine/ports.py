@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Protocol, runtime_checkable
+from typing import TYPE_CHECKING, Any, Final, Protocol, SupportsIndex, runtime_checkable
 
 from saanphaen.engine.arguments import group_names
 
@@ -19,6 +19,10 @@ if TYPE_CHECKING:
 Variables = Mapping[str, object]
 """A mapping from process variable names to values."""
 
+_SYSTEM_ID: Final = "system"
+# The capacities with which the system is recorded. Releases before 2.0.0 also recorded it without one.
+SYSTEM_CAPACITIES: Final = ("system", "")
+
 
 @dataclass(frozen=True, slots=True, init=False)
 class Actor:
@@ -26,7 +30,10 @@ class Actor:
 
     `id` is any identifier that your application uses. `capacity` is the role recorded in the audit log. `groups` are
     the person's candidate groups, in addition to those from the `IdentityProvider`. Pass them as any collection of
-    names. An actor without groups is unrestricted, unless you set `EngineConfig.strict_groups` or `Ports.identity`.
+    names. An actor without groups cannot work on a task that is offered to a group.
+
+    A person whose ID is `system` is an ordinary actor. Their capacity is `user` unless you give one other than
+    `system`, so that the audit log tells them apart from `SYSTEM`.
     """
 
     id: str
@@ -42,10 +49,22 @@ class Actor:
     def __post_init__(self) -> None:
         """Convert the groups here, because a subclass that is a dataclass has an `__init__` of its own."""
         object.__setattr__(self, "groups", group_names("groups", self.groups))
+        if self.id == _SYSTEM_ID and (self.capacity or "") in SYSTEM_CAPACITIES:
+            object.__setattr__(self, "capacity", "user")
+
+    def __reduce_ex__(self, protocol: SupportsIndex) -> str | tuple[Any, ...]:
+        """Keep the identity of `SYSTEM` when it is copied or pickled."""
+        return "SYSTEM" if self is SYSTEM else object.__reduce_ex__(self, protocol)
+
+    @staticmethod
+    def recorded(id: str, capacity: str) -> Actor:  # noqa: A002
+        """Return the actor of an event or audit entry, which may be `SYSTEM`. Never pass it a user's input."""
+        return SYSTEM if id == _SYSTEM_ID and capacity in SYSTEM_CAPACITIES else Actor(id, capacity)
 
 
-SYSTEM = Actor("system", "system")
-"""The actor that represents the engine itself, for jobs, timers and set-up. It has every permission."""
+SYSTEM = Actor(_SYSTEM_ID)
+"""The engine itself, for jobs, timers, set-up and calls without an actor. Only this object has every permission."""
+object.__setattr__(SYSTEM, "capacity", "system")  # No other actor can have this ID with this capacity.
 
 
 class Clock(Protocol):
@@ -368,7 +387,10 @@ class Tenancy:
 
 @dataclass(frozen=True, slots=True)
 class Ports:
-    """The extension points that an application passes to `ProcessEngine.open`. All of them are optional."""
+    """The extension points that an application passes to `ProcessEngine.open`. All of them are optional.
+
+    The engine raises `AsyncCallback` for any function or method that it would have to await.
+    """
 
     clock: Clock | None = None
     identity: IdentityProvider | None = None
@@ -395,6 +417,6 @@ class Ports:
     """Whether to refuse proposals of, and migrations into, a version in which an instance certainly gets stuck."""
     proposal_rules: Sequence[Callable[[Sequence[Problem], str, WithFiles, WithFiles | None], list[Problem]]] = ()
     """Each takes the problems so far, a file name, a proposed process and its current version, and revises the list."""
-    release_on_migration: bool = False
+    release_on_migration: bool = True
     """Whether a migration releases a claimed task that its assignee may not do in the new version."""
     tenancy: Tenancy | None = None

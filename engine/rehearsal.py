@@ -13,6 +13,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Final, Self
 
+from saanphaen.engine.callbacks import synchronous
 from saanphaen.engine.config import EngineConfig
 from saanphaen.engine.errors import NotFound
 from saanphaen.engine.ports import BpmnError, Ports
@@ -77,7 +78,10 @@ class Rehearsal:
             DeploymentRejected: The files fail validation. The error's `problems` lists the reasons.
         """
         self._clock = _SimulatedClock(now)
-        self._answers = dict(answers or {})
+        self._answers = {
+            name: synchronous(f"answers[{name!r}]", answer) if callable(answer) else answer
+            for name, answer in (answers or {}).items()
+        }
         self._automatic = automatic
         self._instance: Instance | None = None
         # The rehearsal itself acts as the external worker, so the checks for missing workers are disabled.

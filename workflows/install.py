@@ -302,7 +302,6 @@ def open_with(
         # the problems that block a version's approval
         not_approved=NOT_APPROVED | DECISION_MISTAKES,
         refuse_stuck=True,
-        release_on_migration=True,
         proposal_rules=(default_outcomes, playable_findings),
         tenancy=TENANCY,
         mask_history=masked_history,

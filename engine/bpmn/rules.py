@@ -178,6 +178,12 @@ WITHOUT_EFFECT = Rule(
     "No change is needed unless the process relies on this setting.",
     Severity.WARNING,
 )
+LOST_ASSIGNMENT = Rule(
+    "lost_assignment",
+    "`{name}` restricts who may do this task, but the engine cannot evaluate it.",
+    "Replace it with the role that does the task (in the file: `zeebe:assignmentDefinition`).",
+    only_warns=_IN_NON_EXECUTED_PARTS,
+)
 CONFLICTING_VENDOR_SETTING = Rule(
     "said_otherwise",
     "`{name}` sets a different value for another engine. This engine uses `{setting}`.",
@@ -238,6 +244,7 @@ READER_RULES = (
     DEFAULT_WITH_CONDITION,
     NAMED_BY_ID,
     WITHOUT_EFFECT,
+    LOST_ASSIGNMENT,
     CONFLICTING_VENDOR_SETTING,
     ASSUMED_EXECUTABLE,
     ERROR_NON_INTERRUPTING,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from asyncio import CancelledError
-from collections.abc import AsyncIterable, Awaitable, Callable, Coroutine, Mapping
+from collections.abc import Callable, Mapping
 from contextlib import AbstractContextManager
 from dataclasses import replace
 from types import TracebackType
@@ -12,7 +12,7 @@ from typing import Any
 from sqlalchemy.exc import DBAPIError
 
 from saanphaen.engine import codec
-from saanphaen.engine.errors import InvalidVariables
+from saanphaen.engine.errors import AsyncCallback, InvalidVariables
 from saanphaen.engine.execution.signal_exits import raised_by_signal_handler
 from saanphaen.engine.execution.transaction import Transaction
 from saanphaen.engine.interpreter.contract import StepFailed, Variables
@@ -127,13 +127,10 @@ def _validate_result(element_id: str, work_type: str, result: object) -> Variabl
         variables = dict(result)
         _expect_storable(element_id, work_type, variables)
         return variables
-    if isinstance(result, Coroutine):
-        result.close()  # Avoids Python's "never awaited" warning.
-    if isinstance(result, Awaitable | AsyncIterable):
-        problem = "it is async; make it a plain function, or leave the work to a worker"
-    else:
-        problem = f"it returned {type(result).__name__}; return the variables by their names"
-    message = f"Expected the handler of {work_type!r} to return a mapping or None, but {problem}."
+    message = (
+        f"Expected the handler of {work_type!r} to return a mapping or None, but it returned {type(result).__name__}; "
+        "return the variables by their names."
+    )
     raise StepFailed(element_id, "handler_unfit", message)
 
 
@@ -148,6 +145,8 @@ def _expect_storable(element_id: str, work_type: str, variables: Variables) -> N
 
 
 def _handler_failure(element_id: str, work_type: str, error: BaseException) -> StepFailed:
+    if isinstance(error, AsyncCallback):
+        return StepFailed(element_id, "handler_unfit", error.message)
     log.warning("handler_failed", extra={"element_id": element_id, "work_type": work_type}, exc_info=error)
     return StepFailed(element_id, "handler_error", describe_failure(error))
 

@@ -13,6 +13,7 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from saanphaen.engine.bpmn.model import Element, Process
+from saanphaen.engine.callbacks import synchronous
 from saanphaen.engine.errors import InvalidArgument, ProcessNotFound
 from saanphaen.engine.events import Event, InstanceEvent, TaskEvent
 from saanphaen.engine.ports import Actor
@@ -91,7 +92,7 @@ def before_commit(session: Session, key: Hashable, follow_up: Callable[[Any], No
         InvalidArgument: The session does not belong to a unit of work.
     """
     host = _host_session(session)
-    host.follow_ups = {**host.follow_ups, key: follow_up}
+    host.follow_ups = {**host.follow_ups, key: synchronous("follow_up", follow_up)}
 
 
 def _host_session(session: Session) -> HostSession:

@@ -26,7 +26,7 @@ from saanphaen.engine.execution.run_locks import lock_instance
 from saanphaen.engine.execution.stepper import refresh_element_instances, save_state
 from saanphaen.engine.execution.transaction import LockedInstance, Transaction
 from saanphaen.engine.interpreter.contract import CloseReason, StateChange, WaitClosed, WaitKind
-from saanphaen.engine.ports import SYSTEM, HandlerContext
+from saanphaen.engine.ports import SYSTEM, SYSTEM_CAPACITIES, Actor, HandlerContext
 from saanphaen.engine.states import InstanceState, JobState
 from saanphaen.engine.store import HistoryRow, InstanceRow, JobRow, TaskRow
 
@@ -47,19 +47,20 @@ _NO_PROGRESS: Final = (
     "instance_suspended",
     "instance_resumed",
 )
+_BY_SYSTEM: Final = (_HISTORY.actor == SYSTEM.id) & _HISTORY.capacity.in_(SYSTEM_CAPACITIES)
 _LATER_ENTRIES: Final = (
     select(_HISTORY.kind, _HISTORY.element_id, _HISTORY.actor, _HISTORY.capacity, _HISTORY.at, _HISTORY.details)
     .where(
         _HISTORY.instance_id == bindparam("run"), _HISTORY.seq > bindparam("seq"), _HISTORY.kind.not_in(_NO_PROGRESS)
     )
-    .order_by(_HISTORY.actor == SYSTEM.id, _HISTORY.seq)  # Prefer a person's action to an automatic one.
+    .order_by(_BY_SYSTEM, _HISTORY.seq)  # Prefer a person's action to an automatic one.
 )
 # A task that the system has assigned is not in work yet.
 _STEPS_TAKEN_BY_PEOPLE: Final = select(_HISTORY.element_id).where(
     _HISTORY.instance_id == bindparam("run"),
     _HISTORY.seq > bindparam("seq"),
     _HISTORY.kind.in_(("task_claimed", "task_assigned")),
-    _HISTORY.actor != SYSTEM.id,
+    ~_BY_SYSTEM,
 )
 _RESTORE_TASK: Final = (
     update(TaskRow)
@@ -91,7 +92,7 @@ class ReopenObstacle:
 
 
 def find_reopen_obstacle(
-    tx: Transaction, instance_id: int, task_id: int, actor_id: str, *, ignore_claims: bool = False
+    tx: Transaction, instance_id: int, task_id: int, actor: Actor, *, ignore_claims: bool = False
 ) -> ReopenObstacle | None:
     """Return the reason why a person cannot reopen a completed task, or None if they can."""
     instance = tx.connection.execute(_STATE, {"run": instance_id}).one()
@@ -109,7 +110,7 @@ def find_reopen_obstacle(
         return ReopenObstacle("instance_suspended")
     since = {"run": instance_id, "seq": journal["seq"]}
     taken_steps = set() if ignore_claims else set(tx.connection.scalars(_STEPS_TAKEN_BY_PEOPLE, since))
-    person = journal["by"] if actor_id == SYSTEM.id else actor_id
+    person = journal["by"] if actor is SYSTEM else actor.id
     for row in tx.connection.execute(_TASKS, {"tasks": journal["opened_tasks"]}):
         if row.element_id in taken_steps and row.claimed_at and row.assignee not in (None, person):
             return ReopenObstacle(kind="task_claimed", element_id=row.element_id, by=row.assignee, at=row.claimed_at)

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from saanphaen.engine.errors import (
+    AsyncCallback,
     ConcurrentUpdate,
     DatabaseUnavailable,
     EngineError,
@@ -71,7 +72,7 @@ class Subscription:
         """Call the job's function, and return its result or the exception that it raised."""
         try:
             return self.function(job)
-        except BpmnError as error:
+        except (BpmnError, AsyncCallback) as error:
             return error
         except BaseException as error:  # `sys.exit` or `CancelledError` must not end a worker thread either
             if not isinstance(error, Exception) and threading.current_thread() is threading.main_thread():
@@ -93,6 +94,8 @@ class Subscription:
     def _record_outcome(self, job: Job, owner: str, outcome: object) -> None:
         if isinstance(outcome, BpmnError):
             self.engine.throw_error(job.id, outcome.code, outcome.message, outcome.variables, worker=owner)
+        elif isinstance(outcome, AsyncCallback):
+            raise outcome
         elif isinstance(outcome, BaseException):
             self.engine.fail_job(job.id, f"{type(outcome).__name__}: {outcome}", worker=owner)
         elif outcome is None or isinstance(outcome, Mapping):

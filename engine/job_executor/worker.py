@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import datetime as dt
-import inspect
 import threading
 import time
 from collections.abc import Callable, Mapping
 from typing import Final, Self, TypeVar
 
 from saanphaen.engine.arguments import check_argument_type
+from saanphaen.engine.callbacks import synchronous, synchronous_or_none
 from saanphaen.engine.errors import DatabaseUnavailable, InvalidArgument, StateConflict
 from saanphaen.engine.job_executor.heartbeat import Heartbeat
 from saanphaen.engine.job_executor.subscription import JobFunction, Subscription
@@ -38,8 +38,8 @@ class Worker:
         may_tidy: Callable[[], bool] = lambda: True,
     ) -> None:
         self._engine = engine
-        self._may_tidy = may_tidy
-        self._after_beat = after_beat  # for liveness reports only, not for scheduled jobs
+        self._may_tidy = synchronous("may_tidy", may_tidy)
+        self._after_beat = synchronous_or_none("after_beat", after_beat)  # for liveness reports, not scheduled jobs
         self._stopping = threading.Event()
         self._heartbeat = Heartbeat(self._poll, max_interval=engine.config.heartbeat)
         self._last_cleanup: float | None = None  # monotonic time
@@ -72,7 +72,8 @@ class Worker:
             threads: How many jobs of this type can run at once.
 
         Raises:
-            InvalidArgument: A setting is invalid, the type already has a function, or the function is `async`.
+            InvalidArgument: A setting is invalid, or the type already has a function.
+            AsyncCallback: The function is async.
             StateConflict: The worker is already running.
         """
         lease = self._engine.config.lock_duration if lock is None else lock
@@ -90,12 +91,10 @@ class Worker:
                 raise StateConflict("Expected a stopped worker, but it is running. Register jobs before starting it.")
             if job_type in self._subscriptions:
                 raise InvalidArgument(f"Expected one function for {job_type!r}, but it already has one.")
-            if inspect.iscoroutinefunction(function):
-                raise InvalidArgument("Expected a plain function, but it is async. Call it through `asyncio.run`.")
             self._subscriptions[job_type] = Subscription(
                 engine=self._engine,
                 job_type=job_type,
-                function=function,
+                function=synchronous(f"the job {job_type}", function),
                 lock=lease,
                 errors=errors or {},
                 threads=threads,

@@ -77,7 +77,7 @@ def apply_migration(instance: LockedInstance, plan: MigrationPlan, preview: Migr
     for wait_id, (_choice, since) in migrated.new_timers.items():
         tx.connection.execute(_UPDATE_TIMER_START, {"run": instance.id, "wait": wait_id, "since": since})
     if tx.ports.release_on_migration:
-        preview.tasks = [release_if_ineligible(instance, change) for change in preview.tasks]
+        preview.tasks = [release_if_ineligible(instance, change, preview.named_assignees) for change in preview.tasks]
     journal, dropped_subscriptions = _migrate_rows(instance, plan, preview)
     save_state(instance, migrated.change, preview.parts)
     refresh_element_instances(instance)

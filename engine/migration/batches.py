@@ -14,6 +14,7 @@ from sqlalchemy import Row, Select, bindparam, func, insert, literal, select, up
 from sqlalchemy.exc import DBAPIError
 
 from saanphaen.engine import codec
+from saanphaen.engine.callbacks import synchronous_or_none
 from saanphaen.engine.errors import (
     ConcurrentUpdate,
     EngineError,
@@ -134,6 +135,7 @@ class MigrationBatches:
 
         `on_end` is called once for each batch, in the transaction that ends it.
         """
+        on_end = synchronous_or_none("on_end", on_end)
         tx = self._tx
         batch = tx.connection.execute(_SELECT_NEXT_BATCH).first()
         if batch is None:
@@ -154,7 +156,7 @@ class MigrationBatches:
                 on_end(self.get(batch.id))
             return ended_count
         # Act as the person who requested the batch, in the position (capacity) in which they did so.
-        with tx.acting(Actor(batch.asked_by, batch.capacity)):
+        with tx.acting(Actor.recorded(batch.asked_by, batch.capacity)):
             state, obstacles = self._process_instance(batch, str(item.instance_id), item.promise)
         obstacles_json = codec.dumps(
             [[str(obstacle.code), obstacle.element_id, obstacle.to, obstacle.message] for obstacle in obstacles]

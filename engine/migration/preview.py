@@ -65,6 +65,8 @@ class MigrationPreview:
     tasks: list[TaskChange] = field(default_factory=list)
     # The new columns of timer jobs, by wait ID.
     timers: dict[str, dict[str, Any]] = field(default_factory=dict)
+    # The assignee that the new version names for each task whose assignee setting changes, by task ID.
+    named_assignees: dict[int, str | None] = field(default_factory=dict)
 
     @property
     def calls(self) -> list[tuple[str, str, str]]:
@@ -213,6 +215,8 @@ class _RowPreview:
         after = {**row, "definition_id": self._plan.target, "element_id": retained.now}
         if retained.wait is not None:
             after |= _changed_task_columns(row, retained.wait, old_element, new_element)
+            if (old_element.user_task or _NO_SETTINGS).assignee != (new_element.user_task or _NO_SETTINGS).assignee:
+                self._preview.named_assignees[row["id"]] = retained.wait.assignee
         if retained.choice in (None, TimeChoice.KEEP):
             self._report_time(retained.now, TimeChoice.KEEP, row["due_at"], row["due_at"])
             return TaskChange(row, after)

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple, Self, TypeVar
 from typing_extensions import override
 
 from saanphaen.engine.bpmn.reader import Limits
+from saanphaen.engine.callbacks import synchronous, synchronous_port
 from saanphaen.engine.clock import SystemClock
 from saanphaen.engine.config import EngineConfig
 from saanphaen.engine.errors import ConcurrentUpdate, DatabaseUnavailable, ExpressionError
@@ -30,6 +31,7 @@ from saanphaen.engine.services.unclaimed_jobs import UnclaimedJobMonitor
 from saanphaen.engine.store import schema
 from saanphaen.engine.store.database import open_database
 from saanphaen.engine.store.errors import explaining_failed_access
+from saanphaen.engine.synchronous_ports import synchronous_ports
 from saanphaen.engine.unit_of_work import Database, UnitOfWork, open_unit
 
 if TYPE_CHECKING:
@@ -91,7 +93,8 @@ class ProcessEngine(Verbs):
 
     def __init__(self, database: Database, clock: Clock) -> None:
         self._database = database
-        self._clock = clock
+        self._given_clock = clock
+        self._clock = synchronous_port("clock", clock, ("now",))
         unserved_timeout = database.config.unserved_after
         scheduled_jobs = list(database.ports.duties)
         if unserved_timeout is not None:
@@ -126,10 +129,11 @@ class ProcessEngine(Verbs):
 
         Raises:
             InvalidArgument: The URL is malformed, or is for an unsupported database.
+            AsyncCallback: A port is async.
             DatabaseUnavailable: The database cannot be reached, its driver is missing, it needs `migrate=True`, or its
                 schema is newer than this release. `facts["reason"]` says which.
         """
-        ports = ports or Ports()
+        ports = synchronous_ports(ports or Ports())
         config = config or EngineConfig()
         engine = open_database(
             url,
@@ -173,7 +177,7 @@ class ProcessEngine(Verbs):
     @property
     def clock(self) -> Clock:
         """The clock from which the engine reads the current time."""
-        return self._clock
+        return self._given_clock
 
     def evaluate(self, text: str, variables: Mapping[str, object]) -> object:
         """Evaluate a FEEL expression, given without a leading `=`, using the engine's clock and calendar.
@@ -268,6 +272,7 @@ class ProcessEngine(Verbs):
 
     def work(self, now: dt.datetime | None = None, *, stopping: Callable[[], bool] = _never) -> Worked:
         """Run due work like `run_due`, and return the count (`done`) and the next due time (`next_at`)."""
+        stopping = synchronous("stopping", stopping)
         done = 0
         while True:
             due_work = self._poll_due_work(now)

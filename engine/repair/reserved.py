@@ -94,7 +94,7 @@ def find_forged_decisions(
         return
     for step in steps:
         # The host itself uses repairs to update its tasks' local subjects, such as an agenda.
-        is_host_update = instance.tx.actor.id == SYSTEM.id and step.scope
+        is_host_update = instance.tx.actor is SYSTEM and step.scope
         subject_names = (
             [] if is_host_update else find_subject_variables(reserved, instance.deployed.process, step.variables)
         )

@@ -62,7 +62,7 @@ class SkippedSteps:
             for skipped in self._describe_skipped(step):
                 result_variables = checked_variables(tx, reserved.leave_out(tx.session, skipped, tx.now))
                 step = replace(step, variables=result_variables if skipped.instance.id == str(self.instance.id) else {})
-        elif tx.actor.id != SYSTEM.id and self._skips_work(step):
+        elif tx.actor is not SYSTEM and self._skips_work(step):
             for skipped in self._describe_skipped(step):
                 reserved.note_skipped(tx.session, skipped, tx.now)
         return step

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import and_, or_, select
 
 from saanphaen.engine.bpmn.model import ElementKind
+from saanphaen.engine.callbacks import synchronous
 from saanphaen.engine.errors import InstanceNotFound
 from saanphaen.engine.execution import stepper
 from saanphaen.engine.execution.run_locks import lock_instance
@@ -78,6 +79,7 @@ class OptionalWork:
             after: The last ID of the previous page.
         """
         tx = self._tx
+        wanted = synchronous("wanted", wanted)
         version_conditions = []
         for version in _VERSIONS_IN_USE.rows(tx.connection, {}):
             process = tx.models.get(tx.connection, version["id"]).process

@@ -6,7 +6,6 @@ If the host has no policy, a task is open to its assignee, its candidates and th
 from __future__ import annotations
 
 import datetime as dt
-from functools import cache
 from typing import TYPE_CHECKING, Any
 
 from saanphaen.engine.errors import NotAuthorized, TaskAlreadyClaimed
@@ -25,11 +24,10 @@ if TYPE_CHECKING:
 class DefaultPolicy:
     """The task policy for hosts without their own. It trusts the actor that the caller passes.
 
-    Unless `strict_groups` is set, candidates are checked only if the actor has groups or the host has an identity
-    provider.
+    Without `strict_groups`, an actor who has no groups is not checked, unless the host has an identity provider.
     """
 
-    def __init__(self, identity: IdentityProvider | None, *, strict_groups: bool = False) -> None:
+    def __init__(self, identity: IdentityProvider | None, *, strict_groups: bool) -> None:
         self._identity = identity
         self._strict_groups = strict_groups
 
@@ -40,7 +38,7 @@ class DefaultPolicy:
             TaskAlreadyClaimed: The action is a claim, and the task is assigned to another person.
             NotAuthorized: The actor is neither the assignee nor a candidate.
         """
-        if actor.id in (SYSTEM.id, task.assignee):
+        if actor is SYSTEM or actor.id == task.assignee:
             return
         if task.assignee is not None:
             if action == "claim":
@@ -78,13 +76,8 @@ def prefetch_groups(tx: Transaction) -> None:
     """Let the host fetch the actor's groups with the next query, to save a round trip to the database server."""
     identity: Any = tx.ports.identity
     # `locks_rows` is true on PostgreSQL.
-    if tx.locks_rows and _supports_prefetch(identity.__class__):
+    if tx.locks_rows and hasattr(identity, AsksAhead.ask_ahead.__name__):
         identity.ask_ahead(tx.session, tx.actor, tx.now)
-
-
-@cache
-def _supports_prefetch(provider_class: type) -> bool:
-    return hasattr(provider_class, AsksAhead.ask_ahead.__name__)
 
 
 def check_task(
@@ -96,7 +89,7 @@ def check_task(
     """
     actor = actor or tx.actor
     # The engine itself may not complete or reopen a protected decision step, such as an approval.
-    if actor.id == SYSTEM.id and action in {"complete", "reopen"}:
+    if actor is SYSTEM and action in {"complete", "reopen"}:
         expect_ordinary_task(tx, task.definition_id, task.element_id)
     if tx.ports.authority is not None:
         tx.ports.authority.check_task(tx.session, action, task, actor, tx.now, assignee=assignee)
@@ -113,7 +106,7 @@ def check_permission(tx: Transaction, action: str, instance: Instance | None = N
     An action that results from approving another person's request is checked as `approve`. `facts` describe the target
     to a `TargetPolicy`.
     """
-    if tx.actor.id == SYSTEM.id:
+    if tx.actor is SYSTEM:
         return
     action = "approve" if tx.approves else action
     if tx.ports.authority is not None:
@@ -127,7 +120,7 @@ def check_start(
 ) -> None:
     """Check with the host's policy whether the actor may start a process version."""
     policy: object = tx.ports.authority
-    if tx.actor.id == SYSTEM.id or tx.approves or not isinstance(policy, StartPolicy):
+    if tx.actor is SYSTEM or tx.approves or not isinstance(policy, StartPolicy):
         check_permission(tx, "start")
         return
     process = tx.models.get(tx.connection, definition_id).model.process
@@ -138,7 +131,7 @@ def check_start(
 def check_ad_hoc_permission(tx: Transaction, instance: Instance, element_id: str) -> None:
     """Check with the host's policy whether the actor may control an ad-hoc sub-process."""
     policy: object = tx.ports.authority
-    if tx.actor.id == SYSTEM.id or tx.approves or not isinstance(policy, ChoicePolicy):
+    if tx.actor is SYSTEM or tx.approves or not isinstance(policy, ChoicePolicy):
         check_permission(tx, "activate", instance)
         return
     process = tx.models.get(tx.connection, instance.definition_id).process

@@ -16,6 +16,7 @@ from sqlalchemy import ColumnElement, Table, bindparam, func, literal, or_, sele
 
 from saanphaen.engine.audit.trail import GENESIS, ChainEntry, digest
 from saanphaen.engine.audit.verification import ERASED
+from saanphaen.engine.callbacks import synchronous_or_none
 from saanphaen.engine.execution.run_locks import lock_instance
 from saanphaen.engine.execution.text_replacement import TextReplacement, distinct_replacement, keys_in
 from saanphaen.engine.execution.transaction import Transaction
@@ -85,7 +86,7 @@ class Erasure:
         if len(text.strip()) < MIN_ERASED_LENGTH:
             raise ValueError(f"Expected at least {MIN_ERASED_LENGTH} characters to erase, but got {len(text.strip())}.")
         instead = distinct_replacement(self._keys_containing(text, instead), text, instead)
-        changed_entries = self._erase_history(text, instead, reason, progress)
+        changed_entries = self._erase_history(text, instead, reason, synchronous_or_none("progress", progress))
         replacement = TextReplacement(text, instead)
         for name, columns in _JSON_COLUMNS.items():
             for column in columns:

@@ -16,6 +16,7 @@ from saanphaen.engine import codec
 from saanphaen.engine.audit.chain_rows import verify_chains_of, write_history
 from saanphaen.engine.audit.trail import GENESIS
 from saanphaen.engine.audit.verification import Marks, Progress
+from saanphaen.engine.callbacks import synchronous_or_none
 from saanphaen.engine.errors import InstanceNotFound
 from saanphaen.engine.execution.rows import AnyRow
 from saanphaen.engine.execution.run_locks import lock_instance
@@ -150,7 +151,7 @@ class History:
 
         This must be the transaction's first read.
         """
-        return write_history(self._tx.connection, file, progress)
+        return write_history(self._tx.connection, file, synchronous_or_none("progress", progress))
 
     def verify(self, progress: Progress | None = None, *, anchored: Marks | None = None) -> AuditReport:
         """Verify every audit chain and report its first invalid entry. This must be the transaction's first read.
@@ -159,6 +160,7 @@ class History:
             progress: Called periodically with the number of verified chains and the total.
             anchored: The value of `AnchorSeries.anchored`, to compare the chains with anchors.
         """
+        progress = synchronous_or_none("progress", progress)
         findings: list[AuditFinding] = []
         summary = verify_chains_of(self._tx.connection, found=findings.append, anchored=anchored, progress=progress)
         return AuditReport(

@@ -79,7 +79,7 @@ class Messages:
         check_permission(self._tx, "correlate", name=name, tenants=[tenant], variables=variables or {})
         # Messages that carry a protected decision, such as an approval, may be sent only from an `as_system` block.
         reserved = self._tx.ports.reserved
-        is_authorised = self._tx.actor.id == SYSTEM.id and self._tx.is_delegated
+        is_authorised = self._tx.actor is SYSTEM and self._tx.is_delegated
         if reserved is not None and name in reserved.messages and not is_authorised:
             raise DecidedByOthers(message=name)
         valid_variables = checked_variables(self._tx, variables)

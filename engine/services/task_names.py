@@ -22,7 +22,7 @@ def recompute_task_name(
     """Update a task's name and return its row. If no name can be computed, the task keeps its current name."""
     from saanphaen.engine.feel import FeelError, compile_expression
 
-    if tx.actor.id != SYSTEM.id:
+    if tx.actor is not SYSTEM:
         raise NotAuthorized("Expected the system to name a task, but a person asked for it.")
     element = instance.deployed.process.elements[row["element_id"]]
     name_expression = element.user_task.name if element.user_task else None

@@ -163,9 +163,8 @@ class Reopenings:
         if task.state is not TaskState.COMPLETED:
             raise TaskFollowed(f"Expected a finished task, but it is {task.state}.", task_id=task.id, kind="")
         check_task(self._tx, "reopen", task, actor=actor)
-        actor_id = (actor or self._tx.actor).id
         obstacle = task_reopening.find_reopen_obstacle(
-            self._tx, int(task.instance_id), int(task.id), actor_id, ignore_claims=ignore_claims
+            self._tx, int(task.instance_id), int(task.id), actor or self._tx.actor, ignore_claims=ignore_claims
         )
         if obstacle is not None:
             raise task_reopening.make_reopen_error(int(task.id), obstacle)

@@ -184,7 +184,7 @@ class Tasks(TaskLists):
             NotAuthorized: The actor may not change one of the tasks. No task is changed.
         """
         locked_tasks = lock_tasks(self._tx, [parse_id(task_id, TaskNotFound) for task_id in moments])
-        if self._tx.actor.id != SYSTEM.id:
+        if self._tx.actor is not SYSTEM:
             for instance, row in locked_tasks:
                 check_task(self._tx, "set_due", self._view(instance, row))
         moves = [DueDateChange(instance, row, moments[str(row["id"])]) for instance, row in locked_tasks]

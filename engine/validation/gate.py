@@ -14,6 +14,7 @@ from typing import Final
 from saanphaen.engine.bpmn.limits import Limits
 from saanphaen.engine.bpmn.model import Definitions
 from saanphaen.engine.bpmn.rules import TOO_LARGE
+from saanphaen.engine.callbacks import synchronous
 from saanphaen.engine.decisions import NO_DECISIONS, DecisionFiles, read_decisions
 from saanphaen.engine.ports import DefinitionRule
 from saanphaen.engine.problems import Problem, Severity
@@ -76,6 +77,7 @@ def validate(
 
     `files` maps file names to content, and the extension determines each file's type. `rules` adds your own checks.
     """
+    rules = [synchronous(f"rules[{index}]", rule) for index, rule in enumerate(rules)]
     count_problems = _check_file_count(files, limits)
     if count_problems:
         return GateResult((), tuple(count_problems))

@@ -13,7 +13,7 @@ from random import Random
 
 from sqlalchemy import text
 
-from saanphaen.engine import ProcessEngine, open_database
+from saanphaen.engine import SYSTEM, ProcessEngine, open_database
 from saanphaen.workflows.install import open_engine
 from tests.soak.harness.browser import Browser, HttpResponse, LineBroke
 from tests.soak.harness.diagrams import FORMS, one_step, plain
@@ -162,7 +162,7 @@ def _task_forms(kind: str, engine: ProcessEngine, count: int) -> list[Form]:
     tasks = [engine.tasks(instance_id=one)[0].id for one in runs]
     if kind != "claim":
         for task in tasks:
-            engine.assign(task, _ME, "system")
+            engine.assign(task, _ME, SYSTEM)
     fields = {
         "claim": {},
         "release": {},

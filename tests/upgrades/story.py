@@ -11,9 +11,10 @@ from collections.abc import Mapping
 from decimal import Decimal
 from typing import Any, Final
 
-from saanphaen.engine import HandlerContext, Ports, ProcessEngine
+from saanphaen.engine import SYSTEM, HandlerContext, Ports, ProcessEngine
 from saanphaen.engine.codec import from_json, to_json
 from tests.support.clock import ManualClock
+from tests.support.engine.members import Members
 from tests.upgrades.diagrams import diagrams, versions
 
 Act = dict[str, Any]
@@ -52,7 +53,8 @@ class Stage:
     def __init__(self, url: str, moment: str = BEGINS) -> None:
         self.clock = ManualClock(moment)
         self.printer = Printer()
-        self.engine = ProcessEngine.open(url, clock=self.clock, ports=Ports(handlers={"print": self.printer}))
+        ports = Ports(handlers={"print": self.printer}, identity=Members(["somchai"], ["planner"]))
+        self.engine = ProcessEngine.open(url, clock=self.clock, ports=ports)
 
     def close(self) -> None:
         """Give the database back."""
@@ -103,7 +105,7 @@ class Stage:
     def _complete(self, act: Act) -> None:
         found = self.engine.tasks(instance_id=act["instance"], process_id=act.get("process"), element_id=act["element"])
         task = found[act.get("which", 0)]
-        self.engine.complete(task.id, from_json(act.get("variables", {})), act.get("actor", "system"))
+        self.engine.complete(task.id, from_json(act.get("variables", {})), act.get("actor", SYSTEM))
 
     def _claim(self, act: Act) -> None:
         (task,) = self.engine.tasks(instance_id=act["instance"], element_id=act["element"])

@@ -104,7 +104,7 @@ def unit_of_work(actor: Actor | None = None, *, idempotency_key: str | None = No
     A prefetch ends here with an empty response, because nobody has opened the page and no read may be recorded.
     """
     actor = actor or present_user().actor
-    if actor != SYSTEM and is_prefetch():
+    if actor is not SYSTEM and is_prefetch():
         abort(Response(status=HTTPStatus.NO_CONTENT))
     _close_reusable_reading()
     with composition().engine.unit_of_work(actor, idempotency_key=idempotency_key) as uow:
@@ -113,7 +113,7 @@ def unit_of_work(actor: Actor | None = None, *, idempotency_key: str | None = No
         finally:
             # Add the IDs of the process instances that the transaction locked to the request's log entry.
             add_instances_to_log(uow.locked)
-    if actor != SYSTEM:
+    if actor is not SYSTEM:
         setattr(g, _SAVED_KEY, True)
 
 

@@ -238,7 +238,7 @@ class Authority:
             OwnWork: The actor wrote the content to be signed, made the request, or would answer twice in a round.
             NotAuthorized: The actor lacks the permission, or the new assignee may not do the task.
         """
-        if actor.id == SYSTEM.id and act != CORRECT_ACTION:
+        if actor is SYSTEM and act != CORRECT_ACTION:
             return
         groups = self._directory.groups_of(session, actor, at)
         if act == "set_due":
@@ -272,7 +272,7 @@ class Authority:
             NotAuthorized: The actor lacks the permission.
             SecondPersonNeeded: The action needs a second person's approval.
         """
-        if actor.id == SYSTEM.id:
+        if actor is SYSTEM:
             return
         allowed = positions_allowed_to(act)
         if self._directory.groups_of(session, actor, at).isdisjoint(allowed):
@@ -321,7 +321,7 @@ class Authority:
         Raises:
             NotAuthorized: The actor holds no such position in this capacity.
         """
-        if actor.id == SYSTEM.id:
+        if actor is SYSTEM:
             return
         if not may_act_for_unit(self._directory.groups_of(session, actor, at), act, unit):
             raise NotAuthorized(
@@ -337,7 +337,7 @@ class Authority:
         Raises:
             NotAuthorized: The actor does not have that position in this capacity.
         """
-        if actor.id != SYSTEM.id and position not in self._directory.groups_of(session, actor, at):
+        if actor is not SYSTEM and position not in self._directory.groups_of(session, actor, at):
             raise NotAuthorized(
                 f"Expected {position} to {act}, but {actor.id!r} is not that in this capacity.",
                 act=act,

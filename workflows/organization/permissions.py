@@ -44,7 +44,7 @@ class Access:
     @classmethod
     def of(cls, session: Session, actor: Actor, now: dt.datetime) -> Self:
         """Return what an actor may do in the capacity in which they act."""
-        return cls(Directory().groups_of(session, actor, now), system=actor.id == SYSTEM.id)
+        return cls(Directory().groups_of(session, actor, now), system=actor is SYSTEM)
 
     @property
     def offices(self) -> frozenset[str]:

@@ -14,7 +14,7 @@ from typing import Final
 from lxml import etree
 
 from saanphaen.engine.bpmn import rules
-from saanphaen.engine.bpmn.dialects import camunda_8, java_family, jbpm, spiffworkflow, standard
+from saanphaen.engine.bpmn.dialects import assignments, camunda_8, java_family, jbpm, spiffworkflow, standard
 from saanphaen.engine.bpmn.parse_context import ParseContext
 from saanphaen.engine.bpmn.vocabulary import BPMN, EXECUTION_PLATFORM, NODE_KINDS, PROCESS, ZEEBE, bpmn, namespace
 
@@ -41,12 +41,18 @@ def translate(root: etree._Element, context: ParseContext) -> None:
     # Adding one of this engine's settings to another engine's file does not change how the rest is read.
     context.uses_camunda_8_rules = context.declares_camunda_8 or (context.has_zeebe_settings and not is_foreign)
     context.loops_use_variable_names = bool(dialects.keys() & _DIALECTS_WITH_NAMED_ITEMS)
+    restrictions = assignments.find_restrictions(root)
     for xml in elements if dialects else ():
         for dialect in dialects:
             dialect(xml, context)
     resources = {str(xml.get("id")): str(xml.get("name") or "") for xml in root.iterchildren(bpmn("resource"))}
     for xml in elements:
         standard.translate(xml, context, resources)
+    if spiffworkflow.translate in dialects:
+        restrictions |= assignments.offer_to_lanes(root, context)
+    if jbpm.translate in dialects:
+        restrictions |= assignments.find_swimlane_tasks(root)
+    assignments.refuse_lost_restrictions(restrictions, context)
     if is_foreign and not context.declares_camunda_8:
         _assume_executable(root, context)
 

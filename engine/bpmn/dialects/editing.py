@@ -14,7 +14,7 @@ from lxml import etree
 from saanphaen.engine.bpmn import rules
 from saanphaen.engine.bpmn.juel import feel_string, is_juel, to_feel
 from saanphaen.engine.bpmn.parse_context import ParseContext, expression, has_feel_prefix, text_of
-from saanphaen.engine.bpmn.vocabulary import EXTENSION_ELEMENTS, bpmn, local, namespace, reference, zeebe
+from saanphaen.engine.bpmn.vocabulary import EXTENSION_ELEMENTS, PROCESS, bpmn, local, namespace, reference, zeebe
 
 _EXCLUSIVE_SETTINGS: Final[Mapping[str, tuple[str, ...]]] = {
     "taskDefinition": ("calledDecision", "script"),
@@ -136,6 +136,12 @@ class ForeignSettings:
         """Report that the element's setting for another engine differs from its setting for this one."""
         self.context.report(rules.CONFLICTING_VENDOR_SETTING, self.xml, self.element_id, name=name, setting=setting)
 
+    def report_lost_assignment(self, name: str) -> None:
+        """Report that a setting restricts the task but cannot be evaluated. In a mere drawing, that is a warning."""
+        is_drawing = any(process.get("isExecutable") in ("false", "0") for process in self.xml.iterancestors(PROCESS))
+        with self.context.descriptive_part(is_descriptive=is_drawing):
+            self.context.report(rules.LOST_ASSIGNMENT, self.xml, self.element_id, name=name)
+
     def report_no_effect(self, name: str) -> None:
         """Report that a setting has no effect in this engine."""
         self.context.report(rules.WITHOUT_EFFECT, self.xml, self.element_id, name=name)
@@ -224,6 +230,19 @@ def role_expression_text(role: etree._Element) -> str:
     if any(local(str(name)) not in _IGNORED_ROLE_ATTRIBUTES for part in (role, *parts) for name in part.attrib):
         return ""
     return text_of(parts[1])
+
+
+def filled_inputs(task: etree._Element) -> dict[str, list[etree._Element]]:
+    """Return the associations that give a task's data inputs a value, by the name of the input."""
+    inputs = task.iterfind(f"{bpmn('ioSpecification')}/{bpmn('dataInput')}")
+    names = {str(data_input.get("id")): str(data_input.get("name")) for data_input in inputs}
+    filled: dict[str, list[etree._Element]] = {}
+    for association in task.iterchildren(bpmn("dataInputAssociation")):
+        name = names.get((association.findtext(bpmn("targetRef")) or "").strip())
+        values = association.iterdescendants(bpmn("sourceRef"), bpmn("from"), bpmn("transformation"))
+        if name is not None and any(map(text_of, values)):
+            filled.setdefault(name, []).append(association)
+    return filled
 
 
 def is_formal(xml: etree._Element) -> bool:

@@ -15,11 +15,13 @@ from typing import Final
 
 from lxml import etree
 
+from saanphaen.engine.bpmn.data_items import variable_name
 from saanphaen.engine.bpmn.dialects.editing import (
     ForeignSettings,
     as_setting_value,
     declare,
     drop,
+    filled_inputs,
     has_no_children_except,
     role_expression_text,
 )
@@ -38,6 +40,7 @@ WITHOUT_EFFECT: Final = frozenset(
 # These attributes have no effect when they have the listed value.
 _NEUTRAL_VALUES: Final = {"adHoc": "false", "waitForCompletion": "true", "independent": "false", "priority": "1"}
 _ASSIGNMENT_INPUTS: Final = frozenset({"ActorId", "GroupId"})
+_EXCLUDED_USERS: Final = "ExcludedOwnerId"
 # The data inputs of a user task that become properties, which the engine only stores.
 _PROPERTY_INPUTS: Final = frozenset(
     {"TaskName", "NodeName", "Comment", "Description", "Skippable", "Locale", "Content"}
@@ -144,9 +147,7 @@ def _translate_user_task(foreign: ForeignSettings) -> None:
         for data_input in foreign.xml.iterfind(f"{bpmn('ioSpecification')}/{bpmn('dataInput')}")
     }
     constant_inputs = dict(_read_constant_inputs(foreign.xml, inputs))
-    _report_variable_assignments(foreign, inputs)
-    actor_id, _ = constant_inputs.pop("ActorId", ("", []))
-    actors = [actor_id] if actor_id else []
+    actors = _names_in_input(foreign, "ActorId")
     for owner in list(foreign.xml.iterchildren(bpmn("potentialOwner"))):
         actor = role_expression_text(owner)
         if actor:
@@ -156,9 +157,10 @@ def _translate_user_task(foreign: ForeignSettings) -> None:
         foreign.put("assignmentDefinition", assignee=as_setting_value(actors[0]))  # a sole owner is assigned directly
     elif actors:
         foreign.put("assignmentDefinition", candidateUsers=",".join(actors))
-    groups, _ = constant_inputs.pop("GroupId", ("", []))
-    if groups:
-        foreign.put("assignmentDefinition", candidateGroups=as_setting_value(groups))
+    if groups := _names_in_input(foreign, "GroupId"):
+        foreign.put("assignmentDefinition", candidateGroups=as_setting_value(",".join(groups)))
+    if _EXCLUDED_USERS in filled_inputs(foreign.xml):
+        foreign.report_lost_assignment(_EXCLUDED_USERS)
     for name, (text, _) in constant_inputs.items():
         if name in _PROPERTY_INPUTS and text:
             foreign.add_property(name, text)
@@ -174,14 +176,28 @@ def _read_constant_inputs(xml: etree._Element, inputs: dict[str, str]) -> Iterat
             yield inputs.get(text_of(target), ""), (text_of(value), [text_of(target)])
 
 
-def _report_variable_assignments(foreign: ForeignSettings, inputs: dict[str, str]) -> None:
-    """Warn of an actor or group that an association takes from a variable, because the task loses it."""
-    for association in foreign.xml.iterchildren(bpmn("dataInputAssociation")):
-        target = association.find(bpmn("targetRef"))
-        name = inputs.get(text_of(target), "") if target is not None else ""
-        has_source = association.find(bpmn("sourceRef")) is not None
-        if name in _ASSIGNMENT_INPUTS and has_source and association.find(bpmn("assignment")) is None:
-            foreign.report_no_effect(name)
+def _names_in_input(foreign: ForeignSettings, name: str) -> list[str]:
+    """Return the texts that fill an input, with a variable written as `#{manager}`. Report any other source."""
+    texts = []
+    for association in filled_inputs(foreign.xml).get(name, ()):
+        fixed_texts = [text_of(value) for value in association.iterfind(f"{bpmn('assignment')}/{bpmn('from')}")]
+        variables = [_variable_of(source) for source in association.iterchildren(bpmn("sourceRef"))]
+        values = [text for text in fixed_texts if text] or [f"#{{{variable}}}" for variable in variables if variable]
+        if values and _is_simple_association(association):
+            texts += values
+        else:
+            foreign.report_lost_assignment(name)
+    return texts
+
+
+def _variable_of(source: etree._Element) -> str:
+    """Return the variable that a `sourceRef` reads, or "" if no scope around it declares one with that ID."""
+    item_id = text_of(source)
+    for scope in source.iterancestors():
+        for item in scope.iterchildren(bpmn("property"), bpmn("dataObject")):
+            if item.get("id") == item_id:
+                return variable_name(str(item.get("name") or ""), item_id)
+    return ""
 
 
 def _is_simple_association(association: etree._Element) -> bool:

@@ -206,6 +206,7 @@ CASES: list[tuple[str, str | None, bytes]] = [
         "x",
         node("userTask", "<bpmn:potentialOwner><bpmn:resourceRef>r</bpmn:resourceRef></bpmn:potentialOwner>"),
     ),
+    ("lost_assignment", "x", node("userTask", "", 'xmlns:e="https://example.org/engine" e:assignee="ann"')),
     ("listener", "x", settings("userTask", "<zeebe:taskListeners/>")),
     ("foreign_script", "x", node("scriptTask", "<bpmn:script>import os</bpmn:script>")),
     ("foreign_script", "x", node("scriptTask", "<bpmn:script>import os</bpmn:script>", 'scriptFormat="python"')),

@@ -179,7 +179,10 @@ def load_signing_rights(
         if logged_authority := attested.get(action):
             evidence_by_action[action] = read_authority_evidence(logged_authority), True
         elif person not in {"", SYSTEM.id}:
-            evidence_by_action[action] = authority_evidence_of(read.session, Actor(person, capacity), at), False
+            evidence_by_action[action] = (
+                authority_evidence_of(read.session, Actor.recorded(person, capacity), at),
+                False,
+            )
     moments = {
         evidence.granted_at
         for evidence, _attested in evidence_by_action.values()

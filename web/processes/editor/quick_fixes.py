@@ -132,6 +132,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "assumed_condition": _field("way", element_fact="flow"),
     "named_by_id": _field("work-type", "message"),
     "setting_without_effect": _CLEAN,
+    "lost_assignment": _field("role"),
     "said_otherwise": _CLEAN,
     "not_drawn": _FILES,
     "assumed_executable": _fix("executable"),

@@ -89,7 +89,7 @@ class Submission(Command):
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
         assert request.answered_by is not None
-        with uow.acting_as(Actor(request.answered_by, request.answered_capacity)):
+        with uow.acting_as(Actor.recorded(request.answered_by, request.answered_capacity)):
             self.record(uow, request, corrected_entries(uow.session, request))
         _close_corrected(uow, request)
 

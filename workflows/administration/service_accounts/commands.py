@@ -118,7 +118,7 @@ def split_names(comma_separated: str) -> tuple[str, ...]:
 
 def add_as_operator(uow: UnitOfWork, command: AddServiceAccount, *, operator: str) -> tuple[ServiceAccount, str]:
     """Create an account and its token without two-person approval, and record the operator's login name."""
-    if uow.actor.id != SYSTEM.id or (account := changes.submit(uow, command).result) is None:
+    if uow.actor is not SYSTEM or (account := changes.submit(uow, command).result) is None:
         raise NotAuthorized("Only the server's operator creates an account without a second person.")
     token = issue_token(uow, account.id)
     account.created_by = OPERATOR_PREFIX + operator
@@ -142,7 +142,7 @@ def revoke(uow: UnitOfWork, account_id: int, *, operator: str = "") -> None:
     account = _lock_account(uow, account_id)
     if account.revoked_at is None:
         account.revoked_at = uow.now
-        account.revoked_by = OPERATOR_PREFIX + operator if uow.actor.id == SYSTEM.id else uow.actor.id
+        account.revoked_by = OPERATOR_PREFIX + operator if uow.actor is SYSTEM else uow.actor.id
 
 
 def _lock_account(uow: UnitOfWork, account_id: int) -> ServiceAccount:
@@ -154,7 +154,7 @@ def _lock_account(uow: UnitOfWork, account_id: int) -> ServiceAccount:
 
 
 def _require_administrator(uow: UnitOfWork) -> None:
-    if uow.actor.id != SYSTEM.id and not administers(Directory().groups_of(uow.session, uow.actor, uow.now)):
+    if uow.actor is not SYSTEM and not administers(Directory().groups_of(uow.session, uow.actor, uow.now)):
         raise NotAuthorized("Only administrators manage service accounts.", act=ACTION)
 
 

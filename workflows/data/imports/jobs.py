@@ -54,7 +54,7 @@ class ImportRunner(QueueRunner[ApplyImport]):
     @override
     @collector_paused()
     def run(self, job: ApplyImport, progress: Progress, /) -> None:
-        with self._engine.unit_of_work(Actor(job.person_id, job.capacity)) as uow:
+        with self._engine.unit_of_work(Actor.recorded(job.person_id, job.capacity)) as uow:
             lock_catalogue(uow.session, job.catalogue)
             stored = find_import(uow.session, ImportKind.DATA, job.catalogue, job.import_id, lock=True)
             if stored is None or not stored.is_preview:

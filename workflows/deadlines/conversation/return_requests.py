@@ -230,7 +230,7 @@ def _reopen_for_asker(uow: UnitOfWork, task: Task, sent_id: str, asker: Actor) -
 
 def _asker(read: UnitOfWork, request: CaseNote) -> Actor:
     """Return the author of a request, with the positions that they have now."""
-    positions = Directory().groups_of(read.session, Actor(request.author, request.capacity), read.now)
+    positions = Directory().groups_of(read.session, Actor.recorded(request.author, request.capacity), read.now)
     return Actor(request.author, request.capacity, positions)
 
 

@@ -107,7 +107,7 @@ class ChangeCommand(ABC, Generic[Result]):
 
     def check(self, uow: UnitOfWork, /) -> None:
         """Check the requester's permission and the data. This runs on request, and again on approval."""
-        if uow.actor.id != SYSTEM.id and not administers(uow.actor.groups):
+        if uow.actor is not SYSTEM and not administers(uow.actor.groups):
             raise NotAuthorized(f"Expected an administrator, but {uow.actor.id!r} is not one.", act=self.kind)
 
     def validate(self, _uow: UnitOfWork, /) -> None:

@@ -73,7 +73,7 @@ def load_request(session: Session, table: type[R], number: int) -> R:
 
 def as_requester(uow: UnitOfWork, request: Request | None = None) -> AbstractContextManager[None]:
     """Act as the author of a request, or else as the present actor, with the positions that they hold now."""
-    actor = uow.actor if request is None else Actor(request.asked_by, request.capacity)
+    actor = uow.actor if request is None else Actor.recorded(request.asked_by, request.capacity)
     # The person is known only to the application that embeds this package.
     if request is not None and uow.session.get(Person, actor.id) is None:
         actor = replace(actor, groups=frozenset({request.capacity}))

@@ -110,7 +110,7 @@ def run_as_operator(uow: UnitOfWork, command: Command, *, operator: str) -> Appr
     Raises:
         SecondPersonNeeded: The actor is a person.
     """
-    if uow.actor.id != SYSTEM.id:
+    if uow.actor is not SYSTEM:
         raise SecondPersonNeeded(act=command.kind)
     lock_administration(uow.session)
     return _store_and_apply(uow, command, command.check(uow), operator=operator)

@@ -69,7 +69,7 @@ class ChangeApprovalRule(ChangeCommand[frozenset[str]]):
         actors = [uow.actor]
         if (number := running_request()) is not None:
             request = get_change(uow.session, number)
-            actors.append(Actor(request.answered_by or request.asked_by, request.answered_capacity))
+            actors.append(Actor.recorded(request.answered_by or request.asked_by, request.answered_capacity))
         for actor in actors:
             save_rule(uow.session, self.required, reason=self.reason, actor=actor, now=uow.now)
         return pending_rule_removals(uow.session)

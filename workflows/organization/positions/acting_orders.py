@@ -98,7 +98,7 @@ def issue_acting_order(
                 why="there",
             )
     _check_kind(session, position, kind, start, end)
-    if actor.id != SYSTEM.id:
+    if actor is not SYSTEM:
         require_eligible(session, person_id, position, start, end)
     order = ActingOrder(
         person_id=person_id,

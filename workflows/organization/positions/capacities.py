@@ -83,7 +83,7 @@ class Directory:
 
         The system actor needs no groups and has none. Every command calls this, so its statements are prepared.
         """
-        if actor.id == SYSTEM.id:
+        if actor is SYSTEM:
             return frozenset()
         session.flush()
         query, values = _groups_query(actor, at)
@@ -91,7 +91,7 @@ class Directory:
 
     def ask_ahead(self, session: Session, actor: Actor, at: dt.datetime) -> None:
         """Prefetch a person's groups together with a command's first read (engine.AsksAhead)."""
-        if actor.id != SYSTEM.id:
+        if actor is not SYSTEM:
             query, values = _groups_query(actor, at)
             query.ahead(session.connection(), values)
 

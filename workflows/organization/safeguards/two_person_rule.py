@@ -101,7 +101,7 @@ def approval_mode_of(session: Session, action: str, actor: Actor) -> ApprovalMod
     terms even if only one administrator or none can sign in, and for access to an account whatever the rule and the
     settings say.
     """
-    if actor.id == SYSTEM.id:
+    if actor is SYSTEM:
         return ApprovalMode.FREE
     invites_alone = ADMIN not in actor.groups and units_manage_staff(session)
     if invites_alone and action == "account_access":

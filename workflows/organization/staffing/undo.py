@@ -62,7 +62,7 @@ class UndoStaffImport(UndoImport):
     @override
     def authorize(self, uow: UnitOfWork, stored_import: StoredImport, /) -> None:
         uow.session.get_one(Unit, stored_import.scope, with_for_update=True)
-        if uow.actor.id != SYSTEM.id:
+        if uow.actor is not SYSTEM:
             rules = StaffingRules(uow)
             rules.require(rules.heads_unit(stored_import.scope))
             rules.require(

@@ -166,7 +166,7 @@ def _record_answers(
         origin,
         now=now,
         requested=request.measure_ids,
-        actor=engine.Actor(event.actor, event.capacity),
+        actor=engine.Actor.recorded(event.actor, event.capacity),
         confirmed=confirmed,
     )
     request.answers = request.answers | _with_notes(reply, changes, unusual)

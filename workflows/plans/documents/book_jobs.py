@@ -241,7 +241,7 @@ def _signature_of(session: Session, file: PlanFile) -> tuple[int | None, SealSta
     if signature is None:
         return None, None
     document = session.get_one(Document, file.document_id)
-    signer = Actor(signature.actor, signature.capacity)
+    signer = Actor.recorded(signature.actor, signature.capacity)
     return signature.id, build_seal_statement(session, document, edition, signer, signature.at)
 
 

@@ -217,7 +217,7 @@ def _seal_and_record(
         session,
         EDITION_SENT,
         edition_evidence(session, document, edition),
-        by=engine.Actor(event.actor, event.capacity),
+        by=engine.Actor.recorded(event.actor, event.capacity),
     )
 
 

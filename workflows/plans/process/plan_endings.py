@@ -64,7 +64,7 @@ def finalise_terminated_plan(session: Session, event: object, now: dt.datetime) 
     """
     if not isinstance(event, engine.events.InstanceEnded) or event.state == engine.InstanceState.COMPLETED:
         return
-    acting = ActorContext(session, engine.Actor(event.actor, event.capacity), now)
+    acting = ActorContext(session, engine.Actor.recorded(event.actor, event.capacity), now)
     instance_id = int(event.instance_id)
     if event.process_id in CYCLE_PROCESSES:
         cycle = session.scalar(select(Cycle).filter_by(process_instance_id=instance_id))

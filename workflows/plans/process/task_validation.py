@@ -79,7 +79,7 @@ def check_submission(session: Session, event: object, now: dt.datetime) -> None:
     """
     if not isinstance(event, engine.events.TaskCompleted):
         return
-    actor = engine.Actor(event.actor, event.capacity)
+    actor = engine.Actor.recorded(event.actor, event.capacity)
     ensure_may_decide(session, event.task_id, (event.process_id, event.element_id), actor, now)
     values = event.variables
     outcome = event.outcome or text(values, "outcome")
@@ -202,7 +202,7 @@ def _handle_signing(session: Session, event: engine.events.TaskCompleted, now: d
         return
     target = DecisionTarget(cycle=cycle, body=signer_of(document), document=document, edition=edition)
     answers = {"outcome": DecisionOutcome.RETURN, "comment": text(event.variables, "comment") or event.comment}
-    record_decision(session, target, answers, actor=engine.Actor(event.actor, event.capacity), now=now)
+    record_decision(session, target, answers, actor=engine.Actor.recorded(event.actor, event.capacity), now=now)
 
 
 def _known_edition(session: Session, document: Document, edition_variable: object) -> Edition | None:
@@ -238,7 +238,7 @@ def _attest_invitation(session: Session, event: engine.events.TaskCompleted, now
         return  # that evidence covers the meeting, and does not show who signed the invitation
     if document is not None and edition is not None:
         decision = {"body": str(signer_of(document)), "outcome": event.outcome or text(event.variables, "outcome")}
-        actor = engine.Actor(event.actor, event.capacity)
+        actor = engine.Actor.recorded(event.actor, event.capacity)
         evidence = edition_evidence(session, document, edition) | authority_details(session, actor, now)
         if paper is not None:
             evidence["paper"] = paper_audit_details(session, paper)

@@ -89,7 +89,7 @@ def load_tree(content: str) -> StoredTree:
 
 def lock_trees(uow: UnitOfWork) -> None:
     """Require an administrator or the operator, and wait for any other change of a tree."""
-    if uow.actor.id != SYSTEM.id and not administers(uow.actor.groups):
+    if uow.actor is not SYSTEM and not administers(uow.actor.groups):
         raise NotAuthorized(f"Expected an administrator, but got {uow.actor.id!r}.", act="import_tree")
     # The nation's row serves as the lock for all trees.
     lock_rows(uow.session, select(Unit.code).where(Unit.code == NATION))

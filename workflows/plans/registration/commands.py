@@ -85,7 +85,7 @@ class RegisterPlan(Command):
             or len(self.letter) > MAX_LETTER_NUMBER_LENGTH
         ):
             raise errors.LetterInvalid(field="letter")
-        if self.scan is None and uow.actor.id != SYSTEM.id:
+        if self.scan is None and uow.actor is not SYSTEM:
             raise errors.ScanMissing(field="scan")
         if self.book is not None and self.book.stored.media_type not in {PDF, DOCX, ODT}:
             raise errors.BookInvalid(field="book")

@@ -91,7 +91,7 @@ def check_permission(read: UnitOfWork, actor: Actor, unit: str) -> None:
 
 
 def _permitted_units(read: UnitOfWork, actor: Actor, units: set[str]) -> set[str]:
-    if actor.id == SYSTEM.id or administers(groups := Directory().groups_of(read.session, actor, read.now)):
+    if actor is SYSTEM or administers(groups := Directory().groups_of(read.session, actor, read.now)):
         return units
     return {unit for unit in units if any(group(role, unit) in groups for role in REGISTERING_ROLES)}
 

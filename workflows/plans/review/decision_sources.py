@@ -83,7 +83,7 @@ def ensure_decided(context: HandlerContext, target: DecisionTarget, is_recorded:
             and _is_unrecorded(session, step, target)
         )
         if is_source and _was_authorised(context, step, position):
-            return Actor(step.actor, step.capacity or "") if step.actor else context.actor
+            return Actor.recorded(step.actor, step.capacity or "") if step.actor else context.actor
     raise _no_decision_error(context, target)
 
 
@@ -91,7 +91,7 @@ def _was_authorised(context: HandlerContext, step: PlanStep, position: str | Non
     """Return whether an earlier task was completed with authority. A lawfully skipped task needs none."""
     if step.state != StepState.DONE or step.actor is None:
         return step.outcome == DecisionOutcome.SKIPPED
-    actor = Actor(step.actor, step.capacity or "")
+    actor = Actor.recorded(step.actor, step.capacity or "")
     return has_authority(context.session, step, position, actor, step.done_at or context.now)
 
 
@@ -167,7 +167,7 @@ def _identify_decider(context: HandlerContext, unrecorded: Sequence[PlanStep], d
         and (step.done_at is None or document.submitted_at is None or step.done_at >= document.submitted_at)
     ]
     named = [step for step in fitting if document.title in step.name]  # A task for one plan is named after it.
-    people = {Actor(step.actor or "", step.capacity or "") for step in named or fitting}
+    people = {Actor.recorded(step.actor or "", step.capacity or "") for step in named or fitting}
     return people.pop() if len(people) == 1 else context.actor
 
 

@@ -75,7 +75,7 @@ def deliver(
         if row.get("decision") == DecisionOutcome.REJECT and not can_answer_rejection(document):
             document.state = DocumentState.REJECTED
         decision = decision_with_source(context, DecidingTask(delivery.task_id, json.loads(delivery.words)))
-        actor = Actor(delivery.actor, delivery.capacity)
+        actor = Actor.recorded(delivery.actor, delivery.capacity)
         return document, record_agenda_item(session, target, row, decision, actor=actor, now=delivery.at)
 
     if stored is None and len(agenda) <= PLANS_AT_ONCE:

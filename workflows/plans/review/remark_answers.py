@@ -57,7 +57,7 @@ def store_remark_answers(session: Session, event: object, now: dt.datetime) -> N
     if edition is None:
         return
     engine.make_final(session, FinalReason.RECORDED)
-    actor = engine.Actor(event.actor, event.capacity)
+    actor = engine.Actor.recorded(event.actor, event.capacity)
     due_remarks = remarks_to_answer(session, document.plan_key)
     answering_editions = find_answering_editions(session, document)
     for row in (row for row in answers if number(row, "id") in {due_remark["id"] for due_remark in due_remarks}):

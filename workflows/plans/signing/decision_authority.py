@@ -54,7 +54,7 @@ def one_plan_per_position(session: Session, body: DecisionBody, plan_keys: Seque
 
 def has_authority(session: Session, step: PlanStep, position: str | None, actor: Actor, at: dt.datetime) -> bool:
     """Return whether the actor may complete a task for a position. If that is None, any person may."""
-    if actor.id == SYSTEM.id:
+    if actor is SYSTEM:
         return False
     if position is None:
         return True

@@ -68,7 +68,7 @@ def decision_evidence(session: Session, document: Document, edition: Edition, de
     if decision.paper_id is not None:
         details["paper"] = paper_audit_details(session, session.get_one(PaperRecord, decision.paper_id))
     if decision.outcome != DecisionOutcome.SKIPPED:
-        details |= authority_details(session, Actor(decision.actor, decision.capacity), decision.at)
+        details |= authority_details(session, Actor.recorded(decision.actor, decision.capacity), decision.at)
     return edition_evidence(session, document, edition) | details
 
 

@@ -49,7 +49,7 @@ def _handle(binding: Binding[Any], session: Session, event: object, now: dt.date
         )
     if not isinstance(event, (engine.events.InstanceStarted, engine.events.InstanceEnded, *_TASK_EVENTS)):
         return
-    context = ActorContext(session, Actor(event.actor, event.capacity), now)
+    context = ActorContext(session, Actor.recorded(event.actor, event.capacity), now)
     if isinstance(event, engine.events.InstanceStarted):
         starting_binding, record = session.info.get(STARTING_RECORD_KEY, (None, None))
         if starting_binding and starting_binding.column is binding.column and event.parent_id is None:

@@ -166,4 +166,4 @@ class Simulation:
         entry = next(
             entry for entry in history if entry.kind == "task_completed" and str(entry.details["task"]) == task.id
         )
-        return Actor(entry.actor, entry.capacity), text(entry.details, "outcome") or None
+        return Actor.recorded(entry.actor, entry.capacity), text(entry.details, "outcome") or None

@@ -26,6 +26,7 @@ from saanphaen.workflows.notifications.messages import NotificationMessage, list
 from saanphaen.workflows.organization.geography import areas_or_nation
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
+from tests.support.engine.members import Members
 
 PLANNER = "planner@TH-52"
 HEAD = "head@TH-52"
@@ -78,6 +79,7 @@ class Clockwork:
         self.driver = driver
         driver.clock.set(MONDAY)
         driver.plug(
+            identity=Members(["ann", "bob", "boss"], [PLANNER]),
             calendar=DueDates(areas_of),
             listeners=(DeadlineListener(areas_of=areas_of, basis_of=lambda _process, element: f"basis of {element}"),),
             duties=(

@@ -4,7 +4,7 @@ from contextlib import closing
 
 import pytest
 
-from saanphaen.engine import ProcessEngine
+from saanphaen.engine import DeploymentRejected, ProcessEngine
 from tests.support.engine.bpmn import process
 
 FILE = """<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" id="d" targetNamespace="urn:test">
@@ -23,6 +23,23 @@ def drawn(task):
 
 def java(setting, expression, namespace=JAVA[0]):
     return drawn(f'xmlns:x="{namespace}" x:{setting}="{expression}">')
+
+
+def jbpm(name, value):
+    specification = f'<ioSpecification><dataInput id="input" name="{name}"/></ioSpecification>'
+    association = f"<dataInputAssociation>{value}<targetRef>input</targetRef></dataInputAssociation>"
+    task = f'xmlns:x="http://www.jboss.org/drools" x:taskName="t">{specification}{association}'
+    return with_before_start(drawn(task), '<property id="_who" name="who"/>')
+
+
+def with_before_start(files, xml):
+    return {"p.bpmn": files["p.bpmn"].replace(b"<startEvent", f"{xml}<startEvent".encode())}
+
+
+def spiff_lane(name):
+    lanes = f'<laneSet><lane id="l" name="{name}"><flowNodeRef>t</flowNodeRef></lane></laneSet>'
+    file = with_before_start(drawn(">"), lanes)["p.bpmn"]
+    return {"p.bpmn": file.replace(b' id="d"', b' xmlns:x="http://spiffworkflow.org/bpmn/schema/1.0/core" id="d"')}
 
 
 def native(**settings):
@@ -48,6 +65,8 @@ def engine():
         java("candidateGroups", "${who},${who}"),
         drawn(ROLE.format("humanPerformer", "${who}")),
         drawn(ROLE.format("potentialOwner", "group(${who})")),
+        *(jbpm(name, "<sourceRef>_who</sourceRef>") for name in ("ActorId", "GroupId")),
+        jbpm("GroupId", "<assignment><from>#{who}</from><to>input</to></assignment>"),
     ],
 )
 def test_an_unusable_value_creates_an_incident_that_a_correction_resolves(engine, files):
@@ -91,3 +110,29 @@ def test_a_migration_does_not_open_a_task_to_everyone(engine):
     verdict = engine.try_migration(engine.plan_migration("p", 1, 2), run)
 
     assert [one.element_id for one in verdict.obstacles] == ["t"]
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        jbpm("ActorId", "<sourceRef>undeclared</sourceRef>"),
+        jbpm("ActorId", "<sourceRef>_who</sourceRef><transformation>who.boss()</transformation>"),
+        jbpm("ExcludedOwnerId", "<sourceRef>_who</sourceRef>"),
+        jbpm("SwimlaneActorId", "<sourceRef>_who</sourceRef>"),
+        java("candidateGroups", "managers", "https://example.org/another-engine"),
+        drawn(ROLE.format("potentialOwner", "the managers").replace("formalExpression", "expression")),
+        spiff_lane("Process Initiator"),
+    ],
+)
+def test_an_assignment_that_cannot_be_evaluated_is_refused(engine, files):
+    with pytest.raises(DeploymentRejected) as refused:
+        engine.deploy(files)
+
+    assert ("t", "lost_assignment") in {(problem.element_id, problem.rule) for problem in refused.value.problems}
+
+
+def test_a_lane_of_spiffworkflow_names_the_candidate_group(engine):
+    engine.deploy(spiff_lane("Finance, North"))
+    engine.start("p")
+
+    assert [task.candidate_groups for task in engine.tasks()] == [("Finance, North",)]

@@ -13,7 +13,7 @@ import pytest
 from sqlalchemy import inspect, make_url, text
 from sqlalchemy.exc import DBAPIError, IntegrityError
 
-from saanphaen.engine import Actor, DatabaseUnavailable, NotAuthorized, ProcessEngine, head_revision, open_database
+from saanphaen.engine import DatabaseUnavailable, ProcessEngine, head_revision, open_database
 from saanphaen.engine.store import open_connections
 from tests.benchmarks.throwaway_postgres import Postgres
 from tests.support.engine.bpmn import process
@@ -162,13 +162,3 @@ def test_a_url_may_name_a_schema_of_postgresql_for_the_engine(postgres: Postgres
 
     assert "bpm_task" in inspect(hosts).get_table_names("apart")
     hosts.dispose()
-
-
-def test_an_actor_without_groups_is_trusted_but_offered_nothing_of_a_group(memory_driver: Driver) -> None:
-    memory_driver.deploy(ONE_TASK)
-    engine, task = memory_driver.engine, memory_driver.task("look", memory_driver.start("p"))
-
-    assert engine.tasks(actor="somsri") == []
-    with pytest.raises(NotAuthorized):
-        engine.complete(task.id, actor=Actor("somsri", groups=frozenset({"guests"})))
-    assert engine.complete(task.id, actor="somsri").completed_by == "somsri"

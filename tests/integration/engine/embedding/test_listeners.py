@@ -9,6 +9,12 @@ import pytest
 from saanphaen.engine import InstanceNotFound, before_commit, events, process_of
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
+from tests.support.engine.members import Members
+
+
+@pytest.fixture
+def driver(driver: Driver) -> Driver:
+    return driver.plug(identity=Members(["ann", "bob"], ["planner", "g"]))
 
 
 def test_listeners_hear_of_every_step_in_order(driver: Driver) -> None:

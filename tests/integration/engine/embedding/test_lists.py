@@ -8,9 +8,21 @@ from dataclasses import replace
 import pytest
 from sqlalchemy import text
 
-from saanphaen.engine import Actor, InboxFilter, InvalidArgument, TaskFilter, TaskList, TaskNotFound, open_database
+from saanphaen.engine import (
+    SYSTEM,
+    Actor,
+    InboxFilter,
+    InvalidArgument,
+    TaskFilter,
+    TaskList,
+    TaskNotFound,
+    open_database,
+)
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
+
+PLANNERS = ["planner@TH-50", "planner@TH-51", "planner@TH-52"]
+ANN, BOB = Actor("ann", groups=PLANNERS), Actor("bob", groups=PLANNERS)
 
 
 @pytest.fixture
@@ -38,7 +50,7 @@ def test_a_pool_holds_what_its_groups_may_take(board: Driver) -> None:
 def test_a_pools_first_page_has_its_oldest_open_tasks(board, unassigned, expected):
     tasks = board.engine.tasks()
     board.engine.complete(tasks[0].id)
-    board.engine.claim(tasks[1].id, "bob")
+    board.engine.claim(tasks[1].id, BOB)
     wanted = TaskFilter(candidate_groups=["planner@TH-50", "planner@TH-51"], unassigned=unassigned)
 
     with board.engine.reading() as reading:
@@ -48,8 +60,8 @@ def test_a_pools_first_page_has_its_oldest_open_tasks(board, unassigned, expecte
 def test_an_actor_sees_what_they_have_and_what_they_may_take(board: Driver) -> None:
     ann = Actor("ann", groups=frozenset({"planner@TH-50"}))
     taken = board.engine.tasks(candidate_groups=["planner@TH-51"])[0]
-    board.engine.assign(taken.id, "ann", "system")
-    board.engine.claim(board.engine.tasks(candidate_groups=["planner@TH-50"])[0].id, "bob")
+    board.engine.assign(taken.id, "ann", SYSTEM)
+    board.engine.claim(board.engine.tasks(candidate_groups=["planner@TH-50"])[0].id, BOB)
 
     found = board.engine.tasks(actor=ann, process_id="p")
 
@@ -100,7 +112,7 @@ def test_an_archive_lists_what_a_person_finished_newest_first(board: Driver) -> 
     finished = []
     for task in board.engine.tasks(process_id="p", limit=3):
         board.clock.advance(minutes=1)
-        board.engine.complete(task.id, {}, "ann")
+        board.engine.complete(task.id, {}, ANN)
         finished.insert(0, task.id)
 
     with board.engine.reading() as reading:
@@ -119,7 +131,7 @@ def test_what_somebody_has_handed_on_waits_among_what_others_have_until_it_is_do
         next(task for task in board.engine.tasks() if task.business_key == key) for key in ("key-0", "key-3")
     )
     for task in (dated, undated):
-        board.engine.claim(task.id, "ann")
+        board.engine.claim(task.id, ANN)
         board.engine.assign(task.id, "bob", "ann")
     board.engine.assign(undated.id, "eve", "bob")
 
@@ -134,7 +146,7 @@ def test_what_somebody_has_handed_on_waits_among_what_others_have_until_it_is_do
 
     assert waiting() == (["key-0", "key-3"], 2, (1, 1))
     assert waiting(task_id=dated.id)[0] == ["key-0"]
-    board.engine.complete(dated.id, {}, "bob")
+    board.engine.complete(dated.id, {}, BOB)
     assert waiting() == (["key-3"], 1, (0, 1))
     board.engine.assign(undated.id, "ann", "eve")
     assert waiting() == ([], 0, (0, 0))

@@ -187,7 +187,7 @@ def raises_odd_words(_work: object) -> None:
 @pytest.mark.parametrize(
     ("handler", "code", "words"),
     [
-        (awaited, "handler_unfit", "async"),
+        (lambda work: awaited(_work=work), "handler_unfit", "something to await"),
         (lambda _work: "done", "handler_unfit", "returned str"),
         (lambda _work: False, "handler_unfit", "returned bool"),
         (lambda _work: [("sent", True)], "handler_unfit", "returned list"),

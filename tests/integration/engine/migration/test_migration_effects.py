@@ -11,6 +11,7 @@ from saanphaen.engine import Actor, InstanceState, NotAuthorized, StateConflict,
 from tests.integration.engine.migrating import codes, plan
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver
+from tests.support.engine.members import Members
 from tests.support.engine.soundness import check_invariants
 
 
@@ -118,6 +119,7 @@ def test_a_condition_that_holds_already_is_seen(memory_driver: Driver) -> None:
 
 
 def test_what_the_new_version_says_otherwise_of_a_task_holds_and_what_people_did_stays(driver: Driver) -> None:
+    driver.plug(identity=Members(["ann"], ["y"]))
     old = process("p").start().user_task("a", name="A", groups="x", priority="10").end()
     new = process("p").start().user_task("b", name="A", groups="y", priority="10").user_task("c").end()
     moving = plan(driver, old, new)

@@ -15,7 +15,7 @@ from tests.support.engine.driver import Driver
 from tests.support.engine.element_instances import record_element_instances  # noqa: F401
 from tests.support.engine.soundness import check_invariants
 
-DESK, OTHER = Actor("desk", "desk"), Actor("other", "office")
+DESK, OTHER = Actor("desk", "desk", ["desk", "office"]), Actor("other", "office", ["desk", "office"])
 
 
 def collecting(*, after: str = "") -> Builder:

@@ -29,6 +29,14 @@ from saanphaen.engine import (
 )
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver
+from tests.support.engine.members import Members
+
+CLAIMANTS = [f"p{n}" for n in range(6)]
+
+
+@pytest.fixture
+def driver(driver: Driver) -> Driver:
+    return driver.plug(identity=Members(["ann", "bob", "somchai", "governor", *CLAIMANTS], ["planner", "governor"]))
 
 
 def approval() -> Builder:
@@ -143,7 +151,7 @@ def test_of_many_who_claim_one_task_exactly_one_gets_it(driver: Driver) -> None:
     task = driver.task("draft", run)
     engine = driver.engine
 
-    results = together(*(lambda name=f"p{n}": engine.claim(task.id, name) for n in range(6)))
+    results = together(*(lambda name=name: engine.claim(task.id, name) for name in CLAIMANTS))
 
     assert sum(not isinstance(result, EngineError) for result in results) == 1
     assert all(isinstance(result, TaskAlreadyClaimed) for result in results if isinstance(result, EngineError))

@@ -15,6 +15,7 @@ from saanphaen.workflows.notifications.new_tasks import NewTaskNotifier, TaskEve
 from tests.integration.deadlines.due_dates.conftest import GOVERNOR, MONDAY, PLANNER, Office, areas_of
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
+from tests.support.engine.members import Members
 
 
 class Desk:
@@ -25,6 +26,7 @@ class Desk:
         self.office = Office()
         driver.clock.set(MONDAY)
         driver.plug(
+            identity=Members(["ann", "governor"], [PLANNER, GOVERNOR]),
             calendar=DueDates(areas_of),
             listeners=(
                 DeadlineListener(areas_of=areas_of, basis_of=lambda _process, element: element),

@@ -6,6 +6,7 @@ import pytest
 
 from saanphaen.engine import ProcessEngine
 from saanphaen.engine.bpmn.model import Expression, Mapping_
+from saanphaen.engine.bpmn.reader import read
 from saanphaen.engine.validation import validate
 from tests.support.engine.bpmn_xml import bpmn_file, line
 from tests.support.engine.other_engine_diagrams import CAMUNDA_7, FLOWABLE, JAVA_IN_IT, JBPM, SPIFFWORKFLOW
@@ -145,14 +146,15 @@ JBPM_HEAD = 'xmlns:tns="http://www.jboss.org/drools"'
 
 
 @pytest.mark.parametrize("name", ["ActorId", "GroupId"])
-def test_a_jbpm_assignment_from_a_variable_gets_a_warning(name: str):
+def test_a_jbpm_assignment_from_a_variable_is_evaluated(name: str):
     inside = f"""<bpmn:property id="manager"/><bpmn:startEvent id="s"/><bpmn:endEvent id="e"/>
       <bpmn:userTask id="x"><bpmn:ioSpecification><bpmn:dataInput id="who" name="{name}" tns:dtype="String"/>
       </bpmn:ioSpecification><bpmn:dataInputAssociation><bpmn:sourceRef>manager</bpmn:sourceRef>
       <bpmn:targetRef>who</bpmn:targetRef></bpmn:dataInputAssociation></bpmn:userTask>"""
     data = bpmn_file(inside + line("s", "x", "e"), head=JBPM_HEAD)
 
-    assert ("x", "setting_without_effect") in told(data, "warning")
+    settings = read(data, "test.bpmn").processes[0].elements["x"].user_task
+    assert (settings.assignee if name == "ActorId" else settings.candidate_groups).text == "manager"
     assert told(data, "error") == set()
 
 

@@ -115,7 +115,7 @@ def _check_completed_task(session: Session, event: engine.events.TaskCompleted, 
     step = (event.process_id, event.element_id)
     outcome = text(event.variables, "outcome") or event.outcome
     if event.element_id in GUARDED_TASKS and outcome not in _NON_ADVANCING_OUTCOMES:
-        actor = Actor(event.actor, event.capacity)
+        actor = Actor.recorded(event.actor, event.capacity)
         announces = event.element_id == ANNOUNCE_STEP
         settle_open_rounds(session, event.business_key or "", announces=announces, actor=actor, now=now)
     elif event.element_id == _SIGNING_UNCHANGED and outcome not in _NON_ADVANCING_OUTCOMES:

@@ -373,7 +373,7 @@ def _load_later_actions(
         return {}
     log = ContentChange
     first = uow.session.get_one(log, entries[0].id)
-    in_step = written_by_actor(copy.document, Actor(first.actor, first.capacity)) & (log.id <= entries[-1].id)
+    in_step = written_by_actor(copy.document, Actor.recorded(first.actor, first.capacity)) & (log.id <= entries[-1].id)
     query = select(log.uid, log.actor, log.act).where(log.document_id == copy.document.id, log.id > entries[0].id)
     actions: dict[str, list[tuple[str, ChangeAction]]] = {}
     for uid, person, action in uow.session.execute(query.where(~in_step, log.uid != "").distinct().limit(_MAX_ENTRIES)):

@@ -161,7 +161,7 @@ def _find_resolution_slips(read: UnitOfWork, condition: ColumnElement[bool]) -> 
             document=document,
             task=tasks[decision.task_id],
             form_values={},
-            by=Actor(decision.actor, decision.capacity),
+            by=Actor.recorded(decision.actor, decision.capacity),
             at=decision.at,
             mark=f".{decision.id}",
             decision=decision,
@@ -197,7 +197,7 @@ def letters_of_task(
     if completion is None or not _produces_letter(task, kinds[0], completion.details):
         return
     form_values = mapping(completion.details.get("variables"))
-    actor = Actor(completion.actor, completion.capacity)
+    actor = Actor.recorded(completion.actor, completion.capacity)
     mark = str(completion.details.get(NUMBERED_IN, completion.seq))  # A new number replaces the stored copy.
     letter = LetterContext(
         kind=kinds[0],
@@ -222,7 +222,7 @@ def letters_of_task(
             letter = replace(
                 letter,
                 decision=decision,
-                by=Actor(decision.actor, decision.capacity),
+                by=Actor.recorded(decision.actor, decision.capacity),
                 at=decision.at,
                 mark=f"{completion.seq}.{decision.id}",
             )

@@ -202,7 +202,7 @@ def _build_package(uow: UnitOfWork, document: Document, issued: IssuedFile) -> E
     reports = tuple(event for event in events if side is Side.SENDER and event.act is Act.REPORT)
     edition, file = content_files_by_edition(uow.session, document)[issued.edition]
     signature = online_signature(uow.session, edition)
-    signer = _official(uow, Actor(signature.actor, signature.capacity), signature.at) if signature else None
+    signer = _official(uow, Actor.recorded(signature.actor, signature.capacity), signature.at) if signature else None
     entry = EditionEntry(number=edition.number, hash=edition.hash, source_sha256=file.sha256, signer=signer)
     return replace(package, edition=entry, events=reports)
 
