@@ -164,6 +164,7 @@ lint: saanphaen
 	$(BIN)/lint-imports --no-cache
 	$(BIN)/codespell README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md docs engine workflows web migrations tests
 	$(BIN)/djlint --lint --quiet web/templates
+	$(BIN)/python -m saanphaen.web.release.page_checks
 	$(BIN)/python -m saanphaen.web.release.translations check
 	$(BIN)/python -m saanphaen.web.release.script_checks
 

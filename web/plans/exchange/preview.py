@@ -17,6 +17,7 @@ from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.organization.approvals.descriptions import CommandDescription, describes
 from saanphaen.web.plans.documents.verification import paper_code
+from saanphaen.web.plans.exchange.forms import ImportForm
 from saanphaen.web.plans.exchange.proposal_changes import change_facts, content_facts
 from saanphaen.web.plans.paper_records.letter_fields import plan_url
 from saanphaen.workflows.core.money import format_baht
@@ -91,9 +92,14 @@ def import_choices(read: Reading, command: ImportSealedFile) -> list[tuple[str, 
     if call := command.package.call:
         moved = date_changes(read.session, get_document(read.session, command.plan_key), call)
         has_other_dates = any(change.step != CUT_OFF_STEP for change in moved)
-        return [("adopts_calendar", "1", _("Use the cluster's other dates too"))] if has_other_dates else []
+        label = _("Use the cluster's other dates too")
+        return [(ImportForm.adopts_calendar.name, "1", label)] if has_other_dates else []
     return [
-        ("still_offered", proposal.uid, _("The province has not withdrawn “%(name)s”", name=proposal.name))
+        (
+            ImportForm.still_offered.name,
+            proposal.uid,
+            _("The province has not withdrawn “%(name)s”", name=proposal.name),
+        )
         for proposal in command.changes(read).unlisted
     ]
 
