@@ -150,6 +150,7 @@ def install_navigation(app: Flask, declared: Sequence[NavigationPage]) -> None:
     app.extensions[_PAGES_EXTENSION] = declared
     app.jinja_env.globals.update(
         current_location=current_location,
+        empty_location=Location(),
         folded_links=folded_links,
         has_navigation=has_navigation,
         page_link=Link,

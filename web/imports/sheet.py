@@ -17,6 +17,7 @@ from flask import request
 from flask_babel import gettext as _
 
 from saanphaen.web.core import inputs
+from saanphaen.web.core.task_forms.bound_form import FormError
 from saanphaen.web.core.text.imports.interpretation import question_text, value_label
 from saanphaen.web.core.text.template_texts import language
 from saanphaen.web.imports.sheet_fields import ChoiceField, ChoiceFields, SubmittedChoices
@@ -192,13 +193,10 @@ class SheetPreview:
         return self.submitted.entries if self.submitted else {}
 
     @property
-    def errors(self) -> list[dict[str, str]]:
+    def errors(self) -> list[FormError]:
         """The entries of the error summary."""
         errors = self.submitted.errors if self.submitted else {}
-        return [
-            {"html_id": ChoiceField.id_of(key) if self.is_editing else "answer", "message": errors[key]}
-            for key in errors
-        ]
+        return [FormError(ChoiceField.id_of(key) if self.is_editing else "answer", errors[key]) for key in errors]
 
     @property
     def remembered(self) -> Choices:

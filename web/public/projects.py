@@ -57,7 +57,7 @@ def projects(unit: str, cycle: str) -> Response:
             money=format_public_amount,
             supported=supported_uids(read.session, owner.code),
             progress=released_progress(read.session, plan.document, content) if content else {},
-            **(_project_list_context(read.session, content) if content else {}),
+            **(_project_list_context(read.session, content) if content else {"districts": (), "chosen": None}),
         )
         return cacheable_response(page)
 

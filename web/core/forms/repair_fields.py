@@ -11,18 +11,11 @@ from flask import request
 from flask_babel import gettext as _
 
 from saanphaen.web.core.composition import evaluate_typed_feel
+from saanphaen.web.core.task_forms.bound_form import FormError
 from saanphaen.web.core.task_forms.process_variables import UnreadableValue, ValueKind, Variable, read_value
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 
 MAX_NAME_LENGTH: Final = 200
-
-
-@dataclass(frozen=True, slots=True)
-class EntryError:
-    """A validation error in one field."""
-
-    html_id: str
-    message: str
 
 
 @dataclass(slots=True, kw_only=True)
@@ -41,7 +34,7 @@ class TypedRepair:
     reason: str = ""
     # `value` after parsing
     parsed_value: object = None
-    errors: list[EntryError] = field(default_factory=list)
+    errors: list[FormError] = field(default_factory=list)
 
     @property
     def changes(self) -> dict[str, object]:
@@ -54,7 +47,7 @@ class TypedRepair:
 
     def refuse(self, html_id: str, message: str) -> None:
         """Record an error for a field."""
-        self.errors.append(EntryError(html_id, message))
+        self.errors.append(FormError(html_id, message))
 
     def load_from_request(self) -> None:
         """Copy the input from the submitted form."""

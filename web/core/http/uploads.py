@@ -18,6 +18,7 @@ from flask_babel import lazy_gettext as _l
 from werkzeug.datastructures import FileStorage
 
 from saanphaen.web.core.composition import composition
+from saanphaen.web.core.task_forms.bound_form import FormError
 from saanphaen.web.core.text.formatting import file_size
 from saanphaen.workflows.core.files.errors import FileRefused, ScannerUnavailable, StoreFull
 from saanphaen.workflows.core.files.external_content import ExternalKind
@@ -89,14 +90,6 @@ _UNAVAILABLE: dict[str, LazyString] = {
 
 
 @dataclass(frozen=True, slots=True)
-class UploadProblem:
-    """One entry of the error summary. `html_id` identifies the input that it is about."""
-
-    html_id: str
-    message: str
-
-
-@dataclass(frozen=True, slots=True)
 class UploadOptions:
     """The choices submitted with the files. They stay in the form if the files are rejected."""
 
@@ -139,18 +132,18 @@ class UploadOptions:
         """Whether the files stay with the plan while its unit answers a reviewing committee without a new edition."""
         return self.keep != "edition" and self.role in PLAN_WIDE_ROLES
 
-    def problems(self, files: Sequence[FileStorage]) -> list[UploadProblem]:
+    def problems(self, files: Sequence[FileStorage]) -> list[FormError]:
         """Return the errors for missing or incompatible choices."""
         errors = []
         max_files = composition().settings.upload_files
         if not files:
-            errors.append(UploadProblem("upload-file", _("Choose a file.")))
+            errors.append(FormError("upload-file", _("Choose a file.")))
         elif len(files) > max_files:
-            errors.append(UploadProblem("upload-file", _("Choose at most %(num)s files at once.", num=max_files)))
+            errors.append(FormError("upload-file", _("Choose at most %(num)s files at once.", num=max_files)))
         if self.role is None:
-            errors.append(UploadProblem("upload-role", _("Choose the file type.")))
+            errors.append(FormError("upload-role", _("Choose the file type.")))
         elif self.replaces is None and self.whole_plan and self.role not in PLAN_WIDE_ROLES:
-            errors.append(UploadProblem("upload-keep", _("The plan document and its forms belong to one edition.")))
+            errors.append(FormError("upload-keep", _("The plan document and its forms belong to one edition.")))
         return errors
 
 
@@ -164,7 +157,7 @@ class ReceivedFiles:
     """The checked files of a request. They enter the store only when `keep` is called."""
 
     files: list[tuple[str, IncomingFile]] = field(default_factory=list)
-    problems: list[UploadProblem] = field(default_factory=list)
+    problems: list[FormError] = field(default_factory=list)
     unavailable: bool = False  # nothing is wrong with the files, but they cannot be accepted now
     _is_committed: bool = False
 
@@ -211,9 +204,9 @@ def receiving(
                 )
             except FileRefused as refusal:
                 message = describe_file_refusal(refusal, name, photographs=photographs)
-                received.problems.append(UploadProblem("upload-file", message))
+                received.problems.append(FormError("upload-file", message))
             except (ScannerUnavailable, StoreFull) as error:
-                received.problems.append(UploadProblem("upload-file", _report_unavailable(error)))
+                received.problems.append(FormError("upload-file", _report_unavailable(error)))
                 received.unavailable = True
                 break
         yield received

@@ -14,6 +14,7 @@ from saanphaen.web.core.config.settings import Settings
 from saanphaen.web.core.runtime.compiled_templates import CompiledTemplates
 from saanphaen.web.core.runtime.html_attributes import html_attributes, keypad
 from saanphaen.web.core.runtime.template_whitespace import TrimIndentation
+from saanphaen.web.core.runtime.undefined_values import undefined_class
 from saanphaen.workflows.core.numbers import without_exponent
 
 
@@ -46,6 +47,7 @@ def configured_application(settings: Settings) -> Flask:
     if settings.trusted_proxies:
         hops = settings.trusted_proxies
         app.wsgi_app = ProxyFix(app.wsgi_app, x_for=hops, x_proto=hops, x_host=hops)  # type: ignore[method-assign]
+    app.jinja_env.undefined = undefined_class()
     app.jinja_env.trim_blocks = app.jinja_env.lstrip_blocks = True
     app.jinja_env.add_extension(TrimIndentation)
     app.jinja_env.filters["attributes"] = html_attributes

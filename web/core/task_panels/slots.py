@@ -184,8 +184,8 @@ def fill_slots(
     """Run the templates of the contributions. They may query the database, so the caller keeps its session open."""
     slots = Slots(set(opened))
     calls = (slots.summary, slots.fact, slots.concern, slots.action, slots.attachments, slots.wait, slots.detail)
-    variables: dict[str, Any] = {"task": task, "slots": slots, **{call.__name__: call for call in calls}, **shared}
-    variables = template_variables() | variables
+    variables: dict[str, Any] = {"task": task, "slots": slots, "page": None, "only_detail": ""}
+    variables = template_variables() | variables | {call.__name__: call for call in calls} | shared
     for contribution in contributions:
         template = current_app.jinja_env.get_template(contribution.template)
         template.render(variables, context=contribution.context, title=contribution.title, load=contribution.load)

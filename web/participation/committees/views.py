@@ -102,9 +102,10 @@ def new(unit: str) -> tuple[str, int] | Response:
     if planned := form.submit(plan):
         return redirect_after_save(planned.result)
     with reading() as read:
-        return render(
-            "schedule", unit, form=form, meeting=None, refusal=None, waiting=list_pending_items(read, unit)
-        ), form.status
+        has_seats = read.session.get(Committee, unit) is not None
+        waiting = list_pending_items(read, unit)
+        page = render("schedule", unit, form=form, meeting=None, refusal=None, waiting=waiting, has_seats=has_seats)
+    return page, form.status
 
 
 @blueprint.get(_MEETING)

@@ -58,6 +58,8 @@ def _render_announcement(read: Reading, round_page: RoundPage, form: ForumForm |
         is_readable=bool(books or find_draft(read.session, round_page.round)),
         may_shorten=may_order_early_closing(read, round_page.round.document, current_user.actor),
         notes=notes,
+        # The links to the PDFs change with the notes that they print, so that no cache serves an older one.
+        revision=forums.forum_notes_revision(read.session, round_page.round),
         form=form or ForumForm(round_page, notes),
         picture_of=qr_code_svg,
     )

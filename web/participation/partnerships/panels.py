@@ -39,7 +39,7 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
     access = current_access(PlanningOfficeAccess)
     if not queries.may_read(partnership, access):
         return None
-    context: dict[str, object] = {"partnership": partnership, "commitment": commitment}
+    context: dict[str, object] = {"partnership": partnership, "commitment": commitment, "remark": ""}
     action = None if task.ended_at else AGREEMENT.action_of(read, task) or COMMITMENT.action_of(read, task)
     context |= {"action": action.name if action else "", "access": access, "today": day_of(read.now)}
     context["is_offered"] = task.is_offered_to(present_user().actor.id, access.groups)

@@ -55,7 +55,7 @@ def agency_files_panel(read: Reading, task: Task) -> Contribution | None:
         context = _context(read, task, data_return)
         if not context["files"] and task.ended_at is not None:
             return None
-        return Contribution("plans/slots/attached.html", context)
+        return Contribution("plans/slots/attached.html", {**context, "success_message": "", "wrong": ""})
     document = find_document(read.session, key) if key else None
     if document is None:
         return None

@@ -29,7 +29,6 @@ from saanphaen.web.core.http.preferences import safe_local_url
 from saanphaen.web.core.http.request_limits import takes_files
 from saanphaen.web.core.http.uploads import (
     UploadOptions,
-    UploadProblem,
     accepted_endings,
     describe_accepted_types,
     describe_file_refusal,
@@ -42,6 +41,7 @@ from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.stored_files import damaged_file_response, open_stored, send_bytes
+from saanphaen.web.core.task_forms.bound_form import FormError
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.plans.attachments.integrity_alerts import report_broken_seal
 from saanphaen.web.plans.attachments.personal_data import search_uploaded_book
@@ -146,13 +146,13 @@ def upload(cycle: str, unit: str) -> AnyResponse:
             uploaded, replaced = transact(attach)
         except PlanClosed:
             message = _("This plan is finished and no longer accepts files.")
-            return _upload_error_response(key, upload_options, [UploadProblem("upload-file", message)])
+            return _upload_error_response(key, upload_options, [FormError("upload-file", message)])
         except PlanNotFound:
             message = _("The file that was to be replaced no longer exists. Choose again.")
-            return _upload_error_response(key, upload_options, [UploadProblem("upload-replaces", message)])
+            return _upload_error_response(key, upload_options, [FormError("upload-replaces", message)])
         except FileRefused as refused:
             return _upload_error_response(
-                key, upload_options, [UploadProblem("upload-file", describe_file_refusal(refused, ""))]
+                key, upload_options, [FormError("upload-file", describe_file_refusal(refused, ""))]
             )
         # The transaction is committed, so the files must not be cleaned up.
         incoming.mark_committed()
@@ -319,7 +319,7 @@ def _describe_name_clash(file: AttachedFile) -> str:
 
 
 def _upload_error_response(
-    key: str, upload_options: UploadOptions, problems: Sequence[UploadProblem], *, status: int = 422
+    key: str, upload_options: UploadOptions, problems: Sequence[FormError], *, status: int = 422
 ) -> AnyResponse:
     log.info("upload_refused", plan=key, count=len(problems))
     if request.headers.get("HX-Request"):
@@ -339,7 +339,7 @@ def _render_documents(
     key: str,
     *,
     upload_options: UploadOptions | None = None,
-    problems: Sequence[UploadProblem] = (),
+    problems: Sequence[FormError] = (),
     message: str = "",
     copies_warning: str = "",
 ) -> str:

@@ -231,6 +231,8 @@ def content_slots(read: Reading, task: Task) -> Contribution | None:
             "pins": pins.get(document.id, ()),
             "edition": number,
             "compared": partial(_comparison_context, read, task, document, file),
+            "is_broken": False,
+            "holds": None,
             **(
                 _findings_context(read, task, document, file, number)
                 if is_only
@@ -358,9 +360,9 @@ def _comparison_context(read: Reading, task: Task, document: Document, file: Pla
     finder = BaselineFinder(read, document, edition, file)
     seen = contents_seen_before(read, task).get(document.plan_key)
     # "proposed" is the automatic assessment of whether the change is substantive.
-    context: dict[str, object] = {"proposed": assess_edition(read, document, edition)}
+    context: dict[str, object] = {"proposed": assess_edition(read, document, edition), "seen": seen, "changes": None}
     if seen is not None:
-        context |= {"seen": seen, "changes": differences_between(document.plan_key, seen, edition.number)}
+        context["changes"] = differences_between(document.plan_key, seen, edition.number)
     elif (last_plan := finder.baseline_for_edition(last_announced_edition(read.session, document))) and (
         current := load_readable_content(read, edition)
     ):

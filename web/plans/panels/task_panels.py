@@ -361,7 +361,8 @@ def opinion_answers_panel(read: Reading, task: Task) -> Contribution | None:
     if not opinions:
         return None
     title = str(_("Answers to the opinions (%(count)s)", count=len(opinions)))
-    return Contribution("plans/slots/answered.html", {"view": view, "opinions": opinions, "code": "answered"}, title)
+    context = {"view": view, "opinions": opinions, "code": "answered", "is_sample": False}
+    return Contribution("plans/slots/answered.html", context, title)
 
 
 def advance_opinions_panel(read: Reading, task: Task) -> Contribution | None:

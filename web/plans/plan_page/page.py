@@ -21,11 +21,12 @@ from saanphaen.web.core.composition import Reading, composition, directory
 from saanphaen.web.core.display.acting_orders import substitution_notes
 from saanphaen.web.core.display.signers import build_signature_block
 from saanphaen.web.core.display.stages import STAGE_LABELS
-from saanphaen.web.core.http.uploads import UploadOptions, UploadProblem
+from saanphaen.web.core.http.uploads import UploadOptions
 from saanphaen.web.core.inputs import Code, Query
 from saanphaen.web.core.permissions.partner_masking import hides_opinion_author, mask_for_partner
 from saanphaen.web.core.permissions.visibility import visibility_of_user
 from saanphaen.web.core.record_forms import Form
+from saanphaen.web.core.task_forms.bound_form import FormError
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.core.users.current_user import SignedIn
 from saanphaen.web.core.users.former_names import HistoricalNames
@@ -448,7 +449,7 @@ def render_page(
     upload_choice: UploadOptions | None = None,
     refused_form: Form | None = None,
     refused_number: Form | None = None,
-    problems: Sequence[UploadProblem] = (),
+    problems: Sequence[FormError] = (),
 ) -> str:
     """Render the page with none, one or all of its parts. Rejected input is shown with its errors."""
     edition = edition_to_display(read.session, document, view.page, is_sent=view.is_past_drafting)

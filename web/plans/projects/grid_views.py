@@ -24,9 +24,10 @@ from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.record_forms import Form
+from saanphaen.web.core.task_forms.bound_form import FormError
 from saanphaen.web.core.text.years import year_label
 from saanphaen.web.plans.projects.blueprint import blueprint
-from saanphaen.web.plans.projects.grid.cells import FieldError, Refused, SubmittedGrid, submitted_edits
+from saanphaen.web.plans.projects.grid.cells import Refused, SubmittedGrid, submitted_edits
 from saanphaen.web.plans.projects.grid.listing import ProjectListing, facets_of, grid_url, issue_name
 from saanphaen.web.plans.projects.views import grid_page
 from saanphaen.web.plans.projects.working_copy import load_project_workspace, require_writable_plan_share
@@ -87,7 +88,7 @@ def change_many(cycle: str, unit: str) -> Response | str | tuple[str, int]:
         space, office = load_project_workspace(read, cycle, unit)
         form = BulkForm(read.session, space.content, is_office=share is not None)
         change = form.change()
-        if not token and not isinstance(change, FieldError):
+        if not token and not isinstance(change, FormError):
             uids = uids or [project.uid for project in ProjectListing(space, office).matching_projects]
             preview = bulk_changes.preview(space.content, share, uids, change)
             return render_template(
@@ -100,7 +101,7 @@ def change_many(cycle: str, unit: str) -> Response | str | tuple[str, int]:
                 unavailable=len(set(uids)) - len(preview.selected),
                 **bulk_preview_context(preview, change),
             )
-    if isinstance(change, FieldError):
+    if isinstance(change, FormError):
         return grid_page(cycle, unit, Refused(bulk_error=change)), HTTPStatus.UNPROCESSABLE_ENTITY
     if selection.goes_back:
         return grid_page(cycle, unit, Refused())
@@ -114,7 +115,7 @@ def change_many(cycle: str, unit: str) -> Response | str | tuple[str, int]:
         "These projects have changed since the preview, so nothing was applied this time. "
         "Check whether the change is still needed before you preview it again."
     )
-    return grid_page(cycle, unit, Refused(bulk_error=FieldError("project-grid", message))), HTTPStatus.CONFLICT
+    return grid_page(cycle, unit, Refused(bulk_error=FormError("project-grid", message))), HTTPStatus.CONFLICT
 
 
 def _amount_questions(cycle: str, unit: str, edits: Sequence[CellEdit]) -> list[str]:

@@ -119,6 +119,8 @@ def part_slots(read: Reading, task: Task) -> Contribution | None:
     context["projects"] = url_for("projects.index", **plan_url_arguments(plan))
     context["workbook"] = url_for("projects.list_form", **plan_url_arguments(plan))
     context["request"] = text(task.variables, "request") or ""
+    # Only the office that is writing the part sees its state.
+    context |= {"is_returned": False, "count": 0, "lines": (), "others": (), "comments": 0}
     is_offered = task.ended_at is None and task.is_offered_to(current_user.person_id, current_user.actor.groups)
     if is_offered and (part := find_part_submission(read.session, task.instance_id)) is not None:
         satang = sum(sum(part.plan_content.money(project_uid).values()) for project_uid in part.share.projects)

@@ -16,8 +16,9 @@ from flask import request
 from flask_babel import gettext as _
 
 from saanphaen.engine import RepairAct, RepairPlan, RepairStep, TimeChoice, Token
-from saanphaen.web.core.forms.repair_fields import EntryError, TypedRepair, has_words
+from saanphaen.web.core.forms.repair_fields import TypedRepair, has_words
 from saanphaen.web.core.http.double_submit import submission_key
+from saanphaen.web.core.task_forms.bound_form import FormError
 from saanphaen.web.processes.repairs.skipped_answers import SkippedStepForm
 from saanphaen.workflows.core.database.ids import MAX_ID
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
@@ -112,7 +113,7 @@ class InstanceRepairForm(TypedRepair):
         if self.act is not RepairAct.SKIP:
             return
         self.errors += [
-            EntryError(error.html_id, error.message)
+            FormError(error.html_id, error.message)
             for step_form in step_forms.values()
             for error in step_form.form.errors
         ]

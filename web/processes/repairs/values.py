@@ -18,8 +18,9 @@ from flask_babel import gettext as _
 from saanphaen.engine import Instance, Process
 from saanphaen.web.core.composition import Reading, evaluate
 from saanphaen.web.core.forms.date_ranges import WIDE_DATE_LIMITS
-from saanphaen.web.core.forms.repair_fields import EntryError, TypedRepair
+from saanphaen.web.core.forms.repair_fields import TypedRepair
 from saanphaen.web.core.task_forms import Control, Field, FieldType, Option, TaskForm
+from saanphaen.web.core.task_forms.bound_form import FormError
 from saanphaen.web.core.task_forms.date_limits import read_limits
 from saanphaen.web.core.task_forms.schema import FormSchema
 from saanphaen.web.core.text.formatting import bangkok_date
@@ -132,7 +133,7 @@ class InstanceValues:
             repair.refuse("entry", _("Choose which value is to be corrected."))
             return
         bound = form.submit({}, repair.answers or {})
-        repair.errors += [EntryError(error.html_id, error.message) for error in bound.errors]
+        repair.errors += [FormError(error.html_id, error.message) for error in bound.errors]
         repair.picked = _with_value_at(
             self._variables, repair.entry.split("."), bound.values.get(_NEW_VALUE_PREFIX + repair.entry)
         )

@@ -14,7 +14,7 @@ from saanphaen.engine import DeploymentRejected, Draft, ProcessDefinition, Sever
 from saanphaen.web.core.composition import Reading, composition, directory, reading
 from saanphaen.web.core.http.double_submit import submission_key
 from saanphaen.web.core.http.request_limits import takes_files
-from saanphaen.web.core.inputs import Action, Flag, Parameter
+from saanphaen.web.core.inputs import Action, Button, Parameter
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import requires_role
@@ -39,7 +39,7 @@ class UploadAction(Action):
     """What the upload page showed."""
 
     seen = Parameter(int)
-    asked_for_grounds = Flag(name="grounds")
+    asked_for_grounds = Button(name="v:grounds")  # The field is sent even if it is empty.
 
 
 @blueprint.get("/processes/deploy")

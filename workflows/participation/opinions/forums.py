@@ -25,12 +25,17 @@ def forum_notes_of(session: Session, round_: Round) -> dict[str, str]:
     return {name: text for name in FIELDS if (text := getattr(row, name))}
 
 
+def forum_notes_revision(session: Session, round_: Round) -> int:
+    """Return how often the notes were changed."""
+    row = session.get(ForumNotes, round_.id)
+    return row.revision if row else 0
+
+
 def save_notes(uow: UnitOfWork, round_: Round, notes: Mapping[str, str]) -> None:
     """Replace the notes of a round. The errors of `lock_round_for_editing` can also be raised."""
     lock_round_for_editing(uow, round_)
     if forum_notes_of(uow.session, round_) == {name: text for name, text in notes.items() if text}:
         return
-    row = uow.session.get(ForumNotes, round_.id)
-    revision = row.revision + 1 if row else 1
+    revision = forum_notes_revision(uow.session, round_) + 1
     texts = {name: notes.get(name, "") for name in FIELDS}
     uow.session.merge(ForumNotes(consultation_id=round_.id, revision=revision, saved_by=uow.actor.id, **texts))

@@ -223,7 +223,7 @@ def record(year_id: int) -> Response | tuple[str, int]:
         if reply.problems or unconfirmed or not reply.reports:
             entries = state.entries or [("report-form", _("Answer for at least one project."))]
             errors = [
-                {"html_id": html_id, "message": message, "asked": bool(unconfirmed), "confirmation_id": "sure"}
+                FormError(html_id, message, asked=bool(unconfirmed), confirmation_id="sure")
                 for html_id, message in entries
             ]
             return _render_report_form(frame, widget, state, errors, unconfirmed), 422

@@ -36,6 +36,7 @@ from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.runtime.cpu_slots import heavy_computation
+from saanphaen.web.core.task_forms.bound_form import FormError
 from saanphaen.web.core.task_panels.registry import Panels
 from saanphaen.web.plans.attachments.images import send_image
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess
@@ -264,7 +265,7 @@ def _render_visit(
             may_edit=site.may_edit(visit),
             form=form or FollowUpForm(read, site.year.unit),
             photo_forms=photo_forms | (refused_photos or {}),
-            refusals=[{"html_id": "photos", "message": message} for message in refusals],
+            refusals=[FormError("photos", message) for message in refusals],
             names=directory().names_of(read.session, {person for person in people if person}),
             tasks=read.tasks.find(TaskFilter(instance_id=str(visit.process_instance_id))) if visit.follow_up else [],
             now=read.now,

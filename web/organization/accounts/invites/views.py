@@ -8,6 +8,7 @@ success and "due" for a warning.
 from __future__ import annotations
 
 import datetime as dt
+from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Final
@@ -309,9 +310,8 @@ def _site_url() -> str:
 
 
 def _email_counts(read: Reading, criteria: InviteeFilter) -> Mapping[str, int]:
-    return {
-        str(state): count for state, count in count_invitation_emails(read.session, criteria.area, read.now).items()
-    }
+    counts = count_invitation_emails(read.session, criteria.area, read.now)
+    return Counter({str(state): count for state, count in counts.items()})
 
 
 def _page(read: Reading, criteria: InviteeFilter) -> str:

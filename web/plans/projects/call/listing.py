@@ -35,8 +35,8 @@ def render_proposals(cycle: str, unit: str, reply: ReplyForm | None = None, send
             "projects/proposals.html",
             space=space,
             form=reply or ReplyForm(),
-            **received_offers_context(read, space, office, unlisted_uids=unsent),
-            **(_call_context(read, call, drafts, sending) if call else {}),
+            **received_offers_context(read, space, office, unlisted_uids=unsent)
+            | (_call_context(read, call, drafts, sending) if call else {}),
         )
 
 

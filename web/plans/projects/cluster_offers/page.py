@@ -139,7 +139,7 @@ def sent_offers_context(read: Reading, workspace: Workspace) -> dict[str, Any]:
     content = workspace.content
     unit = workspace.document.unit
     if cluster is None:
-        return {"cluster": None}
+        return {"cluster": None, "is_external": False}
     proposals = load_proposals(read.session, cluster, Offer.province == unit)
     table = table_context(read, workspace, proposals, Side.SENDER)
     changed = _changed_uids(read, content, [proposal.current for proposal in proposals])
@@ -212,8 +212,9 @@ def received_offers_context(
     context |= list_context(workspace, is_from_office=not is_cluster, office=office)
     shown: Sequence[Proposal] = context["rows"]
     context |= _merged_offers_context(read, plan, shown)
+    context |= {"project_call": None, "drafts": (), "changed": (), "marks": {}}
     if not is_cluster:
-        return context
+        return context | {"duplicates": None, "resized": {}, "silent": ()}
     offers = [proposal.current for proposal in proposals]
     waiting_ids = [f"alike-{proposal.current.row.id}" for proposal in shown if proposal.awaits_answer]
     return context | {
@@ -253,7 +254,13 @@ def single_offer_context(
             "may_revise": is_changed or not _is_with_receiver(proposal),
             "is_settled_in_draft": bool(proposal.disagreements) and is_settled_in_draft(read.session, proposal),
             "marks": {} if office else _marks(read, workspace, [proposal]),
+            # Only the receiver answers the proposal.
+            "outcomes": (),
+            "alike": (),
+            "duplicates": None,
+            "left": (),
         }
+    context |= {"has_changed": False, "may_revise": False, "is_settled_in_draft": False, "marks": {}}
     outcomes = possible_outcomes(proposal) if may_speak and workspace.may_write else []
     return context | _answer_form_context(read, workspace, offered, offer_content) | {"outcomes": outcomes}
 
@@ -289,12 +296,13 @@ def project_offers_context(read: Reading, workspace: Workspace, uid: str) -> dic
     The result is None for a province without a cluster.
     """
     if workspace.document.level == PlanLevel.CLUSTER:
-        return {"held": offers_in_projects(read.session, workspace.document, [workspace.content.items[uid]])}
+        held = offers_in_projects(read.session, workspace.document, [workspace.content.items[uid]])
+        return {"held": held, "own": None, "has_changed": False}
     if (cluster := find_offer_holder(read.session, workspace.document, read.now)) is None:
         return None
     key = workspace.document.unit, uid
     offer = filter_current_offers(offers_of_project(read.session, cluster, key)).get(key)
-    return {"own": offer, "has_changed": bool(offer and _changed_uids(read, workspace.content, [offer]))}
+    return {"held": (), "own": offer, "has_changed": bool(offer and _changed_uids(read, workspace.content, [offer]))}
 
 
 def offers_in_cluster_plan(read: Reading, province: Document) -> dict[str, OfferWithState]:

@@ -13,10 +13,10 @@ from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
 from saanphaen.web.core.inputs import Action, Button, Code, Many
+from saanphaen.web.core.task_forms.bound_form import FormError
 from saanphaen.web.core.text.bulk_changes import CHANGES
 from saanphaen.web.core.text.value_messages import invalid_number_message
 from saanphaen.web.core.text.years import year_label
-from saanphaen.web.plans.projects.grid.cells import FieldError
 from saanphaen.web.plans.projects.grid.listing import NONE
 from saanphaen.workflows.core.typed_values.numbers import parse_percent
 from saanphaen.workflows.plans.content.editing.name_resolution import match_candidates
@@ -76,12 +76,12 @@ class BulkForm:
         """Return the text of the option that is chosen in a field."""
         return self.options[name][self.values[name]]
 
-    def change(self) -> Change | FieldError:
+    def change(self) -> Change | FormError:
         """Return the chosen change, or the first field that needs correcting."""
         kind = self.values["change"]
         for name in ("change", "year", "step", kind):
             if name in self.options and self.values[name] not in self.options[name]:
-                return FieldError(f"bulk-{name}", _("Choose an option from the list."))
+                return FormError(f"bulk-{name}", _("Choose an option from the list."))
         match kind:
             case "later" | "earlier":
                 return Shift(1 if kind == "later" else -1)
@@ -93,15 +93,15 @@ class BulkForm:
                 return Reassign(Party(name=self.label(kind), unit=self.values[kind]))
         return self._scale(is_cut=kind == "cut")
 
-    def _scale(self, *, is_cut: bool) -> ScaleAmounts | FieldError:
+    def _scale(self, *, is_cut: bool) -> ScaleAmounts | FormError:
         percent = parse_percent(self.values["percent"])
         if percent is None:
-            return FieldError("bulk-percent", invalid_number_message())
+            return FormError("bulk-percent", invalid_number_message())
         limit = _MAX_CUT_PERCENT if is_cut else _MAX_RAISE_PERCENT
         if not 0 < percent <= limit or percent != round(percent, _PERCENT_PLACES):
             message = _(
                 "Enter a percentage above 0, such as 10 or 2.5. The limit is 100 for a cut and 999 for a raise."
             )
-            return FieldError("bulk-percent", message)
+            return FormError("bulk-percent", message)
         year = self.values["year"]
         return ScaleAmounts(-percent if is_cut else percent, int(self.values["step"]), int(year) if year else None)

@@ -14,6 +14,7 @@ from flask_babel import lazy_gettext as _l
 
 from saanphaen.web.core.forms.confirm_questions import GO_BACK
 from saanphaen.web.core.inputs import Action, Button, ByKey
+from saanphaen.web.core.task_forms.bound_form import FormError
 from saanphaen.web.core.text.value_messages import INVALID_AMOUNT
 from saanphaen.web.plans.projects.grid.listing import GridQuery
 from saanphaen.workflows.core.money import format_baht
@@ -42,13 +43,6 @@ class SubmittedGrid(Action):
     goes_back = Button(name=GO_BACK)
 
 
-class FieldError(NamedTuple):
-    """An entry of the error summary."""
-
-    html_id: str
-    message: str
-
-
 class GridCell(NamedTuple):
     """One cell as the page shows it."""
 
@@ -75,7 +69,7 @@ class Refused:
 
     edits: Sequence[CellEdit] = ()
     problems: Mapping[CellEdit, CellProblem] = field(default_factory=dict)
-    bulk_error: FieldError | None = None
+    bulk_error: FormError | None = None
 
 
 def submitted_edits() -> list[CellEdit]:
@@ -115,7 +109,7 @@ class ProjectGrid:
         activities = self._content.parts(uid, Activity) if is_expanded else ()
         return [self._row(self._content.items[uid]), *map(self._row, activities)]
 
-    def errors(self) -> list[FieldError]:
+    def errors(self) -> list[FormError]:
         """Return the errors. Each quotes the entered text, because a removed row can no longer show it.
 
         Only the first invalid amount explains the format.
@@ -126,12 +120,12 @@ class ProjectGrid:
         explained = next((edit for edit in problems if problems[edit] is CellProblem.NOT_AN_AMOUNT), None)
         for edit, problem in problems.items():
             if problem is CellProblem.UNAVAILABLE or (item := self._content.items.get(edit.uid)) is None:
-                errors.append(FieldError("project-grid", f"“{edit.text}”: {_MESSAGES[CellProblem.UNAVAILABLE]}"))
+                errors.append(FormError("project-grid", f"“{edit.text}”: {_MESSAGES[CellProblem.UNAVAILABLE]}"))
             else:
                 cell = self._cell(edit.uid, edit.column, grid_cells(self._content, item))
                 message = INVALID_AMOUNT if edit == explained else cell.error
                 errors.append(
-                    FieldError(f"cell:{cell.key}", f"{names[item.body.name]}, “{edit.text or '-'}”: {message}")
+                    FormError(f"cell:{cell.key}", f"{names[item.body.name]}, “{edit.text or '-'}”: {message}")
                 )
         return errors
 
