@@ -8,6 +8,7 @@ from collections.abc import Mapping
 
 from lxml import html
 from werkzeug.datastructures import MultiDict
+from werkzeug.test import TestResponse
 
 from saanphaen.engine import Task
 from saanphaen.workflows.core.form_values import mapping, text
@@ -72,13 +73,7 @@ class FormUsers:
         A mapping fills the row with that heading, a date fills three fields, and a tuple of bytes and a name is a file.
         An option is selected by its code or by the start of its label.
         """
-        form = next(form for form in page.forms if form.get("action", "").endswith(action))
-        files = {name: value for name, value in (answers or {}).items() if isinstance(value, tuple)}
-        fill(form, {name: value for name, value in (answers or {}).items() if name not in files})
-        data = MultiDict(form.form_values())
-        for name, (content, filename) in files.items():
-            assert form.inputs[name].type == "file"
-            data.add(name, (io.BytesIO(content), filename))
+        form, data = _filled_form(page, action, answers or {})
         if outcome:
             pressed = form.xpath(".//*[@name='v:outcome'][@value=$code]", code=outcome)
             assert pressed, f"the page does not offer {outcome!r}"
@@ -91,6 +86,28 @@ class FormUsers:
         if office not in self._browsers:
             self._browsers[office] = self.product.browser(self.product.holder(office).actor.id, office)
         return self._browsers[office]
+
+
+def send_drawn_form(browser: Browser, page: str | TestResponse, action: str, **answers: object) -> TestResponse:
+    """Open a page, fill in its form as `FormUsers.send` does, and submit it. A field that it lacks fails the test."""
+    response = browser.get(page) if isinstance(page, str) else page
+    root = html.fromstring(response.text)
+    for form in root.forms:
+        form.set("action", form.get("action") or response.request.path)  # Without one, a form is sent to its page.
+    form, data = _filled_form(root, action, answers)
+    return browser.client.post(form.action, data=data)
+
+
+def _filled_form(page: Page, action: str, answers: Answers) -> tuple[Page, MultiDict]:
+    form = next((form for form in page.forms if form.get("action", "").endswith(action)), None)
+    assert form is not None, f"No form's URL ends in {action}: {[form.get('action') for form in page.forms]}"
+    files = {name: value for name, value in answers.items() if isinstance(value, tuple)}
+    fill(form, {name: value for name, value in answers.items() if name not in files})
+    data = MultiDict(form.form_values())
+    for name, (content, filename) in files.items():
+        assert form.inputs[name].type == "file"
+        data.add(name, (io.BytesIO(content), filename))
+    return form, data
 
 
 def fill(part: Page, answers: Answers) -> None:

@@ -16,6 +16,7 @@ from tests.support.budget.ledger import MILLION, PROJECTS, funded_year
 from tests.support.budget.progress import report, request_now
 from tests.support.budget.year_end import SPENT, YearEndOffice
 from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.form_users import send_drawn_form
 
 PAVING, WEIR = 1, 3
 TOTALS = "//*[@data-breakdown]//*[@data-amount]/text()"
@@ -185,3 +186,17 @@ def test_three_times_the_projects_need_no_more_statements(office):
 
     assert counts[0] == counts[1]
     assert max(counts[1]) <= 40
+
+
+def test_unknown_payments_are_confirmed_as_zero_and_the_year_end_is_withdrawn(office):
+    office.spend({"paving": SPENT["paving"]})
+    planner, url = office.browser("planner"), f"/budget/{office.year_id}/year-end"
+
+    refused = send_drawn_form(planner, url, "/year-end")
+    assert (refused.status_code, office.money("lapsed")) == (422, {})
+    assert send_drawn_form(planner, refused, "/year-end", unknown_is_zero=True).status_code == 303
+    assert office.money("lapsed")["lights"] == office.money()["lights"]
+
+    (withdrawal,) = page(office, url).xpath("//@href[contains(., '/take-back/year-end/')]")
+    assert send_drawn_form(planner, withdrawal, withdrawal, reason="บันทึกผิดปี").status_code == 303
+    assert office.money("lapsed") == {}

@@ -13,10 +13,14 @@ from saanphaen.workflows.budget.project_changes.proposals import ProjectEdit
 from saanphaen.workflows.budget.project_changes.values import ProjectChangeStep
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.notifications.models import Notification
+from saanphaen.workflows.organization.approvals.models import ApprovalRequest
+from tests.acceptance.story import A_PDF
 from tests.support.budget.ledger import DAY, MILLION
 from tests.support.budget.project_changes import CUT, ChangeOffice
 from tests.support.budget.summary import record_spending
+from tests.support.pages.form_users import send_drawn_form
 from tests.support.plans.data_requests import texts_at_xpath
+from tests.support.plans.paper_records import ADOPTED
 
 
 @pytest.fixture
@@ -176,3 +180,25 @@ def test_the_letter_number_of_a_transfer_is_corrected_by_a_note(office):
 
     (shown,) = texts_at_xpath(office.browser("agency").get(page), "//*[@data-correction-note]")
     assert ("0017.2/4321" in shown, office.money()) == (True, money)
+
+
+def test_a_request_is_withdrawn_from_its_page(office):
+    change, planner = office.send(CUT), office.browser("planner")
+    page = planner.get(f"/project-changes/{change.id}")
+    (url,) = texts_at_xpath(page, "//@href[contains(., '/take-back/')]")
+
+    assert send_drawn_form(planner, url, url, reason="ไม่จำเป็นแล้ว").status_code == 303
+    assert (office.state(change), office.money("reserved")) == ("withdrawn", {})
+
+
+def test_a_resolution_is_recorded_from_paper_and_confirmed(office):
+    change, planner = office.send(CUT), office.browser("planner")
+    office.approve(change, until=ProjectChangeStep.COMMITTEE)
+    task, page = office.task_of(change), planner.get(f"/project-changes/{change.id}")
+    (url,) = texts_at_xpath(page, "//@href[contains(., '/from-paper')]")
+    letter = {"document_number": "21/2569", "document_date": ADOPTED, "scan": (A_PDF, "มติ.pdf")}
+
+    assert send_drawn_form(planner, url, "/from-paper", outcome="approve", **letter).status_code == 303
+    assert office.task_of(change).id == task.id
+    office.confirm(office.rows(ApprovalRequest)[-1].id)
+    assert office.task_of(change).element_id == ProjectChangeStep.TRANSFER

@@ -42,6 +42,7 @@ from saanphaen.workflows.simulation.replay.participation.partnerships import pro
 from tests.support.files.letters import docx_text
 from tests.support.files.pdf_text import bare
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
+from tests.support.pages.form_users import send_drawn_form
 from tests.support.participation.committees import (
     SIX_SEATS,
     TODAY,
@@ -368,3 +369,19 @@ def test_a_notice_needs_an_agenda_and_is_withdrawn_until_the_meeting_begins(offi
     submitted = browser.post(url, {"act": "close"}, follow_redirects=True).text
     assert "The minutes are submitted. Items without a resolution: 1." in submitted
     assert "data-undo" in submitted
+
+
+def test_the_first_meeting_is_planned_with_the_ticked_matters_once_the_seats_are_entered(office):
+    secretary, url = office.browser("secretary"), "/participation/TH-55/meetings/new"
+    (seats,) = html.fromstring(secretary.get(url).text).xpath("//*[@data-lacks-seats]//a/@href")
+    assert send_drawn_form(secretary, seats, "/seats", seats="ผู้ว่าฯ\nปลัดจังหวัด\nคลังจังหวัด").status_code == 303
+    page = secretary.get(url)
+    assert "data-lacks-seats" not in page.text
+    ticked = html.fromstring(page.text).xpath("//input[@name='matter'][@checked]")
+
+    planned = send_drawn_form(secretary, page, "/meetings/new", place="ห้องประชุมศาลากลาง")
+
+    assert planned.status_code == 303
+    assert [meeting.place for meeting in office.rows(Meeting)] == ["ห้องประชุมศาลากลาง"]
+    assert len(office.rows(AgendaItem)) == len(ticked) > 0
+    assert "ห้องประชุมศาลากลาง" in secretary.get(planned.location).text

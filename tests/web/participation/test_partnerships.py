@@ -14,6 +14,7 @@ from tests.acceptance.story import A_PDF
 from tests.support.budget.ledger import funded_year
 from tests.support.budget.project_changes import ChangeOffice
 from tests.support.budget.proposals import register_plan
+from tests.support.pages.form_users import send_drawn_form
 from tests.support.participation.partnerships import PARTNER, dated, deliver, fields, pledge, proposed, recorded
 
 PUBLIC = "/p/TH-55/support/project/water"
@@ -172,5 +173,5 @@ def test_an_agreement_is_withdrawn_only_after_its_delivery(office):
 
     for page, reason in ((delivery, "ยังไม่ได้รับเงิน"), (agreement, "บันทึกซ้ำ")):
         assert "data-consequences" in planner.get(page).text
-        assert planner.post(page, {"reason": reason}).location == url
+        assert send_drawn_form(planner, page, page, reason=reason).location == url
         assert reason in planner.get(url).text

@@ -1,6 +1,7 @@
 """Citizens read the approved edition and its generated book, without personal data or unreleased figures."""
 
 import datetime as dt
+import hashlib
 import runpy
 from contextlib import closing
 from decimal import Decimal
@@ -231,3 +232,21 @@ def test_an_issue_lists_its_projects_before_its_other_parts():
     project = Item(uid="project", body=Project(name="ฝาย", links=(Link(kind=Kind.ISSUE, uid=issue.uid),)))
     (topic,) = PublicPlanOutline(Content(FRAME, [issue, guideline, project]), ReferenceNames()).issues
     assert [entry.uid for entry in topic.entries] == ["issue", "project", "guideline"]
+
+
+def test_a_chapter_shows_its_confirmed_picture(office):
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        image = add_image(uow, office.store, office.key, reencode(picture()))
+    submit(office, Section(name="สภาพทั่วไป", blocks=(Block(id="a", kind=BlockKind.IMAGE, image=image),)))
+    approve(office)
+    citizen, url = office.app.test_client(), f"{PLAN}/images/{image.sha256}"
+    assert citizen.get(url).status_code == 404
+
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        confirm_pictures(uow, office.key, [image.sha256])
+
+    contents = html.fromstring(citizen.get(f"{PLAN}/read").text)
+    (chapter,) = contents.xpath("//main//a[contains(., 'สภาพทั่วไป')]/@href")
+    assert url in html.fromstring(citizen.get(chapter).text).xpath("//main//img/@src")
+    with citizen.get(url) as served:
+        assert hashlib.sha256(served.data).hexdigest() == image.sha256

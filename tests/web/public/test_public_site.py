@@ -236,6 +236,9 @@ def test_drafters_say_who_may_come_and_overwrite_no_colleague(hearing):
     assert (stale.status_code, "มีรถเข็นให้ยืม" in stale.text) == (409, True)
     assert (long.status_code, "ก" * 501 in long.text) == (422, True)
     assert read(hearing, f"{ROUND}/forum", "//dd")[2:] == ["มีล่าม <ภาษามือ>"]
+    pdf_links = "//main//@href[contains(., '.pdf?')]"
+    links_after_change = html.fromstring(drafter.get(ANNOUNCE).text).xpath(pdf_links)
+    assert len({*page.xpath(pdf_links), *links_after_change}) == 4, "A cache may hold the PDFs with the older notes."
 
 
 def test_posters_are_one_page_and_nobody_makes_the_server_set_many(hearing, monkeypatch):

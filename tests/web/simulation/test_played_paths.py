@@ -16,9 +16,12 @@ from saanphaen.workflows.simulation.test_runs.environment import environment_for
 from saanphaen.workflows.simulation.test_runs.runner import play_script
 from saanphaen.workflows.simulation.test_runs.script import MessageMove, Script, TaskAnswer
 from saanphaen.workflows.simulation.test_runs.start_data import planning_data
+from tests.support.engine.bpmn import process
+from tests.support.pages.page_text import words_at
 from tests.support.processes.playable_findings import conditional_review, return_across_split
-from tests.support.processes.statutory_step import FIRST
+from tests.support.processes.statutory_step import FIRST, files_of
 from tests.support.speedups.sampling import is_sampled
+from tests.support.web import GOVERNOR
 
 
 def shipped_run(read, process_id):
@@ -134,3 +137,12 @@ def test_sample_answers_fill_in_an_upload(shared_product, admin):
 
     assert "play_finding" not in admin.get(url).text
     assert open_tasks(admin.post(f"{url}/try", {"play_step": "review"}, follow_redirects=True)) == ["review"]
+
+
+def test_a_run_explains_that_the_cycle_has_no_date_yet(shared_product, admin):
+    diagram = process("due").start().user_task("review", groups=GOVERNOR, form="decide", due='="cycle:proposals"').end()
+    url = draft_url(shared_product, files_of(diagram))
+
+    played = admin.post(f"{url}/try", {"play_step": "review"}, follow_redirects=True)
+
+    assert "ปฏิทินของรอบการจัดทำแผนยังไม่มีวันของขั้นตอน “หน่วยงานเสนอโครงการ”" in words_at(played, "//*[@class='due-sum']")

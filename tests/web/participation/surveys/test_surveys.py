@@ -21,6 +21,7 @@ from saanphaen.workflows.simulation.replay.participation.surveys import add_surv
 from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.files.scanner_outage import scanner_outage
 from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.form_users import send_drawn_form
 from tests.support.participation.stakeholders import fill_register
 from tests.support.participation.surveys import results_of, submit
 
@@ -274,3 +275,10 @@ def test_an_older_page_does_not_delete_replies_that_were_held_later(office, plan
     assert (refused.status_code, len(office.rows(SurveyReply))) == (409, 2)
     assert OpenForm(planner, refused, "batch").send({"delete": "1"}).status_code == 303
     assert not office.rows(SurveyReply)
+
+
+def test_a_survey_without_replies_is_deleted(office, planner, citizen):
+    deleted = send_drawn_form(planner, "/surveys/1", "/delete")
+
+    assert (deleted.location, office.rows(Survey)) == ("/participation/TH-55/surveys", [])
+    assert (planner.get(deleted.location).status_code, citizen.get(PUBLIC).status_code) == (200, 404)

@@ -18,7 +18,7 @@ from saanphaen.workflows.plans.editions.files import unreferenced_hashes
 from saanphaen.workflows.plans.models import Cycle, DataReturn, Decision, FileRead, Opinion
 from tests.acceptance.story import A_PDF
 from tests.support.files.pdf_text import bare, bare_text_of
-from tests.support.pages.form_users import text_at_xpath
+from tests.support.pages.form_users import send_drawn_form, text_at_xpath
 from tests.support.plans.paper_records import ADOPTED, AGENCY, LoneOffice, ago, decided
 
 MARKUP = "<script>alert(1)</script>"
@@ -240,3 +240,19 @@ def test_a_record_that_a_finding_blocks_names_the_finding_and_links_to_it(nan):
     (url,) = page.xpath("//*[@data-remedies]/a/@href")
     assert url == f"/plans/{nan.key}/findings?about={uid}"
     assert read(planner, url).xpath("//li[@data-finding='sum_mismatch']")
+
+
+def test_earlier_work_is_recorded_and_confirmed(nan):
+    planner = nan.browser("planner")
+    evidence = {}
+    for stage in nan.earlier_work("draft").stages:
+        evidence |= {f"{stage.stage}_date": stage.done_on, f"{stage.stage}_reference": stage.reference}
+    del evidence["draft_reference"]
+    form = planner.get(f"/plans/{nan.key}/from-paper/before-adoption")
+    open_before = nan.open()
+
+    sent = send_drawn_form(planner, form, "/before-adoption", **evidence, draft_file=(A_PDF, "ร่างแผน.pdf"))
+
+    assert (sent.location, nan.open()) == (last_request(nan), open_before)
+    nan.confirm(nan.rows(ApprovalRequest)[-1].id)
+    assert nan.open() == ["plan_meeting"]

@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 from alembic.migration import MigrationContext
 from alembic.operations import Operations
+from lxml import html
 from openpyxl import load_workbook
 
 from saanphaen import migrations
@@ -67,7 +68,7 @@ PLANS = {
 @pytest.mark.both_databases
 def test_each_request_counts_once_on_the_page_in_the_workbook_and_after_the_upgrade(database_url, tmp_path):
     with closing(Product(database_url, tmp_path)) as product:
-        cycle = product.open_cycle(list(PLANS))
+        cycle = product.open_cycle([*PLANS, "TH-55"])  # With two clusters, the board folds them.
         with product.engine.unit_of_work() as uow:
             for unit, items in PLANS.items():
                 submit_content(uow, f"{cycle}/{unit}", items)
@@ -92,6 +93,8 @@ def test_each_request_counts_once_on_the_page_in_the_workbook_and_after_the_upgr
         assert by_funder == {"province": 100_100, "cluster": 900, "ministry": 20_000, "other": 3_000}
         board = nation.get(f"/cycles/{cycle}?funder=ministry")
         assert texts_at(board, "//main//nav/a[@aria-current='true']") == ["Ministries 0.0"]
+        (cluster_link,) = html.fromstring(board.text).xpath("//a[@id='cluster-NU1']/@href")
+        assert texts_at(nation.get(cluster_link), "//main//nav/a[@aria-current='true']") == ["Ministries 0.0"]
         assert [line.rpartition(" ")[2] for line in totals(by="goal")] == ["1", "6", "200", "1,033"]
         assert totals("unit=TH-52&q=fire")[:3] == [
             "Province 1",

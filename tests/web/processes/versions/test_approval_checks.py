@@ -14,6 +14,8 @@ from saanphaen.workflows.notifications.messages import list_notifications
 from saanphaen.workflows.organization.models import PositionAppointment
 from saanphaen.workflows.organization.positions.appointments import end_appointment
 from tests.support.engine.bpmn import process
+from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.form_users import send_drawn_form
 from tests.support.processes.drafts import revision
 from tests.support.processes.statutory_step import FIRST, SECOND, files_of, statutory_process_files
 from tests.support.product import Product
@@ -191,3 +193,13 @@ def test_nobodys_task_is_stuck_and_reaches_whoever_can_appoint(product: Product)
     stuck = admin.get("/operations").text
     assert (stuck.count("ไม่มีตำแหน่งนี้ในระบบ"), stuck.count("ตำแหน่งนี้ว่างอยู่")) == (1, 2)
     assert "ไม่มีตำแหน่ง “governor@TH-XX”" in admin.get("/notifications").text
+
+
+def test_the_legal_grounds_are_kept_while_the_files_are_chosen_again(product: Product) -> None:
+    product.engine.deploy(statutory_process_files())
+    admin = product.browser(FIRST, "system_admin@TH")
+    asked = admin.deploy(*statutory_process_files(resolution=False).items())
+
+    for typed in ("", CHANGE):
+        asked = send_drawn_form(admin, asked, "/processes/deploy", grounds=typed)
+        assert (asked.status_code, OpenForm(admin, asked, "v:grounds")["v:grounds"].strip()) == (422, typed)
