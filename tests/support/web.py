@@ -196,13 +196,25 @@ class OfficeDirectory(Directory):
         return Capacity(id=group, role=role, unit=unit, title=TITLES[group], groups=frozenset({group}))
 
 
+@dataclass
+class OfficeGroups:
+    """Gives the engine all the groups of a person who acts under their bare name, as tests do."""
+
+    directory: OfficeDirectory
+
+    def groups_of(self, _session: object, actor: Any, _at: object) -> frozenset[str]:
+        _name, groups = self.directory.people.get(actor.id, ("", ()))
+        return frozenset(() if actor.capacity or actor.groups else groups)
+
+
 class Office:
     """The application with its people, and what tests do often."""
 
     def __init__(self, database_url: str, *, demo: bool = False, **settings: Any) -> None:
         self.clock = ManualClock(MORNING)
         self.directory = OfficeDirectory()
-        self.engine = ProcessEngine.open(database_url, clock=self.clock, ports=Ports(duties=(BatchedMigrations(),)))
+        ports = Ports(identity=OfficeGroups(self.directory), duties=(BatchedMigrations(),))
+        self.engine = ProcessEngine.open(database_url, clock=self.clock, ports=ports)
         settings.setdefault("ckan_hosts", frozenset())  # Generated form input must never reach a real host.
         app_settings = Settings(database_url=database_url, secret_key="k" * 40, demo=demo, **settings)
         self.app: Flask = create_app(app_settings, engine=self.engine, people=self.directory)
