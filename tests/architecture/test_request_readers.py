@@ -30,6 +30,8 @@ REASONS = {
     "web/core/record_forms/form.py": "It implements declared forms.",
     "web/core/record_forms/parameters.py": "It implements the hidden fields of declared forms.",
     "web/core/record_forms/uploads.py": "It implements the file fields of declared forms.",
+    "web/core/repeated_forms/fingerprints.py": "It computes the digest of every entry of any form.",
+    "web/core/repeated_forms/hooks.py": "It reads the token of any form.",
     "web/deadlines/holidays/imports.py": "It receives an upload and the ticked rows of its preview.",
     "web/conversions/steps/step_007_stored_forms/staffing_forms.py": "It reads a stored form in place of the request.",
     "web/imports/flow.py": "It receives the uploaded files of every import.",

@@ -346,6 +346,7 @@ class Browser:
         )
         if seen is not None:
             parts.add("seen", str(seen))
+            parts.add("form_token", f"the page that showed {seen}")
         for name, data in files:
             parts.add("files", FileStorage(io.BytesIO(data), name))
         boundary, body = encode_multipart(parts)

@@ -5,7 +5,6 @@ Each case belongs to an area, such as a province. Endpoint and template names ca
 
 from __future__ import annotations
 
-import secrets
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
@@ -17,8 +16,7 @@ from werkzeug.wrappers import Response
 
 from saanphaen.engine import InstanceState, Process, ProcessDefinition, TaskFilter, UnitOfWork
 from saanphaen.web.core.composition import Reading, current_or_new_reading, reading, transact
-from saanphaen.web.core.http.double_submit import submission_key
-from saanphaen.web.core.inputs import Code, Parameter, QueryOrAction
+from saanphaen.web.core.inputs import Code, QueryOrAction
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.installation_scope import served_area_choices
@@ -66,7 +64,6 @@ class StartCaseForm(Form):
 
     subject = Text(_l("Subject of the case"), limit=MAX_SUBJECT_LENGTH, hint=_l("Every task of this case shows it."))
     office: Choice[str] = Choice(_l("Office that owns the case"), empty="")
-    once = Parameter(str)
 
     def __init__(self, read: Reading, process: Process, area: str) -> None:
         super().__init__()
@@ -109,18 +106,15 @@ def start() -> Response | tuple[str, int]:
             return _render_list(read, available), 422
         form = StartCaseForm(read, selected.process, area)
     if saved := form.attempt(
-        lambda: _start_and_open(NewCase(selected.definition.key, form.subject, area, form.office), form.once)
+        lambda: _start_and_open(NewCase(selected.definition.key, form.subject, area, form.office))
     ):
         return saved.result
     return _render_start_form(selected, area, form), form.status
 
 
-def _start_and_open(case: NewCase, once: str | None) -> Response:
-    # `once` is the form's random token, so a repeated submission starts only one case.
-    idempotency_key = submission_key(current_user.person_id, once, case)
-
+def _start_and_open(case: NewCase) -> Response:
     def start_and_claim(uow: UnitOfWork) -> str:
-        instance = start_case(uow, case, idempotency_key=idempotency_key)
+        instance = start_case(uow, case)
         for first_task in uow.tasks.find(TaskFilter(instance_id=instance.id, actor=uow.actor), limit=1):
             if uow.tasks.refusal("claim", first_task, uow.actor) is None:
                 uow.tasks.claim(first_task.id)
@@ -196,6 +190,4 @@ def _render_list(read: Reading, available: Sequence[StartableProcess]) -> str:
 
 
 def _render_start_form(selected: StartableProcess, area: str, form: StartCaseForm) -> str:
-    return render_template(
-        "processes/matter.html", found=selected, area=area, form=form, once=secrets.token_urlsafe(16)
-    )
+    return render_template("processes/matter.html", found=selected, area=area, form=form)

@@ -47,6 +47,17 @@ def private_response(page: str, status: HTTPStatus = HTTPStatus.OK) -> Response:
     return make_response(page, status, {"Referrer-Policy": "no-referrer", "X-Robots-Tag": "noindex"})
 
 
+def blank_form_response(page: str) -> Response:
+    """Return a form that holds nothing typed. A visit fetches it anew, but Back shows the browser's own copy.
+
+    The form thus keeps its ticket after Back, without a script or a cookie, and is recognised if it is sent again. It
+    must post to another URL than its page's, because a POST discards the browser's copy of that URL.
+    """
+    response = private_response(page)
+    response.headers["Cache-Control"] = "private, no-cache"
+    return response
+
+
 def private_file_response(read: Reading, document: Document) -> Response:
     """Return the page for the URL of a plan's file that is kept private."""
     cycle, _slash, code = document.plan_key.partition("/")

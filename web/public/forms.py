@@ -51,6 +51,7 @@ class OpinionForm(PublicForm):
     email = Code()
     work_token = Code()  # the proof of work
     may_wait = Button(name="next")  # A late opinion may go to the next round.
+    is_used = False  # whether its ticket belongs to a stored opinion, so that the page needs a new one
 
     def valid_sector(self) -> str:
         """Return the sector that was chosen, if any."""

@@ -13,6 +13,7 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING, Final
 
 from flask import abort, jsonify, redirect, render_template, request, url_for
+from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
@@ -28,7 +29,13 @@ from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import public
 from saanphaen.web.organization.accounts.credentials.lockout import network_of
 from saanphaen.web.organization.accounts.invites.link_emails import has_mail
-from saanphaen.web.public.blueprint import ROUND_PATH, blueprint, cacheable_response, private_response
+from saanphaen.web.public.blueprint import (
+    ROUND_PATH,
+    blank_form_response,
+    blueprint,
+    cacheable_response,
+    private_response,
+)
 from saanphaen.web.public.form_tokens import TicketCheck, TicketIssuer
 from saanphaen.web.public.forms import OpinionForm, places_in
 from saanphaen.web.public.outline import OutlineEntry, outline_of
@@ -42,10 +49,10 @@ from saanphaen.workflows.participation.opinions.contacts import has_contacts
 from saanphaen.workflows.participation.opinions.errors import RoundNotOpen
 from saanphaen.workflows.participation.opinions.intake import public_submission
 from saanphaen.workflows.participation.opinions.intake.rate_limits import SubmissionSource
-from saanphaen.workflows.participation.opinions.intake.receipts import code_from
+from saanphaen.workflows.participation.opinions.intake.receipts import code_from, find_opinion
 from saanphaen.workflows.participation.opinions.register import NewOpinion
 from saanphaen.workflows.participation.opinions.rounds import Round
-from saanphaen.workflows.plans.states import OpinionChannel, PlanLevel
+from saanphaen.workflows.plans.states import OpinionChannel, OpinionState, PlanLevel
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
@@ -72,7 +79,7 @@ def say(unit: str, cycle: str, number: int) -> Response:
         entry = _requested_entry(read.session, round_)[1]
         if SubjectQuery().about and entry is None:
             abort(404)
-        return private_response(form_page(read, round_, OpinionForm(), entry))
+        return blank_form_response(form_page(read, round_, OpinionForm(), entry))
 
 
 @blueprint.post(f"{ROUND_PATH}/say")
@@ -88,13 +95,13 @@ def send(unit: str, cycle: str, number: int) -> Response:
 
     try:
         try:
-            code = transact(store, actor=SYSTEM)
-        except IntegrityError:  # The form was submitted twice, and the other request committed first.
-            code = transact(store, actor=SYSTEM)
+            receipt_url = transact(store, actor=SYSTEM)
+        except IntegrityError:  # Another request has just used the same proof of work.
+            receipt_url = transact(store, actor=SYSTEM)
     except RoundNotOpen:
-        code = None
-    if code:
-        return redirect(url_for("public.receipt", code=code), HTTPStatus.SEE_OTHER)
+        receipt_url = None
+    if receipt_url:
+        return redirect(receipt_url, HTTPStatus.SEE_OTHER)
     with reading() as read:
         round_ = public_queries.public_round(read.session, unit, cycle, number, now=read.now)
         page = form_page(read, round_, form, _requested_entry(read.session, round_)[1])
@@ -133,7 +140,7 @@ def form_page(read: Reading, round_: public_queries.PublicRound, form: OpinionFo
         form=form,
         errors=form.errors,
         is_late=is_late,
-        ticket=ticket_check.ticket or tickets.new(read.now, is_open=not is_late),
+        ticket=(None if form.is_used else ticket_check.ticket) or tickets.new(read.now, is_open=not is_late),
         places=places_in(_provinces(read, round_)),
         has_mail=has_mail(settings),
         retention_days=settings.keep_contacts.days,
@@ -156,7 +163,7 @@ def find_entry(
 
 
 def _store_opinion(uow: UnitOfWork, round_: Round, form: OpinionForm) -> str | None:
-    """Store the submitted opinion and return its receipt code, or return None if the form has errors."""
+    """Store the submitted opinion and return the URL of its receipt, or return None if the form has errors."""
     from saanphaen.web.public.worker import encrypt_contact
 
     settings = composition().settings
@@ -168,7 +175,13 @@ def _store_opinion(uow: UnitOfWork, round_: Round, form: OpinionForm) -> str | N
         return None
     name, entry = _requested_entry(uow.session, round_)
     about, passage = (entry.uid, entry.passage) if entry else (None, None)
-    code = code_from(tickets.keyed_hash("receipt", ticket_check.nonce, about, passage, text))
+    nonce = ticket_check.nonce
+    while True:
+        code = code_from(tickets.keyed_hash("receipt", nonce, about, passage, text))
+        earlier = find_opinion(uow.session, code)
+        if earlier is None or earlier.state != OpinionState.WITHDRAWN:
+            break
+        nonce = code  # An opinion that is sent again after its withdrawal gets a new receipt.
     new_opinion = NewOpinion(
         text=text,
         way=OpinionChannel.PUBLIC,
@@ -180,8 +193,8 @@ def _store_opinion(uow: UnitOfWork, round_: Round, form: OpinionForm) -> str | N
         on_what=name,
         about=about,
         passage=passage,
-        # the idempotency key
-        once=tickets.keyed_hash("once", ticket_check.nonce)[:16].hex(),
+        # identifies the proof of work
+        once=tickets.keyed_hash("once", nonce)[:16].hex(),
     )
     context = public_submission.SubmissionContext(
         code=code,
@@ -191,8 +204,17 @@ def _store_opinion(uow: UnitOfWork, round_: Round, form: OpinionForm) -> str | N
         may_wait=form.may_wait,
         contact=encrypt_contact(settings, email, code) if email else None,
     )
-    public_submission.submit_opinion(uow.session, round_, new_opinion, context)
-    return code
+    if earlier is None:
+        public_submission.submit_opinion(uow.session, round_, new_opinion, context)
+        return url_for("public.receipt", code=code)
+    if public_submission.add_details(uow.session, new_opinion, context):
+        return url_for("public.receipt", code=code, done="details")
+    form.is_used = True
+    form.errors["text"] = _(
+        "This opinion was already sent with other details, so these were not recorded. If it is another person's,"
+        " send it again. To change your own details, first withdraw your opinion on its receipt."
+    )
+    return None
 
 
 def _requested_entry(session: Session, round_: Round) -> tuple[str, OutlineEntry | None]:

@@ -18,6 +18,7 @@ from saanphaen.web.core.inputs import Action, Code, Query
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import public
+from saanphaen.web.core.repeated_forms.records import forget_forms_leading_to
 from saanphaen.web.organization.accounts.invites.link_emails import has_mail
 from saanphaen.web.public.blueprint import blueprint, private_response
 from saanphaen.web.public.forms import OpinionForm
@@ -117,6 +118,7 @@ def _apply_action(uow: UnitOfWork, code: str, action: str, form: OpinionForm) ->
     round_, opinion = public_submission.get_by_receipt(session, code, locked=True)
     if action == "withdraw":
         public_submission.withdraw(session, round_, opinion)
+        forget_forms_leading_to(uow, url_for("public.receipt", code=code))
     elif action == "forget":
         contacts.delete_contact(session, opinion)
     elif action == "correct":

@@ -96,7 +96,7 @@ def test_old_data_keeps_a_warning_and_the_year_end_scores_it(office):
 
 
 @pytest.mark.both_databases
-def test_a_double_click_gives_each_owner_one_task(office):
+def test_two_assignments_at_once_give_each_owner_one_task(office):
     office.spend()
     signal = office.signal()
     instruction = "เร่งลงนามก่อนสงกรานต์"
@@ -109,7 +109,8 @@ def test_a_double_click_gives_each_owner_one_task(office):
     with pytest.raises(NotAuthorized):
         assign("secretary")
     with ThreadPoolExecutor() as pool:
-        list(pool.map(assign, ["governor"] * 2))
+        attempts = [pool.submit(assign, "governor") for _attempt in range(2)]
+    assert {type(attempt.exception()) for attempt in attempts} == {type(None), BudgetChanged}
     with pytest.raises(BudgetChanged):
         assign("planner")
     assert [day_of(one.due_at) for one in office.engine.tasks(process_id="warning-action")] == [DUE, DUE]

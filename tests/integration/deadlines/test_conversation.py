@@ -189,11 +189,11 @@ def test_a_period_with_a_legal_basis_takes_a_cause_but_no_more_time(product):
     assert act(product, AGENCY, request_time, task.id, None, Cause.STAFF)
 
 
-def test_a_repeated_note_counts_once_and_a_full_conversation_can_be_settled(product, monkeypatch):
+def test_a_full_conversation_can_be_settled(product, monkeypatch):
     monkeypatch.setattr(commands, "MAX_NOTES", 1)
     task = give_task(product)
 
-    assert act(product, AGENCY, add_comment, task.id, "First") == act(product, AGENCY, add_comment, task.id, "First")
+    act(product, AGENCY, add_comment, task.id, "First")
     with pytest.raises(errors.TooManyNotes):
         act(product, AGENCY, add_comment, task.id, "Second")
     assert act(product, HEAD, grant_time, task.id, LATER)

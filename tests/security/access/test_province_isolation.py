@@ -50,7 +50,9 @@ DOORS: Final = (
     f"/plans/{CYCLE}/NU1?tab=all",
 )
 _LINK = re.compile(r'(?:href|src|hx-get|data-diagram|data-url)="(/[^"#]*)')
-_NEW = re.compile(r'(csrf[-_]token" (?:content|value)="|name="once" value="|data-among=")[^"]+|\b[0-9a-f]{16}\b')
+_NEW = re.compile(
+    r'(csrf[-_]token" (?:content|value)="|name="(?:once|form_token)" value="|data-among=")[^"]+|\b[0-9a-f]{16}\b'
+)
 _LEFT_OUT = ("/static/", "/sessions", "/account", "/preferences", "/processes", "/operations", "/users", "/rights")
 _LEAVES_A_TRACE = re.compile(r"/notifications/\d+$|/plans/.+/files/\d+")  # their own doing shows on their own pages
 MOST_PAGES: Final = 40

@@ -201,7 +201,7 @@ def is_open(browser: Browser) -> bool:
 
 def normalized_page(answer: TestResponse) -> str:
     """Return a page without its CSRF token and entered login, so that responses can be compared."""
-    text = re.sub(r'(csrf[-_]token" (?:content|value)=")[^"]*', r"\1", answer.text)
+    text = re.sub(r'((?:csrf|form)[-_]token" (?:content|value)=")[^"]*', r"\1", answer.text)
     return re.sub(r'(id="login" name="login" type="text" value=")[^"]*', r"\1", text)
 
 

@@ -50,7 +50,7 @@ class RandomOffice:
         self._routes = app.url_map.bind("localhost")
         self._chance = random.Random(seed)
         self._filler = FormFiller(self._chance, lambda: day_of(self._engine.clock.now()))
-        self._clients = {person: _sign_in(app, person) for person in people}
+        self._clients = {person: sign_in(app, person) for person in people}
         self._offered = {person: {} for person in people}  # The page and the link, by kind of link.
         self._tried = Counter()
         self._raised = []
@@ -102,7 +102,7 @@ class RandomOffice:
                 codes = [error.code for error in self._refusals()]
                 self._report(f"{kind} is offered, then refused with {status} {codes[:1]}")
                 return None
-            if (button := _next_button(page, button)) is None:
+            if (button := next_button(page, button)) is None:
                 break
         return page if status < 400 else None
 
@@ -174,7 +174,7 @@ class RandomOffice:
             yield
 
 
-def _next_button(page, pressed):
+def next_button(page, pressed):
     """Return the button that confirms a question, or sends the corrected form again."""
     buttons = page.buttons
     confirming = [button for button in buttons if "data-confirm" in button.element.attrib]
@@ -186,7 +186,7 @@ def _next_button(page, pressed):
     return next(iter(confirming or again), None)
 
 
-def _sign_in(app, person):
+def sign_in(app, person):
     client = app.test_client()
     token = _TOKEN.search(client.get("/sign-in").text)[1]
     response = client.post("/demo/switch", data={"person": person, "csrf_token": token, "language": "en"})

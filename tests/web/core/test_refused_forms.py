@@ -44,7 +44,7 @@ def test_a_refusal_stands_at_its_field_also_the_second_time(product: Product) ->
         address = url_for("staffing.create_office", unit="TH-52")
     (form,) = html.fromstring(admin.get(address).text).xpath("//form[.//*[@name='v:name_th']]")
     typed = dict(form.form_values()) | {"v:kind": "agency", "v:name_th": "สำนักงานทดลอง"}
-    assert admin.post(address, typed).status_code == 303
+    assert admin.post(address, typed | {"form_token": "of an earlier page"}).status_code == 303
 
     for _time in range(2):
         answer = admin.post(address, typed)

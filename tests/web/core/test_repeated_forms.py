@@ -8,9 +8,12 @@ from saanphaen.engine import InstanceState
 from tests.support.engine.bpmn import process
 from tests.support.web import GOVERNOR, PLANNERS, Browser, Office
 
+TOKEN = {"form_token": "of one page"}
+
 
 def twice(browser: Browser, path: str, form: dict[str, str] | None = None) -> None:
     """Send it twice: alike answers."""
+    form = TOKEN | (form or {})
     first, second = browser.post(path, form), browser.post(path, form)
     assert (first.status_code, first.location) == (second.status_code, second.location)
     assert first.status_code == 303
@@ -64,12 +67,12 @@ def test_a_run_is_paused_or_ended_once(office: Office, admin: Browser, act: str)
 
     admin.post(f"/processes/runs/{run}/{act}", {"reason": "รอคำสั่งศาล"})
     assert times(office, run, "instance_suspended") + times(office, run, "instance_cancelled") == 0, "it is asked first"
-    assert admin.confirm(f"/processes/runs/{run}/{act}", {"reason": "รอคำสั่งศาล"}).status_code == 303
-    assert admin.post(f"/processes/runs/{run}/{act}", {"reason": "รอคำสั่งศาล"}).status_code == 303
+    assert admin.confirm(f"/processes/runs/{run}/{act}", TOKEN | {"reason": "รอคำสั่งศาล"}).status_code == 303
+    assert admin.post(f"/processes/runs/{run}/{act}", TOKEN | {"reason": "รอคำสั่งศาล"}).status_code == 303
 
     done = {"suspend": "instance_suspended", "cancel": "instance_cancelled"}[act]
     assert times(office, run, done) == 1
-    assert admin.post(f"/processes/runs/{run}/{act}", {"reason": "เหตุอื่น"}).status_code == 409
+    assert admin.post(f"/processes/runs/{run}/{act}", TOKEN | {"reason": "เหตุอื่น"}).status_code == 409
 
 
 def test_a_run_goes_on_once(office: Office, admin: Browser) -> None:

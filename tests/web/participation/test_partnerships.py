@@ -117,7 +117,7 @@ def test_an_owner_records_help_in_kind_and_a_double_click_counts_once(office):
     agency = office.browser("agency")
     url = link(agency.get(f"/tasks/{office.task_of(made.commitments[0]).id}"), "deliver")
     form = fields(agency.get(url), extent="part", reference="ใบส่งของ 1")
-    assert [agency.post(url, form).status_code for _ in range(2)] == [303, 409]
+    assert [agency.post(url, form).status_code for _ in range(2)] == [303, 303]
     page = agency.get(agency.post(url, fields(agency.get(url), extent="all", reference="ใบส่งของ 2")).location).text
     assert page.count("data-delivery") == 2
     assert 'data-commitment="kept"' in page

@@ -95,7 +95,7 @@ def test_optional_work_is_with_those_who_do_it_and_ending_it_asks_first(product:
     for _sent in range(2):
         assert planner.post(address, done | _hidden(asked.text)).status_code == 303
     assert _open(product, run) == ["after"]
-    assert planner.post(address, _hidden(inbox) | {"element": "visit", "seen": "0"}).status_code == 303
+    assert planner.post(address, _hidden(inbox) | {"element": "visit"}).status_code == 303
     assert "data-optional" not in planner.get("/tasks").text
 
 

@@ -86,7 +86,7 @@ def _do(product: Product, run: str, **answers: object) -> Task:
 def test_an_agency_starts_its_own_matter_once_and_no_other(product: Product) -> None:
     (other, other_name), (office, name) = _agencies(product)
     agency = _as(product, f"agency@{office}")
-    sent = {"process": "change", "unit": "TH-52", "once": "1", "v:subject": SUBJECT, "v:office": office}
+    sent = {"process": "change", "unit": "TH-52", "form_token": "1", "v:subject": SUBJECT, "v:office": office}
 
     assert 'href="/start"' in agency.get("/", follow_redirects=True).text
     assert re.findall(r'name="process" value="([^"]*)"', agency.get("/start").text) == ["change"]

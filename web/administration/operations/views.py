@@ -7,13 +7,11 @@ entry within it. The form's hidden field `seen` is a hash of the variables that 
 
 from __future__ import annotations
 
-import hashlib
 from typing import TYPE_CHECKING, Final
 
 from flask import Blueprint, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
-from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from saanphaen.engine import (
@@ -23,12 +21,10 @@ from saanphaen.engine import (
     InstanceState,
     InvalidVariables,
     JobKind,
-    JobState,
     RepairAct,
     RepairPlan,
     RepairRefused,
     RepairStep,
-    StateConflict,
     TaskFilter,
     UnitOfWork,
 )
@@ -45,7 +41,7 @@ from saanphaen.web.core.permissions.access_expectations import describe_route, s
 from saanphaen.web.core.permissions.approvals import request_repair_approval
 from saanphaen.web.core.permissions.route_guards import requires_role
 from saanphaen.web.core.record_forms.versions import digest
-from saanphaen.web.core.task_forms.process_variables import KIND_NAMES, describe_variables, feel_text
+from saanphaen.web.core.task_forms.process_variables import KIND_NAMES, describe_variables
 from saanphaen.web.processes.repairs.values import InstanceValues
 from saanphaen.web.processes.tasks.assignees import MAX_NAMED, join_with_remaining_count
 from saanphaen.web.processes.text.expressions.instance_data import instance_data
@@ -119,10 +115,7 @@ def retry(incident_id: int) -> Response:
 @describe_route(_l("Close an incident"), expect.RECORD_ADMINS)
 def resolve(incident_id: int) -> Response:
     """Close an incident without retrying its step."""
-    try:
-        transact(lambda uow: uow.incidents.resolve(incident_id))
-    except StateConflict:
-        _require_duplicate_submission(incident_id, by_retry=False)
+    transact(lambda uow: uow.incidents.resolve(incident_id))
     flash(_("The incident is closed. The step was not retried."), "done")
     return redirect(url_for("operations.index"), code=303)
 
@@ -167,10 +160,7 @@ def _retry(incident_id: int) -> Response:
     """Retry an incident's job, and show the user the next steps or the remaining problem."""
     from saanphaen.web.administration.operations.incidents import incident_rows
 
-    try:
-        incident = transact(lambda uow: uow.incidents.retry(incident_id))
-    except StateConflict:
-        incident = _require_duplicate_submission(incident_id, by_retry=True)
+    incident = transact(lambda uow: uow.incidents.retry(incident_id))
     with reading() as read:
         open_incidents = read.incidents.find(instance_id=incident.instance_id, limit=1) if incident.instance_id else []
         if open_incidents:
@@ -191,9 +181,7 @@ def _save_repair(incident_id: int, instance_id: str, form: TypedRepair) -> Respo
         if needs_approval:
             repair_request = request_repair_approval(plan, form.reason)
             return redirect(url_for("processes.repair_request", request_id=repair_request.id), code=303)
-        transact(
-            lambda uow: _set_variables(uow, instance_id, form, idempotency_key=_idempotency_key(incident_id, form))
-        )
+        transact(lambda uow: _set_variables(uow, instance_id, form))
     except ValuesChanged:
         message = _("This record has changed since you opened it. Check it, and save again.")
         form.refuse("entry" if form.entry else "value", message)
@@ -212,9 +200,9 @@ def _require_as_seen(read: Reading, instance_id: str, form: TypedRepair) -> None
         raise ValuesChanged
 
 
-def _set_variables(uow: UnitOfWork, instance_id: str, form: TypedRepair, *, idempotency_key: str) -> None:
+def _set_variables(uow: UnitOfWork, instance_id: str, form: TypedRepair) -> None:
     _require_as_seen(uow, instance_id, form)
-    uow.instances.set_variables(instance_id, form.changes, reason=form.reason, idempotency_key=idempotency_key)
+    uow.instances.set_variables(instance_id, form.changes, reason=form.reason)
     offer_unassignable_tasks(uow, instance_id, reason=form.reason)
 
 
@@ -224,35 +212,6 @@ def _repair_plan(incident_id: int, instance_id: str, form: TypedRepair) -> Repai
     if RepairAction().then == "retry":
         steps.append(RepairStep(RepairAct.RETRY, incident=incident_id))
     return RepairPlan(instance_id, tuple(steps))
-
-
-def _idempotency_key(incident_id: int, form: TypedRepair) -> str:
-    """Return the key that ensures that a repair is applied only once, however often its form is submitted."""
-    content = f"{feel_text(form.changes)}\x00{form.reason}"
-    fingerprint = hashlib.sha256(content.encode(errors="surrogatepass")).hexdigest()
-    return f"repair:{incident_id}:{current_user.person_id}:{fingerprint}"
-
-
-def _require_duplicate_submission(incident_id: int, *, by_retry: bool) -> Incident:
-    """Return a closed incident if this user closed it in the same way, which means the form was sent twice.
-
-    Raises:
-        StateConflict: Somebody else has closed it, or it was closed in the other way.
-    """
-    with reading() as read:
-        incident = read.incidents.get(incident_id)
-        if incident.resolved_by != current_user.person_id or _was_tried_again(read, incident) != by_retry:
-            raise StateConflict("Expected an open case, but it is closed.", incident_id=incident_id)
-    return incident
-
-
-def _was_tried_again(read: Reading, incident: Incident) -> bool:
-    """Return whether the incident's job was retried, so that it is no longer failed or has a newer incident."""
-    if incident.job_id is None:
-        return False
-    incidents = read.incidents.find(instance_id=incident.instance_id, state=None, limit=_LOOKUP_LIMIT)
-    failed_anew = any(other.job_id == incident.job_id and other.id > incident.id for other in incidents)
-    return failed_anew or read.jobs.get(incident.job_id).state is not JobState.FAILED
 
 
 def _resumption_message(read: Reading, incident: Incident) -> str:

@@ -20,6 +20,7 @@ from saanphaen.web.administration.privacy.unused_files import count_expired_file
 from saanphaen.web.core.config.settings import Settings
 from saanphaen.web.core.http import post_redirect_get
 from saanphaen.web.core.http.address_log import expired_address_logs
+from saanphaen.web.core.repeated_forms import records as received_forms
 from saanphaen.workflows.core.files.erasure import erase_files
 from saanphaen.workflows.core.files.store import DirectoryStore
 from saanphaen.workflows.imports.store import IMPORT_RETENTION
@@ -61,6 +62,7 @@ def rules(settings: Settings, now: dt.datetime) -> list[RetentionRule]:
         _rule("note_delivery", "created_at", now - settings.keep_notifications),
         _rule("web_task_draft", "updated_at", now - settings.keep_drafts),
         _rule("web_kept_page", "created_at", now - post_redirect_get.LIFETIME),
+        _rule("web_received_form", "created_at", now - received_forms.LIFETIME),
         _rule("import_file", "changed_at", now - IMPORT_RETENTION),
         _books_of_drafts(now - DRAFT_BOOK_RETENTION),
         _rule("committee_pack", "made_at", now - PACK_RETENTION),

@@ -28,6 +28,7 @@ from saanphaen.web.core.http.submitted_forms import page_of_forms
 from saanphaen.web.core.navigation import install_navigation
 from saanphaen.web.core.permissions.access_expectations import install_access_expectations
 from saanphaen.web.core.permissions.route_guards import enforce_access, opens
+from saanphaen.web.core.repeated_forms.hooks import install_repeated_forms
 from saanphaen.web.core.runtime.application import configured_application
 from saanphaen.web.core.runtime.logs import install_request_logging
 from saanphaen.web.core.search.results import install_search
@@ -46,6 +47,7 @@ def assemble(areas: Sequence[WebArea], settings: Settings, *, engine: ProcessEng
     _install_areas(app, areas, parts.panels)
     enforce_access(app)
     install_kept_pages(app)
+    install_repeated_forms(app)
     return app
 
 

@@ -21,7 +21,7 @@ from flask_babel import lazy_gettext as _l
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading, directory, reading, transact, trying
-from saanphaen.web.core.http.submitted_forms import SENT_FROM
+from saanphaen.web.core.http.submitted_forms import FORM_TOKEN, SENT_FROM
 from saanphaen.web.core.pagination import Page, offset_page
 from saanphaen.web.core.text.formatting import clock_time, short_date
 from saanphaen.web.core.text.template_texts import language
@@ -46,7 +46,7 @@ MARK: Final = "effects"
 """The form field that carries the fingerprint of the effects that the page showed."""
 _BROWSE_BUTTONS: Final = ("effects_find", "effects_page")
 """The buttons that search or page through the effects without confirming them."""
-_OWN_FIELDS: Final = frozenset({"csrf_token", SENT_FROM, MARK, "effects_sought", *_BROWSE_BUTTONS})
+_OWN_FIELDS: Final = frozenset({"csrf_token", FORM_TOKEN, SENT_FROM, MARK, "effects_sought", *_BROWSE_BUTTONS})
 
 
 _OUTCOME_TEXTS: Final[Mapping[SideEffectKind, LazyString]] = {

@@ -23,10 +23,12 @@ PROOF = "proof"
 """The field for the password or code that confirms a resubmission (`web.organization.accounts.reauthentication`)."""
 SENT_FROM = "proof_from"
 """The field that holds the URL of the page on which a form was first shown. The `csrf` macro writes it."""
-TRANSIENT_FIELDS = frozenset({"csrf_token", PROOF, SENT_FROM})
+FORM_TOKEN = "form_token"  # noqa: S105 (a field's name)
+"""The field that identifies one drawing of a form (`web.core.repeated_forms`). The `csrf` macro writes it."""
+TRANSIENT_FIELDS = frozenset({"csrf_token", FORM_TOKEN, PROOF, SENT_FROM})
 """The fields that are dropped when a form is kept for resubmission."""
 # The forms of these blueprints handle passwords or sign-in codes, so they are never kept.
-_CREDENTIAL_BLUEPRINTS = frozenset(
+CREDENTIAL_BLUEPRINTS = frozenset(
     {
         "accounts",
         "with_provider",
@@ -157,7 +159,7 @@ def find_sent_form() -> SentForm | None:
     The CSRF token is checked here, because an error may occur before the usual check. Otherwise a form from another
     site could be given a valid token.
     """
-    if request.method != "POST" or request.headers.get("HX-Request") or request.blueprint in _CREDENTIAL_BLUEPRINTS:
+    if request.method != "POST" or request.headers.get("HX-Request") or request.blueprint in CREDENTIAL_BLUEPRINTS:
         return None
     if is_oversized_form():
         return _from_recovered_form(g.unread_form)

@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from flask_login import current_user
 
 from saanphaen.engine import Draft, DraftState, ObstacleCode, RepairPlan, RepairRefused, UnitOfWork
-from saanphaen.web.core.composition import Reading, composition, reading, transact
+from saanphaen.web.core.composition import Reading, composition, transact
 from saanphaen.workflows.organization.approvals.changes import requests_to_answer
 from saanphaen.workflows.organization.approvals.models import ChangeRequest
 from saanphaen.workflows.organization.authority import administers
@@ -20,7 +20,6 @@ from saanphaen.workflows.processes.repairs import (
     RepairRequested,
     approve_request,
     ask_for_repair,
-    find_duplicate_request,
     get_repair_request,
     list_repair_requests,
     with_current_state,
@@ -79,20 +78,11 @@ def request_repair_approval(plan: RepairPlan, reason: str) -> RepairRequested:
             return get_repair_request(uow.session, request.id)
         return request
 
-    try:
-        verdict = composition().engine.preview_repair(plan)
-        # A suspended instance only delays the repair.
-        if any(obstacle.code is not ObstacleCode.SUSPENDED for obstacle in verdict.obstacles):
-            raise RepairRefused(verdict)  # noqa: TRY301 (handled like a refusal from the transaction)
-        request = transact(submit_request)
-    except RepairRefused:  # perhaps because the same form came twice at the same moment
-        with reading() as read:
-            earlier_request = find_duplicate_request(
-                read.session, plan, reason=reason, person=current_user.person_id, now=read.now
-            )
-        if earlier_request is None:
-            raise
-        request = earlier_request
+    verdict = composition().engine.preview_repair(plan)
+    # A suspended instance only delays the repair.
+    if any(obstacle.code is not ObstacleCode.SUSPENDED for obstacle in verdict.obstacles):
+        raise RepairRefused(verdict)
+    request = transact(submit_request)
     # "due" and "done" are the warning and success styles of a flashed message.
     if request.is_waiting:
         flash(_("Nothing has changed yet. Another administrator has been asked to approve it."), "due")

@@ -63,6 +63,7 @@ class EditForm(Form, Generic[Record]):
     """
 
     merges: ClassVar[bool] = True  # False if the fields only make sense together: then every change is a conflict
+    is_entry = False
 
     def __init__(self, record: Record, initial: Mapping[str, object] | None = None, *, instance: object = "") -> None:
         super().__init__(instance=instance)

@@ -27,6 +27,7 @@ from saanphaen.web.core.inputs import Action, Query
 from saanphaen.web.core.record_forms.field_set import FieldSet, Submission
 from saanphaen.web.core.record_forms.parameters import Hidden
 from saanphaen.web.core.record_forms.uploads import FileField, Upload
+from saanphaen.web.core.repeated_forms.records import classify_form
 from saanphaen.web.core.task_forms import BoundForm, Control, Field, FieldType, FormError, TaskForm
 from saanphaen.web.core.task_forms.date_limits import Days
 from saanphaen.web.core.task_forms.schema import FormSchema
@@ -55,6 +56,8 @@ class Form(FieldSet, Action):
 
     # the prefix of the HTML input names; "v:" gives the same names as a task form
     name_prefix: ClassVar[str] = ""
+    # whether saving it again would add a second record, which an edit does not
+    is_entry: ClassVar[bool] = True
 
     def __init__(self, initial: Mapping[str, object] | None = None, *, instance: object = "") -> None:
         super().__init__()
@@ -106,6 +109,8 @@ class Form(FieldSet, Action):
             return False
         if not self.is_submitted:
             self.is_submitted = True
+            if not isinstance(self, Query):
+                classify_form(is_entry=self.is_entry)
             self._bind()
         return not self.errors
 

@@ -12,6 +12,7 @@ from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.record_forms import Form, LongText
+from saanphaen.web.core.repeated_forms.records import mark_as_withdrawal
 from saanphaen.web.core.withdrawals.kinds import Entry, load_entry, take_back_url
 from saanphaen.web.core.withdrawals.preview import preview_withdrawal
 from saanphaen.workflows.core.database.ids import is_valid_id
@@ -42,6 +43,7 @@ def submit(entry_kind: str, entry_id: int) -> Response | tuple[str, int]:
     """Withdraw an entry with the posted reason, or show the page with the error."""
     entry = _load(entry_kind, entry_id)
     form = TakeBackForm()
+    mark_as_withdrawal()
     try:
         if submit_for_approval := entry.submit:
             saved = bool(form.attempt(lambda: submit_for_approval(form.reason)))

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import secrets
 from collections.abc import Mapping
 from dataclasses import asdict
 
@@ -16,7 +15,6 @@ from saanphaen.web.core.record_forms import (
     Choice,
     EditForm,
     Form,
-    Hidden,
     LongText,
     Text,
     TypedDay,
@@ -90,12 +88,11 @@ class OpinionFields(Form):
 class NewOpinionForm(OpinionFields):
     """Enters an opinion, starting from `suggested`."""
 
-    seen = Hidden(str)  # a random text, so that a form that is sent twice adds one opinion
     # saves the opinion and prints its receipt
     slip = Button()
 
     def __init__(self, suggested: EnteredOpinion | None = None) -> None:
-        super().__init__({**(asdict(suggested) if suggested else {}), "seen": secrets.token_hex(12)})
+        super().__init__(asdict(suggested) if suggested else None)
 
 
 class CorrectOpinionForm(OpinionFields, EditForm[Opinion]):

@@ -28,6 +28,8 @@ from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.record_forms import Form
+from saanphaen.web.core.repeated_forms.fingerprints import form_token
+from saanphaen.web.core.repeated_forms.records import was_sent_with_other_content
 from saanphaen.web.participation.opinions.blueprint import ROUND, blueprint
 from saanphaen.web.participation.opinions.current_round import RoundPage, load_round_for_editing, load_round_for_entry
 from saanphaen.web.participation.opinions.forms import CorrectOpinionForm, NewOpinionForm
@@ -79,9 +81,11 @@ def key_in(cycle: str, unit: str, number: int) -> ResponseReturnValue:
 
     def save_opinion(uow: UnitOfWork) -> str:
         in_transaction = load_round_for_entry(uow, cycle, unit, number)
-        opinion = manual_entry.enter_manually(
-            uow, in_transaction.round, form.to_received_opinion(), form=form.seen or ""
-        )
+        entry = form.to_received_opinion()
+        opinion = None
+        if was_sent_with_other_content(uow):  # After Back, the user may only have pressed the other button.
+            opinion = manual_entry.find_entered(uow.session, in_transaction.round, entry, form=form_token())
+        opinion = opinion or manual_entry.enter_manually(uow, in_transaction.round, entry, form=form_token())
         return _issue_receipts(uow, in_transaction, [opinion]) if form.slip else round_page.url("key", further=1)
 
     if saved := form.submit(save_opinion):

@@ -224,7 +224,7 @@ class DeliveryForm(Form):
     day = Day(_l("Date of delivery"), within=ISSUED_DATE_LIMITS)
     reference = Text(_l("Document and its number"), limit=300, required=False, one_of=True, hint=_PROOF_HINT)
     proof = Upload(_l("Scan or photograph"), required=False)
-    seen = Hidden(str)  # the commitment's hash, so that a form that is sent twice records one delivery
+    seen = Hidden(str)  # the commitment's hash, so that a colleague's delivery is not recorded again
 
     def __init__(self, read: Reading, commitment: Commitment) -> None:
         owed = None if commitment.in_kind else commitment.amount - commitment.delivered

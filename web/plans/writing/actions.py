@@ -31,7 +31,7 @@ from saanphaen.workflows.plans.content.editing import form_fields
 from saanphaen.workflows.plans.content.new_plan.copying import carry_over
 from saanphaen.workflows.plans.content.new_plan.default_chapters import begin_with_chapters
 from saanphaen.workflows.plans.content.objects.values import Kind
-from saanphaen.workflows.plans.content.storage.working_copy import derive_uid
+from saanphaen.workflows.plans.content.storage.working_copy import new_uid
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
@@ -74,7 +74,7 @@ def begin(cycle: str, unit: str) -> Response:
 @signed_in
 @describe_route(_l("Add a part to a plan"), expect.DRAFT_EDITORS)
 def add(cycle: str, unit: str) -> Response:
-    """Add an object with a name. Submitting the same form twice adds only one."""
+    """Add an object with a name."""
     with reading() as read:
         key = resolve_plan_access(read, cycle, unit)[0].plan_key
         ensure_writer(read, key)
@@ -84,8 +84,8 @@ def add(cycle: str, unit: str) -> Response:
 
     def add_part(uow: UnitOfWork) -> str:
         name = form_fields.normalize_input("name", form.name)
-        uid = derive_uid(key, form.ticket, kind, parent, name)
-        commands.add_once(uow, key, uid, kind, name, parent=parent)
+        uid = new_uid()
+        commands.add_named(uow, key, uid, kind, name, parent=parent)
         return uid
 
     saved = form.submit(add_part)

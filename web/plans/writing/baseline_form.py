@@ -24,8 +24,6 @@ class BaselineForm(EditForm[Baseline | None]):
     unlink = Button()
     # the UID of the object below which a new indicator is added
     parent = Parameter(str)
-    # a random value, so that a form that is sent twice adds one indicator
-    ticket = Parameter(str)
 
     def __init__(self, plan_key: str, shown: Baseline | None = None) -> None:
         super().__init__(shown)

@@ -36,7 +36,7 @@ from saanphaen.workflows.plans.content.baselines import choices, commands
 from saanphaen.workflows.plans.content.baselines.catalogue import CatalogueValue
 from saanphaen.workflows.plans.content.checks.cited_baselines import has_expired
 from saanphaen.workflows.plans.content.objects.kinds import Indicator
-from saanphaen.workflows.plans.content.storage.working_copy import derive_uid
+from saanphaen.workflows.plans.content.storage.working_copy import new_uid
 
 _PAGE_SIZE: Final = 20
 
@@ -82,7 +82,7 @@ def baseline(cycle: str, unit: str) -> ResponseReturnValue:
     parent = form.parent or None
 
     def save(uow: UnitOfWork) -> str:
-        uid = form.uid or derive_uid(plan, form.ticket, parent, form.value)
+        uid = form.uid or new_uid()
         if form.unlink:
             commands.unlink(uow, plan, uid)
         elif form.uid:

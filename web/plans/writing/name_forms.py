@@ -30,7 +30,6 @@ class NewObjectForm(NameForm):
     kind = Hidden(str)
     parent = Hidden(str)
     project_set = Hidden(str, name="set")
-    ticket = Hidden(str)  # a random value, so that a form that is sent twice adds one object
 
     def __init__(self, instance: str = "new", label: str = "") -> None:
         super().__init__(instance=instance)

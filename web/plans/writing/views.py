@@ -63,7 +63,6 @@ from saanphaen.workflows.plans.content.objects.tree import Content, Item
 from saanphaen.workflows.plans.content.objects.values import Block, Kind, Link
 from saanphaen.workflows.plans.content.offers.queries import offers_in_projects
 from saanphaen.workflows.plans.content.queries import last_writer
-from saanphaen.workflows.plans.content.storage.working_copy import new_uid
 
 _YEARS_BEFORE: Final = 5
 
@@ -203,7 +202,7 @@ def _link_checkboxes(content: Content, whole: Content, item: Item[Body]) -> list
 @blueprint.context_processor
 def _for_templates() -> dict[str, Any]:
     helpers = {"KINDS": KINDS, "words": labels, "name_of": name_of, "differences": chapter_text.diff_segments}
-    return {**helpers, "Kind": Kind, "part_fields": form_fields, "ticket": new_uid()}
+    return {**helpers, "Kind": Kind, "part_fields": form_fields}
 
 
 @blueprint.get("")

@@ -11,7 +11,6 @@ from werkzeug.wrappers import Response
 from saanphaen.engine import InstanceNotActive, InstanceNotFound, InvalidArgument, StateConflict, TaskList, UnitOfWork
 from saanphaen.web.core.composition import reading
 from saanphaen.web.core.forms.confirm_effects import Question, transact_with_what_follows
-from saanphaen.web.core.http.double_submit import submission_key
 from saanphaen.web.core.inputs import Action, Code, Flag
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -22,11 +21,10 @@ from saanphaen.workflows.plans.process.action_preview import own_cancelled_tasks
 
 
 class OptionalWorkChoice(Action):
-    """The step to start in an ad-hoc sub-process, and the latest audit entry that the user saw."""
+    """The step to start in an ad-hoc sub-process."""
 
     ad_hoc = Code()
     element = Code()
-    seen = Code()
     is_from_inbox = Flag(name="inbox")
 
 
@@ -38,13 +36,11 @@ class OptionalWorkChoice(Action):
 def choose(instance_id: str) -> Response:
     """Start one optional step or, if the form names no step, mark all optional work as done.
 
-    The form names the audit entry that was the latest when it was rendered, so a repeated submission counts once. The
-    user first sees which tasks would end.
+    The user first sees which tasks would end.
     """
     if not may_perform("activate", current_user.actor.groups) and not _may_choose_work(instance_id):
         abort(403)
     choice = OptionalWorkChoice()
-    key = submission_key(instance_id, choice.ad_hoc, choice.element, choice.seen)
     back_url = url_for("tasks.inbox", tab=TaskList.TO_DO.value)
     # Return to the instance's page if the user may open it and did not come from the inbox.
     if opens("processes.instance") and not choice.is_from_inbox:
@@ -52,9 +48,9 @@ def choose(instance_id: str) -> Response:
 
     def apply_choice(uow: UnitOfWork) -> None:
         if choice.element:
-            uow.optional_work.activate(instance_id, choice.ad_hoc, [choice.element], idempotency_key=key)
+            uow.optional_work.activate(instance_id, choice.ad_hoc, [choice.element])
         else:
-            uow.optional_work.conclude(instance_id, choice.ad_hoc, idempotency_key=key)
+            uow.optional_work.conclude(instance_id, choice.ad_hoc)
 
     question = Question(str(_("End this part, and cancel its open tasks?")), str(_("End this part")), back_url)
     try:

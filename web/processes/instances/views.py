@@ -48,7 +48,6 @@ from saanphaen.web.core.display.stages import LabelledStage, labelled_stages
 from saanphaen.web.core.error_pages.error_handlers import http_status_for_error
 from saanphaen.web.core.error_pages.field_errors import describe_form_refusal
 from saanphaen.web.core.forms.confirm_effects import Question, transact_with_what_follows
-from saanphaen.web.core.http.double_submit import latest_history_number, was_just_done_by_user
 from saanphaen.web.core.http.downloads import download
 from saanphaen.web.core.inputs import Parameter, Query
 from saanphaen.web.core.pagination import int_cursor
@@ -103,7 +102,6 @@ class InstancePage:
     jobs: Sequence[Job]
     incidents: Sequence[Incident]
     choices: Sequence[AdHocChoice]  # The ad-hoc sub-processes, with the steps that can be started.
-    latest_entry_number: str  # The latest audit entry when the page was rendered.
     history: InstanceHistory
     job_kinds: Mapping[str, LazyString]
     job_states: Mapping[str, LazyString]
@@ -125,7 +123,6 @@ class InstanceAction:
 
     # Called with the unit of work, the instance's ID and the reason.
     do: Callable[[UnitOfWork, str, str], object]
-    kind: str  # The kind of audit entry that the action writes.
     success_message: LazyString
     needs_reason: bool = True
 
@@ -133,18 +130,15 @@ class InstanceAction:
 INSTANCE_ACTIONS: Final[dict[str, InstanceAction]] = {
     "suspend": InstanceAction(
         lambda uow, instance_id, reason: uow.instances.suspend(instance_id, reason=reason),
-        "instance_suspended",
         _l("Paused: nobody can finish a step, and no time limit takes effect, until you resume it."),
     ),
     "resume": InstanceAction(
         lambda uow, instance_id, _reason: uow.instances.resume(instance_id),
-        "instance_resumed",
         _l("Resumed. Anything that fell due during the pause is processed now."),
         needs_reason=False,
     ),
     "cancel": InstanceAction(
         lambda uow, instance_id, reason: uow.instances.cancel(instance_id, reason=reason),
-        "instance_cancelled",
         _l("Ended permanently. What was done is kept in the history."),
     ),
 }
@@ -211,18 +205,12 @@ def _perform(instance_id: str, act: str, reason: str) -> Response:
     if needs_approval:
         approval_request = request_repair_approval(plan, reason)
         return redirect(url_for("processes.repair_request", request_id=approval_request.id), code=303)
-    try:
-        if act == "resume":
-            transact(lambda uow: action.do(uow, instance_id, reason))
-        else:
-            transact_with_what_follows(
-                lambda uow: action.do(uow, instance_id, reason), question=_confirmation_question(act, instance_id)
-            )
-    except InstanceNotActive:
-        # A form that was submitted twice is not an error.
-        details = {"reason": reason} if action.needs_reason else {}
-        if not was_just_done_by_user(instance_id, action.kind, **details):
-            raise
+    if act == "resume":
+        transact(lambda uow: action.do(uow, instance_id, reason))
+    else:
+        transact_with_what_follows(
+            lambda uow: action.do(uow, instance_id, reason), question=_confirmation_question(act, instance_id)
+        )
     flash(str(action.success_message), "done")
     return redirect(url_for("processes.instance", instance_id=instance_id), code=303)
 
@@ -287,7 +275,6 @@ def build_page(read: Reading, instance_id: str, *, after: int, all_entries: bool
         jobs=read.jobs.find(instance_id=instance_id, limit=MAX_SHOWN),
         incidents=incidents,
         choices=read.optional_work.choices(instance_id),
-        latest_entry_number=latest_history_number(read, instance_id),
         history=describe_history(
             read, entries, names, known_values, process_id=process_instance.process_id, limit=ENTRIES_PER_PAGE
         ),

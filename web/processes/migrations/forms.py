@@ -41,7 +41,6 @@ class MigrationForm(ReasonForm, MigrationChoices):
     shown_ids = Many(str, name="shown")
     includes_unlisted = Flag(name="rest")
     promises = ByKey("promise:")
-    seen = Code()
 
     def __init__(self) -> None:
         super().__init__()

@@ -18,7 +18,6 @@ from flask import abort, flash, redirect, render_template, url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
-from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from saanphaen.engine import (
@@ -42,7 +41,6 @@ from saanphaen.engine import (
 from saanphaen.web.core.composition import Reading, reading, transact
 from saanphaen.web.core.display.instance_labels import distinct_element_names, element_names
 from saanphaen.web.core.error_pages.user_messages import user_message
-from saanphaen.web.core.http.double_submit import submission_key
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import requires_role
@@ -114,7 +112,6 @@ class MigrationPage:
     deadline_choices: Sequence[MigrationChoice] = ()
     verdicts: Sequence[PlanPreview] = ()
     unlisted_count: int = 0  # The number of plans on this version that are not shown.
-    latest_batch_id: int = 0  # The ID of the latest batch. A resubmitted form has the same ID, so it counts once.
     suggested: Sequence[tuple[str, str]] = ()  # the preselected fields, which the confirmation must send too
 
     @property
@@ -163,23 +160,12 @@ def migrate(definition_id: int) -> Response | tuple[str, int]:
             return _render_page(read, source, form, form), form.status
         plan = _build_plan(read, source, target, form)
         promises = _read_promises(read, plan, chosen_ids, form.promises)
-    key = submission_key(
-        "migrate",
-        current_user.person_id,
-        plan.id,
-        sorted(chosen_ids),
-        includes_unlisted,
-        form.reason,
-        form.seen,
-    )
     batch_options: dict[str, Any] = (
         {"without": set(form.shown_ids) - set(chosen_ids)} if includes_unlisted else {"only": chosen_ids}
     )
     batch_options["promises"] = promises
     try:
-        transact(
-            lambda uow: uow.migration_batches.begin(plan, **batch_options, reason=form.reason, idempotency_key=key)
-        )
+        transact(lambda uow: uow.migration_batches.begin(plan, **batch_options, reason=form.reason))
     except (InstanceNotFound, StateConflict):
         form.add_error("run", _("None of these cases runs on this version any more: nothing was changed."))
         with reading() as read:
@@ -293,7 +279,6 @@ def _build_page(read: Reading, source: ProcessDefinition, form: MigrationChoices
             missing_values=MissingValueCheck(read, source.id, target.id),
         ),
         unlisted_count=max(0, count_running_instances(read, source.key).get(source.id, 0) - len(instances)),
-        latest_batch_id=next((batch.id for batch in read.migration_batches.find(source.id, limit=1)), 0),
         suggested=[(f"{STEP_FIELD_PREFIX}{step}", destination) for step, destination in suggested.items()],
     )
 

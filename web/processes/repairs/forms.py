@@ -8,6 +8,7 @@ needs a legal basis. The base class holds the reason and the variable to correct
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
@@ -17,7 +18,6 @@ from flask_babel import gettext as _
 
 from saanphaen.engine import RepairAct, RepairPlan, RepairStep, TimeChoice, Token
 from saanphaen.web.core.forms.repair_fields import TypedRepair, has_words
-from saanphaen.web.core.http.double_submit import submission_key
 from saanphaen.web.core.task_forms.bound_form import FormError
 from saanphaen.web.processes.repairs.skipped_answers import SkippedStepForm
 from saanphaen.workflows.core.database.ids import MAX_ID
@@ -143,4 +143,4 @@ class InstanceRepairForm(TypedRepair):
 
     def preview_key(self, instance_id: str) -> str:
         """Return a key that identifies the repair, to check that it is the one that was previewed."""
-        return submission_key(self.plan(instance_id).written())
+        return hashlib.sha256(repr(self.plan(instance_id).written()).encode()).hexdigest()

@@ -176,14 +176,12 @@ def answer_repair_request(request_id: int, answer: str) -> Response | tuple[str,
         if state is RequestState.APPROVED:
             return _approve(requested_repair)
         transact(lambda uow: close_request(uow, request_id, state, note=note))
-    except RequestAnswered as answered:
-        # If this user has already given the same answer, the form was only submitted twice.
-        if (answered.facts["state"], answered.facts["by"]) != (state, current_user.person_id):
-            problem = _("Someone else has already acted on this. Check the current status.")
-            if state is RequestState.REFUSED:
-                return _render_request(_load_request(request_id), form=form, problem=problem), 409
-            flash(problem, "due")
-            return redirect(url_for("processes.repair_request", request_id=request_id), code=303)
+    except RequestAnswered:
+        problem = _("Someone else has already acted on this. Check the current status.")
+        if state is RequestState.REFUSED:
+            return _render_request(_load_request(request_id), form=form, problem=problem), 409
+        flash(problem, "due")
+        return redirect(url_for("processes.repair_request", request_id=request_id), code=303)
     flash(
         _("Rejected. The requester has been notified.") if state is RequestState.REFUSED else _("Request withdrawn."),
         "done",

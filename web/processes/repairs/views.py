@@ -6,8 +6,6 @@ module, `plan` is the description of that change (`RepairPlan`). Messages flashe
 
 from __future__ import annotations
 
-from typing import Any
-
 from flask import flash, redirect, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -22,7 +20,6 @@ from saanphaen.engine import (
 )
 from saanphaen.web.core.composition import reading, transact
 from saanphaen.web.core.forms.repair_fields import MAX_NAME_LENGTH
-from saanphaen.web.core.http.double_submit import was_just_done_by_user
 from saanphaen.web.core.inputs import Action, Code, Parameter, Query
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -134,8 +131,7 @@ def carry_out_repair(instance_id: str) -> str | tuple[str, int] | Response:
             return redirect(url_for("processes.repair_request", request_id=approval_request.id), code=303)
         transact(lambda uow: _carry_out(uow, plan, form.reason))
     except RepairRefused as refused:
-        if not _was_already_applied(plan, form.reason):
-            return _render_preview(instance_id, form, refused=refused.verdict)
+        return _render_preview(instance_id, form, refused=refused.verdict)
     flash(_("Done. See the history for details."), "done")
     for warning in warnings:
         flash(warning, "due")
@@ -145,20 +141,6 @@ def carry_out_repair(instance_id: str) -> str | tuple[str, int] | Response:
 def _carry_out(uow: UnitOfWork, plan: RepairPlan, reason: str) -> None:
     uow.repairs.carry_out(plan, reason=reason)
     offer_unassignable_tasks(uow, plan.instance_id, reason=reason)
-
-
-def _was_already_applied(plan: RepairPlan, reason: str) -> bool:
-    """Return whether this repair was applied after its page was rendered, by a repeated submission."""
-    (step,) = plan.steps
-    if step.act is RepairAct.END:
-        return was_just_done_by_user(plan.instance_id, "instance_cancelled", reason=reason)
-    if not was_just_done_by_user(plan.instance_id, "instance_repaired", reason=reason):
-        return False
-    with reading() as read:
-        (latest,) = read.history.latest(plan.instance_id, limit=1, kinds=("instance_repaired",))
-    steps: Any = latest.details["steps"]
-    applied_steps = [(recorded_step["act"], recorded_step.get("to", "")) for recorded_step in steps]
-    return latest.seq > (plan.revision or 0) and applied_steps == [(step.act, step.to)]
 
 
 def _render_preview(

@@ -11,9 +11,8 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from saanphaen.engine import NotAuthorized, Task
-from saanphaen.web.core.composition import Reading, directory, reading, unit_of_work
-from saanphaen.web.core.http.double_submit import was_just_done_by_user
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, reading, unit_of_work
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
@@ -69,14 +68,6 @@ def hand_over(task_id: str) -> str | tuple[str, int] | Response:
             return _render_page(
                 task, replace(_look_up_colleague(read, task, form), chosen=None, wrong=message), form
             ), 422
-    except NotAuthorized:
-        # A repeated submission is refused, because the task now belongs to the colleague. That is not an error.
-        if not form.validate() or not was_just_done_by_user(
-            task.instance_id, "task_assigned", task=task_id, assignee=form.colleague, reason=form.reason
-        ):
-            raise
-        with reading() as read:
-            name = directory().names_of(read.session, [form.colleague]).get(form.colleague, "")
     flash(_("Reassigned to %(name)s.", name=name), "done")
     return redirect(url_for("tasks.inbox"), code=303)
 

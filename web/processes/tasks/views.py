@@ -17,13 +17,11 @@ from werkzeug.wrappers import Response as AnyResponse
 
 from saanphaen.engine import (
     PART_LIMIT,
-    StateConflict,
     Task,
     TaskList,
     TaskNotFound,
 )
 from saanphaen.web.core.composition import Reading, composition, directory, present_user, reading, unit_of_work
-from saanphaen.web.core.http.double_submit import was_just_done_by_user
 from saanphaen.web.core.inputs import Code
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -218,13 +216,9 @@ def claim(task_id: str) -> AnyResponse:
 def release(task_id: str) -> AnyResponse:
     """Release a task to its group. The draft stays with the task."""
     with reading() as read:
-        instance_id = visible_task(read, current_user, task_id).instance_id
-    try:
-        with unit_of_work() as uow:
-            release_task(uow, task_id)
-    except StateConflict:
-        if not was_just_done_by_user(instance_id, "task_released", task=task_id):
-            raise
+        visible_task(read, current_user, task_id)
+    with unit_of_work() as uow:
+        release_task(uow, task_id)
     flash(_("The task has been released for others to claim. Your draft stays with it."), "done")
     return redirect(url_for("tasks.inbox"), code=303)
 

@@ -7,6 +7,7 @@ highlight.
 
 from __future__ import annotations
 
+import hashlib
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -29,7 +30,6 @@ from saanphaen.engine import (
     Severity,
     StuckProblem,
 )
-from saanphaen.web.core.http.double_submit import submission_key
 from saanphaen.web.core.text.escalation import role_display_name
 from saanphaen.web.core.text.template_texts import language
 from saanphaen.web.core.text.translated_names import translated
@@ -260,7 +260,7 @@ class DescribedProblem:
     @property
     def mark(self) -> str:
         """A key that identifies this finding within its diagram across requests."""
-        return submission_key(self.rule, self.element_id, sorted(self.facts.items()))[:16]
+        return hashlib.sha256(repr((self.rule, self.element_id, sorted(self.facts.items()))).encode()).hexdigest()[:16]
 
 
 def describe_problems(problems: Iterable[Problem], files: Mapping[str, bytes] | None = None) -> list[DescribedProblem]:

@@ -12,7 +12,6 @@ from werkzeug.wrappers import Response
 
 from saanphaen.engine import DeploymentRejected, Draft, ProcessDefinition, Severity, UnitOfWork
 from saanphaen.web.core.composition import Reading, composition, directory, reading
-from saanphaen.web.core.http.double_submit import submission_key
 from saanphaen.web.core.http.request_limits import takes_files
 from saanphaen.web.core.inputs import Action, Button, Parameter
 from saanphaen.web.core.permissions import expect
@@ -56,7 +55,7 @@ def deploy() -> str:
 @takes_files
 @describe_route(_l("Propose a new version by its files"), expect.ADMINS)
 def deploy_submit() -> tuple[str, int] | Response:
-    """Propose the uploaded files, or report everything that prevents it. A repeated upload counts once."""
+    """Propose the uploaded files, or report everything that prevents it."""
     # The ID of the newest version when the page was opened, with which concurrent deployments are detected.
     seen_version_id = UploadAction().seen
     upload = read_upload(newest_seen_id=seen_version_id or 0, config=composition().engine.config)
@@ -72,16 +71,10 @@ def deploy_submit() -> tuple[str, int] | Response:
                 read, upload, form, describe_problems(problems, upload.files) if is_refused else ()
             ), 422
     proposal_fields = form.details()
-    key = (
-        submission_key("upload", current_user.person_id, seen_version_id, proposal_fields, upload.hashes)
-        if seen_version_id is not None
-        else None
-    )
 
     def submit(uow: UnitOfWork) -> Draft:
-        proposal = uow.proposals.submit(upload.files, **proposal_fields, idempotency_key=key)
-        if not uow.replayed:
-            inherit_scenarios(uow, proposal)  # The approver sees whether the scenarios still pass.
+        proposal = uow.proposals.submit(upload.files, **proposal_fields)
+        inherit_scenarios(uow, proposal)  # The approver sees whether the scenarios still pass.
         return proposal
 
     try:

@@ -33,4 +33,3 @@ class RestoreForm(Form):
     """Proposes restoring an earlier version."""
 
     reason = LongText(_l("Why?"), limit=MAX_REASON_LENGTH, height=2)
-    seen = Code()

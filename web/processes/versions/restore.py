@@ -8,12 +8,10 @@ from __future__ import annotations
 from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
-from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from saanphaen.engine import DeploymentRejected, Draft, StateConflict, UnitOfWork
 from saanphaen.web.core.composition import reading
-from saanphaen.web.core.http.double_submit import submission_key
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import requires_role
@@ -64,18 +62,16 @@ def undone(definition_id: int) -> str:
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Propose to go back to an earlier version"), expect.RECORD_ADMINS)
 def put_back(definition_id: int) -> Response | tuple[str, int]:
-    """Propose restoring a version. A repeated submission counts once."""
+    """Propose restoring a version."""
     form = RestoreForm()
     if not form.validate():
         return _render_error(definition_id, form)
-    key = submission_key("put back", current_user.person_id, definition_id, form.seen, form.reason)
 
     def propose(uow: UnitOfWork) -> Draft:
         version = uow.deployments.get(definition_id)
         title = _("%(name)s: back to version %(number)s", name=version.name or version.key, number=version.version)
-        proposal = uow.proposals.roll_back(definition_id, title=title, note=form.reason, idempotency_key=key)
-        if not uow.replayed:
-            inherit_scenarios(uow, proposal, back_to=version.deployment_id)
+        proposal = uow.proposals.roll_back(definition_id, title=title, note=form.reason)
+        inherit_scenarios(uow, proposal, back_to=version.deployment_id)
         return proposal
 
     try:

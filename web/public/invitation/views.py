@@ -72,15 +72,15 @@ def answer_invitation(code: str) -> Response:
     shown = None
     if form.shown_reply is not None:
         shown = replies.ReplyValues(form.shown_reply, form.shown_representative or "")
-    has_newer_reply = False
+    has_newer_reply = is_repeat = False
 
     def save(uow: UnitOfWork) -> bool:
-        nonlocal has_newer_reply
+        nonlocal has_newer_reply, is_repeat
         invitee = replies.invitee_of_valid_link(uow.session, code, composition().settings.secret_key, uow.now)
         if invitee and (values.answer or not form.comment):
             has_newer_reply = replies.change_reply(uow.session, invitee, values, shown)
         if invitee and text:
-            replies.add_comment(uow.session, invitee, text, form.subject, uow.now)
+            is_repeat = not replies.add_comment(uow.session, invitee, text, form.subject, uow.now)
         return invitee is not None
 
     try:
@@ -88,7 +88,12 @@ def answer_invitation(code: str) -> Response:
             outcome = "kept" if has_newer_reply else "reply"
             if not text and ((form.text or "") + form.subject).strip():
                 return _render_invitation(code, form, HTTPStatus.OK, outcome=outcome, has_unsent=True)
-            target = url_for("public.invitation", code=code, done="comment" if text else outcome)
+            target = url_for(
+                "public.invitation",
+                code=code,
+                done="comment" if text else outcome,
+                already_received=1 if is_repeat else None,
+            )
             return redirect(target, HTTPStatus.SEE_OTHER)
     except MeetingClosed:
         return _render_invitation(code, form, HTTPStatus.CONFLICT)

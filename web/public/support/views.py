@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import datetime as dt
 import re
+import secrets
 from http import HTTPStatus
 from typing import Final
 
@@ -27,7 +28,7 @@ from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import public
 from saanphaen.web.core.text.value_messages import INVALID_AMOUNT
 from saanphaen.web.organization.accounts.credentials.lockout import network_of
-from saanphaen.web.public.blueprint import blueprint, cacheable_response, private_response
+from saanphaen.web.public.blueprint import blank_form_response, blueprint, cacheable_response, private_response
 from saanphaen.web.public.form_tokens import TicketCheck, TicketIssuer
 from saanphaen.web.public.forms import PublicForm
 from saanphaen.web.public.support.queries import public_partner_support
@@ -79,7 +80,7 @@ def support(unit: str) -> Response:
 @describe_route(_l("Offer to support this project"), expect.PUBLIC_PLAN)
 def support_project(unit: str, about: str) -> Response:
     """Show a public project's support, with the form for an offer."""
-    return private_response(_render_project(unit, about, OfferForm()))
+    return blank_form_response(_render_project(unit, about, OfferForm()))
 
 
 @blueprint.post("/<unit>/support/project/<path:about>")
@@ -160,7 +161,7 @@ def _store(uow: UnitOfWork, values: dict[str, str | int]) -> str:
     network = network_of(request.remote_addr or "")
     sender = daily_hash("sender", network, request.user_agent.string)
     source = SubmissionSource(sender, daily_hash("network", network), _OFFERS_A_DAY, _OFFERS_A_DAY)
-    offer = Offer(key=daily_hash("once", *values.values()), **values)
+    offer = Offer(key=secrets.token_hex(16), **values)
     return receive(
         uow, offer, source, text_key=daily_hash("words", offer.text), has_ticket=ticket_check.doubt != Doubt.NO_FORM
     ).reference

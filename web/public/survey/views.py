@@ -9,23 +9,25 @@ version, so an answer never counts for a question that its sender did not see.
 
 from __future__ import annotations
 
+import secrets
 from collections.abc import Mapping
-from dataclasses import replace
 from http import HTTPStatus
 
-from flask import abort, redirect, render_template, url_for
+from flask import abort, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug import Response
 
 from saanphaen.engine import SYSTEM, UnitOfWork
 from saanphaen.web.core.composition import Reading, composition, reading, transact
+from saanphaen.web.core.error_pages.user_messages import user_message
 from saanphaen.web.core.http.extensions import csrf
 from saanphaen.web.core.inputs import Button, Query
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import public
-from saanphaen.web.public.blueprint import blueprint, private_response
+from saanphaen.web.core.repeated_forms.records import was_sent_with_other_content
+from saanphaen.web.public.blueprint import blank_form_response, blueprint, private_response
 from saanphaen.web.public.form_tokens import TicketCheck, TicketIssuer
 from saanphaen.web.public.invitation.closed import link_closed
 from saanphaen.web.public.opinion_form import grace_period_of, submission_source
@@ -33,7 +35,7 @@ from saanphaen.web.public.survey.reply_form import ReplyForm, read_reply
 from saanphaen.workflows.participation.opinions.intake.rate_limits import Doubt
 from saanphaen.workflows.participation.opinions.public_queries import public_unit
 from saanphaen.workflows.participation.stakeholders.queries import stakeholders_by_code
-from saanphaen.workflows.participation.surveys.errors import SurveyClosed
+from saanphaen.workflows.participation.surveys.errors import LinkAlreadyUsed, SurveyClosed
 from saanphaen.workflows.participation.surveys.invitees import find_invitee, send_invited_reply
 from saanphaen.workflows.participation.surveys.models import Survey, SurveyInvitee
 from saanphaen.workflows.participation.surveys.queries import districts_of, get_survey
@@ -112,8 +114,14 @@ def _receive(uow: UnitOfWork, survey: Survey, invitee: SurveyInvitee | None, con
     try:
         if invitee:
             send_invited_reply(uow, survey, invitee, reply, grace_period_of(ticket_check))
+        elif was_sent_with_other_content(uow):
+            # After Back on a shared device, these may be a correction or another person's answers.
+            message = _(
+                "A reply from this form is already recorded and cannot be changed, so these answers were not recorded."
+                " If they are another person's, send them again."
+            )
+            return _render_survey(uow, survey, None, {"content": message}, HTTPStatus.CONFLICT, is_new_form=True)
         else:
-            reply = replace(reply, key=tickets.keyed_hash("once", ticket_check.nonce, ascii(reply))[:16].hex())
             has_ticket = ticket_check.doubt is not Doubt.NO_FORM
             send_reply(
                 uow,
@@ -123,6 +131,8 @@ def _receive(uow: UnitOfWork, survey: Survey, invitee: SurveyInvitee | None, con
                 has_ticket=has_ticket,
                 grace=grace_period_of(ticket_check),
             )
+    except LinkAlreadyUsed as error:
+        return _render_survey(uow, survey, None, {"content": user_message(error)}, HTTPStatus.CONFLICT)
     except SurveyClosed:
         errors = {"content": _("This survey has closed, so your answers were not recorded.")}
         return _render_survey(uow, survey, invitee, errors, HTTPStatus.CONFLICT)
@@ -140,23 +150,31 @@ def _render_survey(
     invitee: SurveyInvitee | None,
     errors: Mapping[str, str],
     status: HTTPStatus = HTTPStatus.OK,
+    *,
+    is_new_form: bool = False,
 ) -> Response:
     tickets, ticket_check = _check_ticket(read, survey)
     is_open = survey.is_open(read.now)
     entry = stakeholders_by_code(read.session, [invitee.unit]).get(invitee.unit) if invitee and is_open else None
     form = ReplyForm()
     own_district = entry.district.rpartition("-")[2] if entry else ""
+    kept_ticket = None if is_new_form else ticket_check.ticket
     page = render_template(
         "public/survey.html",
         unit=public_unit(read.session, survey.unit),
         survey=survey,
         form=form,
         errors=errors,
+        action=url_for("public.send_invited_survey", send=1, **request.view_args or {})
+        if invitee
+        else url_for("public.send_survey", survey_id=survey.id, send=1),
+        # A URL of its own keeps the next person's form from replacing the browser's copy of this one.
+        next_form_url=url_for("public.survey", survey_id=survey.id, form=secrets.token_urlsafe(6)),
         is_open=is_open,
         is_invited=invitee is not None,
         is_sent=invitee.has_replied if invitee else SurveyQuery().sent,
-        ticket=ticket_check.ticket or tickets.new(read.now, is_open=is_open),
+        ticket=kept_ticket or tickets.new(read.now, is_open=is_open),
         districts=districts_of(survey.unit),
         district=own_district if form.district is None else form.district,
     )
-    return private_response(page, status)
+    return private_response(page, status) if errors else blank_form_response(page)

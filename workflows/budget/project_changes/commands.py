@@ -60,8 +60,8 @@ def send_change(
 ) -> ProjectChange:
     """Store a request with its hash, reserve its funds and start its process.
 
-    Sending the same `preview_digest` twice makes one change. `replaces` is the id of an unsuccessful change that this
-    one corrects.
+    `preview_digest` identifies what the user confirmed. `replaces` is the id of an unsuccessful change that this one
+    corrects.
     """
     session = uow.session
     access = budget_access_of(uow)
@@ -71,11 +71,6 @@ def send_change(
             raise BudgetNotFound(change_id=replaces)
         CHANGE.stop(uow, earlier, "แก้ไขและส่งคำขอใหม่แล้ว")
     year = lock_year(uow, request.year_id)
-    actor_pending = select(ProjectChange).filter_by(
-        year_id=year.id, recorded_by=uow.actor.id, state=ChangeState.PENDING
-    )
-    if duplicate := session.scalar(actor_pending.filter_by(sha256=preview_digest)):
-        return duplicate
     proposal = build_change_proposal(session, access, request)
     if preview_digest and preview_digest != digest(proposal):
         raise FormOutdated

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import datetime as dt
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Final
 
@@ -34,7 +33,6 @@ from saanphaen.workflows.deadlines.conversation.permissions import (
 from saanphaen.workflows.deadlines.conversation.queries import (
     addressable_sides,
     copies_of_return_request,
-    files_of,
     task_notes,
 )
 from saanphaen.workflows.notifications.kinds import RequestChange
@@ -52,20 +50,6 @@ MAX_NOTES: Final = 500
 """The most notes on one task. A full conversation still accepts answers and grants, so that it can be settled."""
 
 _ALWAYS_ACCEPTED: Final = frozenset({NoteKind.ANSWER, NoteKind.GRANT, NoteKind.REFUSAL, NoteKind.RETURN})
-_REPEAT_WINDOW: Final = dt.timedelta(minutes=1)
-_CONTENT: Final = (
-    "kind",
-    "author",
-    "text",
-    "side",
-    "shared_with",
-    "addressee",
-    "cause",
-    "until",
-    "answers_id",
-    "awaits_answer",
-    "is_withdrawn",
-)
 
 
 def add_comment(
@@ -182,7 +166,7 @@ def checked_text(text: str, *, required: bool = True) -> str:
 
 
 def save_note(uow: UnitOfWork, task: Task, note: CaseNote, files: Sequence[Attachment] = ()) -> CaseNote:
-    """Store the actor's note on a locked task and notify its readers. A note that is sent twice is stored once.
+    """Store the actor's note on a locked task and notify its readers.
 
     Raises:
         TooManyNotes: The task or the actor has reached the limit.
@@ -193,8 +177,6 @@ def save_note(uow: UnitOfWork, task: Task, note: CaseNote, files: Sequence[Attac
     note.capacity = uow.actor.capacity
     note.at = uow.now
     notes = task_notes(uow.session, task.id)
-    if notes and _repeats(uow, notes[-1], note, files):
-        return notes[-1]
     own_count = sum(other.author == note.author for other in notes)
     if note.kind not in _ALWAYS_ACCEPTED and (len(notes) >= MAX_NOTES or own_count >= MAX_NOTES_BY_PERSON):
         raise TooManyNotes(field="text")
@@ -214,11 +196,3 @@ def save_note(uow: UnitOfWork, task: Task, note: CaseNote, files: Sequence[Attac
     )
     notify_of_note(uow, task, note)
     return note
-
-
-def _repeats(uow: UnitOfWork, last: CaseNote, note: CaseNote, files: Sequence[Attachment]) -> bool:
-    return (
-        note.at - last.at < _REPEAT_WINDOW
-        and all((getattr(last, name) or None) == (getattr(note, name) or None) for name in _CONTENT)
-        and [file.sha256 for file in files_of(uow.session, [last])[last.id]] == [file.stored.sha256 for file in files]
-    )

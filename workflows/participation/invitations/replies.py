@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import datetime as dt
+import secrets
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from saanphaen.workflows.imports.readers.values.opinion_hashes import digest_of
 from saanphaen.workflows.participation.invitations.errors import TooManyComments
 from saanphaen.workflows.participation.invitations.models import InvitationReply
 from saanphaen.workflows.participation.invitations.queries import (
@@ -29,7 +29,7 @@ from saanphaen.workflows.participation.opinions.register import NewOpinion, add_
 from saanphaen.workflows.participation.opinions.rounds import Round, round_of
 from saanphaen.workflows.plans.consultation.consultations import BEFORE
 from saanphaen.workflows.plans.models import Opinion
-from saanphaen.workflows.plans.states import OpinionChannel
+from saanphaen.workflows.plans.states import OpinionChannel, OpinionState
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
@@ -96,17 +96,16 @@ def record_reply(uow: UnitOfWork, round_: Round, invitation_id: int, answer: str
     save_reply(uow.session, get_invitee(uow.session, round_.id, invitation_id), answer, representative)
 
 
-def add_comment(session: Session, invitee: InviteeRecords, text: str, subject: str, now: dt.datetime) -> None:
-    """Add a comment to the opinion register in the invitee's name. The same comment sent again counts once."""
+def add_comment(session: Session, invitee: InviteeRecords, text: str, subject: str, now: dt.datetime) -> bool:
+    """Add a comment to the opinion register in the invitee's name, and return False if it is there already."""
     invitation = invitee.invitation
     round_ = round_of(session, invitation.consultation_id)
     lock_open_meeting(session, round_)
     subject = validate_name(subject, "subject") if subject.strip() else ""
-    idempotency_key = _idempotency_prefix(invitee) + digest_of(f"{subject} {text}")
     earlier_comments = comments_of(session, invitee)
-    # `once` is the column that stores an opinion's idempotency key.
-    if any(opinion.once == idempotency_key for opinion in earlier_comments):
-        return
+    standing = (opinion for opinion in earlier_comments if opinion.state != OpinionState.WITHDRAWN)
+    if any((opinion.on_what, opinion.text) == (subject, text) for opinion in standing):
+        return False
     if len(earlier_comments) >= MAX_COMMENTS:
         raise TooManyComments(field="text")
     new_opinion = NewOpinion(
@@ -118,9 +117,10 @@ def add_comment(session: Session, invitee: InviteeRecords, text: str, subject: s
         sector=invitation.sector,
         speaker=invitation.name,
         on_what=subject,
-        once=idempotency_key,
+        once=_idempotency_prefix(invitee) + secrets.token_hex(12),
     )
     add_opinions(session, round_, [new_opinion])
+    return True
 
 
 def comments_of(session: Session, invitee: InviteeRecords) -> Sequence[Opinion]:

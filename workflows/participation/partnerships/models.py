@@ -156,7 +156,7 @@ class Offer(Base):
 
     id: Mapped[Key]
     unit: Mapped[Txt] = mapped_column(ForeignKey(Unit.code))
-    key: Mapped[Txt] = mapped_column(unique=True)  # the same for a form that is sent twice
+    key: Mapped[Txt] = mapped_column(unique=True)  # random; the reference is its beginning
     # the UID of the project that the sender wants to support
     about: Mapped[Txt]
     about_name: Mapped[Txt]

@@ -44,14 +44,12 @@ _FIXED_ROLE_REASON: Final = Reason(
 def receive(
     uow: UnitOfWork, offer: Offer, source: rate_limits.SubmissionSource, *, text_key: str, has_ticket: bool
 ) -> Offer:
-    """Store an offer once. It gets a task unless it may be spam, so that a flood cannot fill the inbox.
+    """Store an offer. It gets a task unless it may be spam, so that a flood cannot fill the inbox.
 
     `has_ticket` says whether the request had a valid token from the site's form.
     """
     session = uow.session
     session.get_one(Unit, offer.unit, with_for_update={"key_share": True})
-    if existing := session.scalar(select(Offer).filter_by(key=offer.key)):
-        return existing
     verdict = rate_limits.count_submission(
         session, source, text_key=text_key, doubt=None if has_ticket else rate_limits.Doubt.NO_FORM, now=uow.now
     )

@@ -108,6 +108,8 @@ def remove(uow: Context, unit: str, code: str, *, reason: str) -> None:
     register, office = lock_entry(uow, unit, code)
     if not reason.strip() or len(reason) > MAX_REASON_LENGTH:
         raise InvalidStakeholder(field="reason")
+    if not office.sector:  # It is already removed, so the reason would not be recorded.
+        raise StakeholderChanged
     register.write(uow, office, dict.fromkeys(("sector", *CONTACT_FIELDS), ""), reason=reason)
 
 

@@ -117,3 +117,14 @@ class HeldRepliesChanged(DomainError):
     code = "survey_held_changed"
     status = HTTPStatus.CONFLICT
     user_message = N_("More replies have arrived from this network. Check their number, and decide again.")
+
+
+class LinkAlreadyUsed(DomainError):
+    """Expected an invitee that has not replied yet."""
+
+    code = "survey_link_used"
+    status = HTTPStatus.CONFLICT
+    user_message = N_(
+        "This link has already been used, so these answers were not recorded. They are still below, and you can send"
+        " them as a reply of your own."
+    )

@@ -16,7 +16,7 @@ from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.participation.invitations import links
 from saanphaen.workflows.participation.stakeholders.queries import list_stakeholders
 from saanphaen.workflows.participation.surveys.commands import lock_survey
-from saanphaen.workflows.participation.surveys.errors import SurveyClosed, SurveyNotFound
+from saanphaen.workflows.participation.surveys.errors import LinkAlreadyUsed, SurveyClosed, SurveyNotFound
 from saanphaen.workflows.participation.surveys.models import Survey, SurveyInvitee
 from saanphaen.workflows.participation.surveys.replies import NewReply, store_replies
 
@@ -72,12 +72,16 @@ def find_invitee(session: Session, code: str, secret: str) -> SurveyInvitee | No
 def send_invited_reply(
     uow: UnitOfWork, survey: Survey, invitee: SurveyInvitee, reply: NewReply, grace: dt.timedelta
 ) -> None:
-    """Store an invitee's first reply to a locked survey, under the sector that the register gives."""
+    """Store an invitee's reply to a locked survey, under the sector that the register gives.
+
+    Raises:
+        SurveyClosed: The link has expired.
+        LinkAlreadyUsed: The organisation has replied.
+    """
     uow.session.refresh(invitee)
     if not invitee.link.is_valid(uow.now - grace):
         raise SurveyClosed
-    if not invitee.has_replied:
-        invitee.has_replied = True
-        store_replies(
-            uow, survey, [replace(reply, key=secrets.token_hex(16), sector=invitee.office.sector)], invited=True
-        )
+    if invitee.has_replied:
+        raise LinkAlreadyUsed
+    invitee.has_replied = True
+    store_replies(uow, survey, [replace(reply, key=secrets.token_hex(16), sector=invitee.office.sector)], invited=True)

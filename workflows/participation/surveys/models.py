@@ -82,7 +82,7 @@ class SurveyReply(Base):
 
     id: Mapped[Key]
     survey_id: Mapped[Ref] = mapped_column(ForeignKey(Survey.id))
-    key: Mapped[Txt]  # recognises a form that is sent twice, or a row that is imported again
+    key: Mapped[Txt]  # recognises a row that is imported again
     invited: Mapped[bool]
     district: Mapped[Txt]
     sector: Mapped[Txt]

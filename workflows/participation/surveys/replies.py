@@ -6,8 +6,9 @@ A held reply has its flood's label in `held`, and is not counted in the results.
 from __future__ import annotations
 
 import datetime as dt
+import secrets
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cache
 from typing import Final
 
@@ -77,17 +78,16 @@ def send_reply(
     has_ticket: bool,
     grace: dt.timedelta,
 ) -> None:
-    """Store a reply from the public to a locked survey, unless it is already stored.
+    """Store a reply from the public to a locked survey.
 
     `has_ticket` says whether the request had a valid form token. `grace` is how long after closing a reply is still
     accepted.
 
     Identical replies are not treated as a flood, because many people choose the same options.
     """
-    if uow.session.scalar(select(SurveyReply.id).filter_by(survey_id=survey.id, key=reply.key)):
-        return
     if not survey.is_open(uow.now - grace):
         raise SurveyClosed
+    reply = replace(reply, key=secrets.token_hex(16))
     doubt = None if has_ticket else rate_limits.Doubt.NO_FORM
     verdict = rate_limits.count_submission(uow.session, source, text_key=reply.key, doubt=doubt, now=uow.now)
     store_replies(uow, survey, [reply], held=verdict.label if verdict.doubt else "")

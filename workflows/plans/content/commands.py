@@ -75,13 +75,12 @@ def add(
     return cast("SavedObject[B]", _load_saved_object(uow, copy, uid))
 
 
-def add_once(uow: UnitOfWork, plan_key: str, uid: str, kind: Kind | None, name: str, *, parent: str | None) -> None:
-    """Add an object that has only a name, unless the plan has this UID. Raises the errors of `add`."""
+def add_named(uow: UnitOfWork, plan_key: str, uid: str, kind: Kind | None, name: str, *, parent: str | None) -> None:
+    """Add an object that has only a name. Raises the errors of `add`."""
     with edit_working_copy_or_share(uow, plan_key) as copy:
         if kind is None:
             raise ContentRefused("Expected a kind that is written here, but got another.", field="kind")
-        if copy.find(uid) is None:
-            copy.add(Item(uid=uid, body=BODIES[kind](name=name), parent=parent))
+        copy.add(Item(uid=uid, body=BODIES[kind](name=name), parent=parent))
 
 
 def change(uow: UnitOfWork, plan_key: str, uid: str, body: B, *, revision: int) -> SavedObject[B]:

@@ -30,8 +30,6 @@ from saanphaen.workflows.processes.repairs.models import RepairRequest
 from saanphaen.workflows.processes.repairs.task_reassignment import offer_unassignable_tasks
 
 _REQUEST_COLUMNS: Final = RepairRequest.__table__.c
-_RESUBMISSION_WINDOW: Final = dt.timedelta(minutes=2)
-"""The period in which a repeated form counts as a duplicate, caused by a double click or a lost connection."""
 
 
 class _RepairQueue(RequestQueue[RepairRequest]):
@@ -87,15 +85,12 @@ class RepairRequested:
 def ask_for_repair(uow: UnitOfWork, plan: RepairPlan, *, reason: str) -> RepairRequested:
     """Request a repair and notify everyone who may approve it. An identical pending request is reused.
 
-    If a sole administrator has just carried out the same repair, the form was submitted twice, and that request is
-    returned.
-
     Raises:
         InstanceNotFound: The instance does not exist.
         NotAuthorized: The actor may not request repairs.
     """
     instance = uow.repairs.expect_may("ask", plan.instance_id)
-    duplicate = find_duplicate_request(uow.session, plan, reason=reason, person=uow.actor.id, now=uow.now)
+    duplicate = _find_pending_request(uow.session, plan, reason=reason, person=uow.actor.id)
     if duplicate is not None:
         return duplicate
     token_ids = {token for step in plan.steps for token in step.tokens}
@@ -113,12 +108,8 @@ def ask_for_repair(uow: UnitOfWork, plan: RepairPlan, *, reason: str) -> RepairR
     return get_repair_request(uow.session, _QUEUE.add(uow, row).id)
 
 
-def find_duplicate_request(
-    session: Session, plan: RepairPlan, *, reason: str, person: str, now: dt.datetime
-) -> RepairRequested | None:
-    """Return the person's identical request if it is pending, or if they have just carried it out alone."""
-    is_pending = _REQUEST_COLUMNS.state == str(RequestState.WAITING)
-    is_self_approved = (_REQUEST_COLUMNS.state == str(RequestState.APPROVED)) & (_REQUEST_COLUMNS.answered_by == person)
+def _find_pending_request(session: Session, plan: RepairPlan, *, reason: str, person: str) -> RepairRequested | None:
+    """Return the person's identical request if it is pending."""
     query = (
         select(_REQUEST_COLUMNS.id)
         .where(
@@ -127,7 +118,7 @@ def find_duplicate_request(
             _REQUEST_COLUMNS.asked_by == person,
             _REQUEST_COLUMNS.reason == reason,
         )
-        .where(is_pending | (is_self_approved & (_REQUEST_COLUMNS.answered_at > now - _RESUBMISSION_WINDOW)))
+        .where(_REQUEST_COLUMNS.state == str(RequestState.WAITING))
         .order_by(_REQUEST_COLUMNS.id.desc())
     )
     request_id = session.connection().execute(query).scalar()

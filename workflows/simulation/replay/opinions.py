@@ -106,7 +106,7 @@ def _receive_opinions(uow: UnitOfWork, key: str, lines: Sequence[tuple[SampleSpe
             receipt_code = topic.get("receipt") if is_first_of_topic else None
             _submit_public_opinion(uow, round_, topic, opinion, receipt_code)
         else:
-            manual_entry.enter_manually(uow, round_, opinion, form="")
+            manual_entry.enter_manually(uow, round_, opinion)
 
 
 def _submit_public_opinion(

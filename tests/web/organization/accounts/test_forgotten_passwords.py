@@ -47,7 +47,7 @@ def answer(staffed: StaffedInstallation) -> list[Any]:
 
 
 def plain(page: str) -> str:
-    return re.sub(r'(csrf[-_]token" (?:content|value)=")[^"]*', r"\1", page)
+    return re.sub(r'((?:csrf|form)[-_]token" (?:content|value)=")[^"]*', r"\1", page)
 
 
 @pytest.mark.parametrize("typed", ["KANDA@lampang.go.th", "๔๘๒ ๗๑๐"])

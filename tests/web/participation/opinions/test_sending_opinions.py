@@ -59,7 +59,7 @@ def test_an_opinion_is_kept_as_written_with_its_paragraph_sector_and_tambon(hear
 
     receipt = send_public_opinion(hearing, WISH.replace("\n", "\0\r\n"), more, address=form.action)
 
-    assert (page.headers["Cache-Control"], page.headers.get("Set-Cookie")) == ("no-store", None)
+    assert (page.headers["Cache-Control"], page.headers.get("Set-Cookie")) == ("private, no-cache", None)
     assert "email" not in form.fields
     assert rows(hearing, Opinion.text, Opinion.state, Opinion.public_text) == [(WISH, "in", None)]
     assert rows(hearing, Opinion.about, Opinion.passage, Opinion.on_what) == [(chapter, 2, CHAPTER)]
@@ -97,7 +97,8 @@ def test_one_form_sent_many_times_at_once_is_one_opinion_and_its_work_counts_onc
         others = set(taps.map(lambda at: send_public_opinion(strict, f"ขอถนนสาย {at}", shared), range(4)))
     neighbours = send_public_opinion(strict, WISH, browser="another")
 
-    assert (len(receipts), len({*receipts, *others, neighbours})) == (1, 6)
+    assert receipts == {min(receipts), f"{min(receipts)}?already_received=1"}
+    assert len({min(receipts), *others, neighbours}) == 6
     assert sorted(rows(strict, Opinion.state, Opinion.held_for)) == [("held", "replayed")] * 3 + [("in", "")] * 3
 
 
@@ -192,7 +193,7 @@ def test_who_was_typing_has_half_an_hour_and_is_then_offered_the_next_round(hear
 
     offer = post(hearing, SAY, slow | {"text": WISH})
 
-    assert (offer.status_code, send_public_opinion(hearing, "ทันเวลา", quick)) == (409, receipt)
+    assert (offer.status_code, send_public_opinion(hearing, "ทันเวลา", quick)) == (409, f"{receipt}?already_received=1")
     waiting = post(hearing, SAY, dict(html.fromstring(offer.text).forms[0].form_values()) | slow).location
     assert "รอบถัดไป" in public_page_text(hearing, waiting, "//h1")
     assert rows(hearing, Opinion.text, Opinion.state) == [("ทันเวลา", "in"), (WISH, "next")]
@@ -216,7 +217,7 @@ def test_sending_takes_few_statements(hearing):
 
     post(hearing, SAY, fields)
 
-    assert (asked.count("SELECT"), asked.count("INSERT"), asked.count("UPDATE")) == (4, 5, 0)
+    assert (asked.count("SELECT"), asked.count("INSERT"), asked.count("UPDATE")) == (6, 6, 1)
 
 
 @pytest.mark.usefixtures("warm_starts")
@@ -230,3 +231,29 @@ def test_a_real_server_loses_none_of_a_crowd_and_holds_all_of_a_flood(sqlite_url
 
         assert [row.value for row in found if row.unit == "opinions"] == [0] * 5
         assert (site.count(Opinion.state == "in"), site.count(Opinion.state == "held")) == (104, 400)
+
+
+def test_details_that_are_added_after_back_reach_the_opinion_and_others_are_refused(hearing):
+    form = ticket(hearing)
+    receipt = send_public_opinion(hearing, WISH, form)
+
+    completed = send_public_opinion(hearing, WISH, form | {"sector": "citizen", "area": "ปงแสนทอง"})
+    refused = post(hearing, SAY, form | {"text": WISH, "sector": "business"})
+
+    assert completed == f"{receipt}?done=details"
+    assert "ประชาชน · ต.ปงแสนทอง" in public_page_text(hearing, completed)
+    assert (refused.status_code, rows(hearing, Opinion.sector)) == (422, [("citizen",)])
+    (kept,) = html.fromstring(refused.text).forms
+    assert post(hearing, kept.action, dict(kept.form_values())).status_code == 303
+    assert rows(hearing, Opinion.sector) == [("citizen",), ("business",)]
+
+
+def test_a_withdrawn_opinion_is_sent_again_from_the_same_form(hearing):
+    form = ticket(hearing)
+    withdrawn = send_public_opinion(hearing, WISH, form)
+    post(hearing, f"{withdrawn}/withdraw")
+
+    receipt = send_public_opinion(hearing, WISH, form)
+
+    assert send_public_opinion(hearing, WISH, form) == f"{receipt}?already_received=1"
+    assert rows(hearing, Opinion.state, Opinion.text) == [("withdrawn", ""), ("in", WISH)]

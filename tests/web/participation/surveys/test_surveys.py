@@ -37,8 +37,8 @@ def citizen(office, planner):
     return client
 
 
-def filled_form(citizen):
-    return dict(html.fromstring(citizen.get(PUBLIC).text).forms[0].form_values()) | {"q1": ROADS}
+def filled_form(citizen, url=PUBLIC):
+    return dict(html.fromstring(citizen.get(url).text).forms[0].form_values()) | {"q1": ROADS}
 
 
 def test_a_survey_offers_deletion_until_it_has_a_reply(planner, citizen):
@@ -92,14 +92,33 @@ def test_closing_leaves_time_to_finish_a_form(office, planner, citizen):
 
 
 def test_a_flood_is_held_until_staff_decide(office, planner, citizen):
-    form = filled_form(citizen)
     for number in range(32):
-        citizen.post(PUBLIC, data=form | {"q6-text": str(number)})
+        citizen.post(PUBLIC, data=filled_form(citizen) | {"q6-text": str(number)})
     citizen.post(PUBLIC, data={"q1": ROADS})
     assert results_of(office).replies == 30
     submit(planner, "/surveys/1", "//form[@data-held]")
     submit(planner, "/surveys/1", "//form[@data-held]", delete="1")
     assert results_of(office).replies == len(office.rows(SurveyReply)) == 32
+
+
+@pytest.mark.parametrize("is_invited", [False, True])
+def test_other_answers_on_a_used_form_or_link_are_refused_and_can_be_sent_as_another_reply(
+    office, planner, citizen, is_invited
+):
+    submit(planner, "/surveys/1/invitees")
+    url = (
+        html.fromstring(planner.get("/surveys/1/invitees").text).findtext(".//td[@data-link]") if is_invited else PUBLIC
+    )
+    form = filled_form(citizen, url)
+    citizen.post(url, data=form)
+
+    refused = citizen.post(url, data=form | {"q6-text": "ขุดลอกคลอง"})
+
+    assert (refused.status_code, len(office.rows(SurveyReply))) == (409, 1)
+    (kept,) = html.fromstring(refused.text).forms
+    assert "data-sent" in citizen.post(kept.action, data=dict(kept.form_values()), follow_redirects=True).text
+    assert [reply.invited for reply in office.rows(SurveyReply)] == [is_invited, False]
+    assert [answer.text for answer in office.rows(WrittenAnswer)] == ["ขุดลอกคลอง"]
 
 
 def test_a_personal_link_takes_one_reply_and_can_end(office, planner, citizen):
@@ -112,8 +131,9 @@ def test_a_personal_link_takes_one_reply_and_can_end(office, planner, citizen):
         1:
     ] == links
     assert first[-32:] in bare_text_of(planner.get("/surveys/1/slips.pdf").data)
+    form = filled_form(citizen, first)
     for _tap in range(2):
-        assert "data-sent" in citizen.post(first, data={"q1": ROADS}, follow_redirects=True).text
+        assert "data-sent" in citizen.post(first, data=form, follow_redirects=True).text
     planner.post("/surveys/1/invitees", {"revoke": page.xpath("//button[@name='revoke']/@value")[1]})
     assert citizen.post(second, data={"q1": ROADS}).status_code == 404
     assert citizen.get(third).headers["Referrer-Policy"] == "no-referrer"

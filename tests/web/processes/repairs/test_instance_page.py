@@ -173,7 +173,7 @@ def test_optional_work_is_begun_on_the_page_once_for_each_time_it_is_shown(offic
     def form() -> dict[str, str]:
         page = admin.get(address).text
         assert "เริ่ม “ลงพื้นที่”" in page
-        hidden = {name: re.search(rf'name="{name}" value="([^"]*)"', page) for name in ("ad_hoc", "seen")}
+        hidden = {name: re.search(rf'name="{name}" value="([^"]*)"', page) for name in ("ad_hoc", "form_token")}
         return {name: found[1] for name, found in hidden.items() if found} | {"element": "visit"}
 
     first = form()
@@ -185,7 +185,7 @@ def test_optional_work_is_begun_on_the_page_once_for_each_time_it_is_shown(offic
     lines = [line for line in office.engine.history(run.id) if line.kind == "elements_chosen"]
     assert [(line.actor, line.capacity, line.element_id) for line in lines] == [("admin", ADMIN, "field")] * 2
 
-    admin.post(f"{address}/choose", first | {"element": "after", "seen": "0"})
+    admin.post(f"{address}/choose", first | {"element": "after"})
     assert "งานนี้เลือกไม่ได้แล้ว" in admin.get(address).text
     assert office.browser("somchai").post(f"{address}/choose", first).status_code == 403
 
@@ -198,7 +198,7 @@ def test_somebody_says_on_the_page_that_optional_work_is_done(office: Office, ad
     address = f"/processes/runs/{run.id}"
     assert "งานส่วนนี้เสร็จแล้ว" in admin.get(address).text
 
-    admin.post(f"{address}/choose", {"ad_hoc": "field", "element": "", "seen": "1"})
+    admin.post(f"{address}/choose", {"ad_hoc": "field", "element": ""})
 
     assert [task.element_id for task in office.engine.tasks(instance_id=run.id)] == ["after"]
     assert "งานส่วนนี้เสร็จแล้ว" not in admin.get(address).text

@@ -258,7 +258,7 @@ def test_a_repair_that_is_sent_twice_is_done_once(office: Office, admin: Browser
         repair_form(office, run, "repeat", to="draft") | {"time:draft": "keep"},
     )
     seen = hidden_preview_fields(admin.post(address, {**form, "do": "preview"}).text)
-    sent = {**form, **seen, "reason": WHY, "do": "repair"}
+    sent = {**form, **seen, "reason": WHY, "do": "repair", "form_token": "of one page"}
 
     answers = [admin.post(address, sent) for _time in range(2)]
 

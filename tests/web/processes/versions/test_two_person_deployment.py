@@ -151,7 +151,7 @@ def test_going_back_to_an_earlier_version_needs_two_as_well(office: Office, admi
     run = office.engine.start("plan", {}, "plan:TH-52").id
     newer, old = versions(office)
     page = admin.get(f"/processes/{newer.id}/history").text
-    form = {"reason": "ขั้นยกร่างยังจำเป็น", "seen": str(newer.id)}
+    form = {"reason": "ขั้นยกร่างยังจำเป็น", "form_token": "of one page"}
 
     without = admin.post(f"/processes/{old.id}/put-back", {"reason": " "})
     draft, again = (admin.post(f"/processes/{old.id}/put-back", form).location for _ in range(2))

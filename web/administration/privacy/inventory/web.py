@@ -119,6 +119,12 @@ TABLES: Final = (
         ("showing the answer to a form after Back or Reload", PUBLIC_TASK, "the same browser session", "one hour"),
     ),
     table(
+        "web_received_form",
+        Treatment.DELETED,
+        "secret:sender,form,content,answer,place",
+        ("counting a form that arrives twice once", PUBLIC_TASK, NOBODY, "7 days"),
+    ),
+    table(
         "import_file",
         Treatment.DELETED,
         "person:person_id plain:kind,table_kind,scope,state,sha256 text:name "

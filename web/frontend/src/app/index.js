@@ -15,6 +15,7 @@ import { startDiagrams } from "./diagrams.js";
 import { startEntryTables } from "./entry-table.js";
 import { startErrors } from "./errors.js";
 import { startFigureGrids } from "./figure-grid.js";
+import { startFormToken } from "./form-token.js";
 import { startGrid } from "./grid.js";
 import { startImportDraft } from "./import-draft.js";
 import { startInbox } from "./inbox.js";
@@ -54,6 +55,7 @@ startPolling();
 startWholeWords();
 startUnsent();
 startConnectionMonitor(); // must precede the other modules that submit forms
+startFormToken();
 startChosenFiles();
 startLengths();
 startSizes();

@@ -28,10 +28,10 @@ text.addEventListener("input", () => {
   saveTimer = setTimeout(() => history.replaceState({ ...history.state, typed: text.value }, ""), 400);
 });
 
-// A page restored from the back/forward cache has already used its ticket.
+// A page that Back restores from the browser's cache has already used its ticket.
 addEventListener("pageshow", ({ persisted }) => {
   status.textContent = "";
-  if (persisted) solved = solveAnother().catch(() => null);
+  if (persisted || history.state?.ticket) solved = solveAnother().catch(() => null);
 });
 
 form.addEventListener("submit", async (event) => {

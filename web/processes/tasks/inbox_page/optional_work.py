@@ -14,7 +14,6 @@ from typing import Final
 from saanphaen.engine import AdHocChoice, Instance
 from saanphaen.web.core.composition import Reading, composition
 from saanphaen.web.core.display.instance_labels import instance_title
-from saanphaen.web.core.http.double_submit import latest_history_number
 from saanphaen.web.core.users.current_user import SignedIn
 from saanphaen.workflows.organization.authority import can_be_asked_to_choose, is_asked_to_choose
 
@@ -29,8 +28,6 @@ class OptionalWorkRow:
     instance_id: str
     subject_text: str
     choice: AdHocChoice
-    # The number of the latest audit entry, with which a repeated submission counts once.
-    seen: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,9 +62,7 @@ def _rows_for_instance(read: Reading, instance_id: str, groups: frozenset[str]) 
     process = read.deployments.process(instance.definition_id)
     for choice in open_choices:
         if is_asked_to_choose(groups, process, choice.element_id, instance.variables):
-            yield OptionalWorkRow(
-                instance.id, _describe_subject(read, instance), choice, latest_history_number(read, instance.id)
-            )
+            yield OptionalWorkRow(instance.id, _describe_subject(read, instance), choice)
 
 
 def _describe_subject(read: Reading, instance: Instance) -> str:

@@ -54,8 +54,6 @@ _WARNING_STEP_REASON: Final = Reason(
 )
 OWNERS: Final = "owners"
 LEADERS: Final = ("governor", "deputy_governor", "province_office_head", "cluster_head")
-# The same decision by the same user within this time counts as a form that was sent twice.
-_REPEAT_WITHIN: Final = dt.timedelta(minutes=1)
 _MAX_DAYS: Final = 366
 _DECIDE_AGAIN_AFTER: Final = dt.timedelta(days=30)
 _NO_LONGER_FLAGGED: Final = "รายการในงานนี้ไม่เข้าเกณฑ์การเตือนแล้ว"
@@ -122,8 +120,7 @@ def assign_signal_items(
     instruction = checked_text(instruction, "instruction")
     if to not in ("", OWNERS):
         raise InvalidEntry(field="to")
-    if not (items := _items_to_decide(uow, signal, SignalState.ASSIGNED)):
-        return
+    items = _items_to_decide(uow, signal)
     year = uow.session.get_one(BudgetYear, year_id)
     tasks = {planner_of(year.unit): [item.key for item in items]}
     if to and not signal.is_opportunity:
@@ -147,8 +144,8 @@ def postpone_or_dismiss(
     state = SignalState.POSTPONED if until else SignalState.DISMISSED
     if until:
         require_date_within_next_year(uow, until, "until")
-    if items := _items_to_decide(uow, signal, state):
-        _record_decision(uow, signal, state, [item.key for item in items], comment=reason, until=until)
+    items = _items_to_decide(uow, signal)
+    _record_decision(uow, signal, state, [item.key for item in items], comment=reason, until=until)
 
 
 def reopen_signal(uow: UnitOfWork, year_id: int, signal_id: int, *, seen_decision_count: int | None = None) -> None:
@@ -287,21 +284,14 @@ def require_date_within_next_year(uow: UnitOfWork, day: dt.date, field: str) -> 
         raise InvalidDate(field=field)
 
 
-def _items_to_decide(uow: UnitOfWork, signal: Signal, new_state: SignalState) -> list[SignalItem]:
+def _items_to_decide(uow: UnitOfWork, signal: Signal) -> list[SignalItem]:
     """Return the open items, or else the items whose task has a reply.
 
-    If there are none, this raises `BudgetChanged`, unless the actor is repeating a decision that they have just made.
+    If there are none, this raises `BudgetChanged`.
     """
     today = day_of(uow.now)
     states = item_states(signal, today)
     items = [item for item, state in states.items() if state == SignalState.OPEN]
-    last = signal.decisions[-1] if signal.decisions else None
-    if (
-        last
-        and (last.state, last.recorded_by) == (new_state, uow.actor.id)
-        and uow.now - last.recorded_at < _REPEAT_WITHIN
-    ):
-        return items
     items = items or [item for item, state in states.items() if state == SignalState.DONE]
     if not items:
         raise BudgetChanged

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 import hmac
+import secrets
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Final
@@ -125,8 +126,8 @@ def build_new_opinion(
     )
 
 
-def enter_manually(uow: UnitOfWork, round_: Round, entry: EnteredOpinion, *, form: str) -> Opinion:
-    """Store an opinion. If the same entry comes again with the same `form` token, return the first one.
+def enter_manually(uow: UnitOfWork, round_: Round, entry: EnteredOpinion, *, form: str = "") -> Opinion:
+    """Store an opinion. `form` is the token of its form, by which `find_entered` finds it.
 
     The errors of `lock_round_for_entry` can also be raised.
 
@@ -135,10 +136,17 @@ def enter_manually(uow: UnitOfWork, round_: Round, entry: EnteredOpinion, *, for
         ManualEntryRefused: The channel, sector or day is invalid.
     """
     lock_round_for_entry(uow, round_)
-    idempotency_key = f"{TYPED_CHANNEL}:{digest_of(form)}:{entry.content_hash}"
-    if existing := uow.session.scalar(select(Opinion).filter_by(consultation_id=round_.id, once=idempotency_key)):
-        return existing
-    return add_opinions(uow.session, round_, [replace(_validate_entry(uow, round_, entry), once=idempotency_key)])[0]
+    key = f"{_key_prefix(entry, form)}{secrets.token_hex(8)}"
+    return add_opinions(uow.session, round_, [replace(_validate_entry(uow, round_, entry), once=key)])[0]
+
+
+def find_entered(session: Session, round_: Round, entry: EnteredOpinion, *, form: str) -> Opinion | None:
+    """Return the opinion that this form stored with these values, unless it has been withdrawn."""
+    return session.scalar(staff_entered_query(round_).where(Opinion.once.startswith(_key_prefix(entry, form))).limit(1))
+
+
+def _key_prefix(entry: EnteredOpinion, form: str) -> str:
+    return f"{TYPED_CHANNEL}:{digest_of(form)}:{entry.content_hash}:"
 
 
 def staff_entered_query(round_: Round) -> Select[Opinion]:

@@ -12,7 +12,7 @@ import datetime as dt
 from dataclasses import dataclass, replace
 from typing import Final
 
-from sqlalchemy import bindparam, exists, select
+from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import Prepared
@@ -24,7 +24,7 @@ from saanphaen.workflows.participation.opinions.answers.groups import regroup
 from saanphaen.workflows.participation.opinions.errors import RoundNotOpen
 from saanphaen.workflows.participation.opinions.intake import rate_limits, receipts
 from saanphaen.workflows.participation.opinions.intake.rate_limits import Doubt, SubmissionSource
-from saanphaen.workflows.participation.opinions.models import Receipt
+from saanphaen.workflows.participation.opinions.models import Contact
 from saanphaen.workflows.participation.opinions.public_queries import find_plan, public_unit
 from saanphaen.workflows.participation.opinions.register import NewOpinion, add_opinions, carry_over_late_opinions
 from saanphaen.workflows.participation.opinions.rounds import Round, lock_round, round_of
@@ -32,11 +32,8 @@ from saanphaen.workflows.plans.errors import PlanNotFound
 from saanphaen.workflows.plans.models import Opinion
 from saanphaen.workflows.plans.states import FINAL_STATES, OpinionState
 
-_DUPLICATE_CHECK: Final = Prepared(
-    select(
-        exists().where(Receipt.code_hash == bindparam("code")).label("was_sent"),
-        exists().where(Opinion.consultation_id == bindparam("round"), Opinion.once == bindparam("form")).label("used"),
-    )
+_USED_PROOF: Final = Prepared(
+    select(Opinion.id).where(Opinion.consultation_id == bindparam("round"), Opinion.once == bindparam("proof"))
 )
 
 
@@ -44,7 +41,7 @@ _DUPLICATE_CHECK: Final = Prepared(
 class SubmissionContext:
     """The details of a submission other than the opinion itself."""
 
-    code: str  # the receipt's code, which is the same for a repeated submission
+    code: str  # the receipt's code
     source: SubmissionSource
     doubt: Doubt | None
     # how long after the closing time an opinion still counts as on time
@@ -54,25 +51,21 @@ class SubmissionContext:
 
 
 def submit_opinion(session: Session, round_: Round, new_opinion: NewOpinion, context: SubmissionContext) -> None:
-    """Store an opinion with its receipt, unless it is already stored.
+    """Store an opinion with its receipt.
 
-    `new_opinion.once` identifies the form's proof of work, so that a replayed form is detected.
+    `new_opinion.once` identifies the form's proof of work, so that a proof that is used again is detected.
 
     Raises:
         RoundNotOpen: The opinion is late, and its sender has not agreed to the next round.
-        IntegrityError: The same form was sent concurrently. A retry finds the other submission.
+        IntegrityError: The same proof was used concurrently. A retry finds the other submission.
     """
-    parameters = {"code": receipts.hash_code(context.code), "round": round_.id, "form": new_opinion.once}
     now = new_opinion.given_at
-    duplicate = _DUPLICATE_CHECK.row(session.connection(), parameters)
-    assert duplicate is not None
-    if duplicate["was_sent"]:
-        return
     is_late = not is_in_time(round_, now - context.grace)
     if is_late and not context.may_wait:
         raise RoundNotOpen(round=round_.key)
     text_key = f"{round_.id}/{new_opinion.about}/{new_opinion.passage}/{digest_of(new_opinion.text)}"
-    doubt = Doubt.REPLAYED if duplicate["used"] else context.doubt
+    is_proof_used = _USED_PROOF.row(session.connection(), {"round": round_.id, "proof": new_opinion.once})
+    doubt = Doubt.REPLAYED if is_proof_used else context.doubt
     verdict = rate_limits.count_submission(session, context.source, text_key=text_key, doubt=doubt, now=now)
     held_for = " ".join(filter(None, [verdict.doubt, *SCREENING.kinds_in(new_opinion.text)]))
     if is_late:
@@ -93,6 +86,31 @@ def submit_opinion(session: Session, round_: Round, new_opinion: NewOpinion, con
         rate_limits.hold_start_of_flood(session, verdict.label)
     if is_late:
         _carry_to_open_round(session, round_, now)
+
+
+def add_details(session: Session, new_opinion: NewOpinion, context: SubmissionContext) -> bool:
+    """Add a sector, an area or an email address to the opinion that has this receipt, if it has none.
+
+    Nothing is replaced or removed, because the next user of a shared device may have gone Back to the form.
+
+    Returns:
+        False if nothing was stored, because a detail contradicts a stored one or the opinion can no longer change.
+    """
+    round_, opinion = get_by_receipt(session, context.code, locked=True)
+    contact = session.get(Contact, opinion.id)
+    stored_and_sent = (
+        (opinion.sector, new_opinion.sector),
+        (opinion.area, new_opinion.area),
+        (contact and contact.mailbox, context.contact and context.contact.mailbox),
+    )
+    is_contradicted = any(stored and stored != sent for stored, sent in stored_and_sent)
+    if is_contradicted or not may_correct(round_, opinion, new_opinion.given_at - context.grace):
+        return False
+    opinion.sector = new_opinion.sector
+    opinion.area = new_opinion.area
+    if context.contact:
+        contacts.store_contact(session, opinion, context.contact, now=new_opinion.given_at)
+    return True
 
 
 def is_in_time(round_: Round, moment: dt.datetime) -> bool:

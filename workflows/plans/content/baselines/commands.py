@@ -68,13 +68,12 @@ def set_baseline_from_catalogue(uow: UnitOfWork, plan_key: str, uid: str, value_
 
 
 def add_indicator(uow: UnitOfWork, plan_key: str, uid: str, value_key: str, *, parent: str | None = None) -> None:
-    """Add an indicator that starts from a catalogue value, unless `uid` exists.
+    """Add an indicator that starts from a catalogue value.
 
     Raises as `set_baseline_from_catalogue` does.
     """
     with edit_working_copy_or_share(uow, plan_key) as copy:
-        if copy.find(uid) is None:
-            copy.add(Item(uid=uid, body=_link_to_key(uow, copy, Indicator(), value_key), parent=parent))
+        copy.add(Item(uid=uid, body=_link_to_key(uow, copy, Indicator(), value_key), parent=parent))
 
 
 def unlink(uow: UnitOfWork, plan_key: str, uid: str) -> None:

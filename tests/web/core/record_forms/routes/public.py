@@ -8,7 +8,7 @@ ROUTES = {
     "public.open_receipt": READS,
     "public.change": NoOverwrite("Only the holder of a receipt changes its opinion, and not after the round closes."),
     "public.send_survey": ADDS,
-    "public.send_invited_survey": NoOverwrite("It stores an invitee's first reply, and ignores a later one."),
+    "public.send_invited_survey": NoOverwrite("It stores an invitee's first reply, and refuses a later one."),
     "public.answer_invitation": OwnVersion(
         "shown_reply", "test_an_invitees_older_page_saves_only_what_the_invitee_changed"
     ),

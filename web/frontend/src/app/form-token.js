@@ -1,0 +1,14 @@
+// Keeps a page's form token in its history entry. Back fetches the page again with a new token, while the browser
+// restores the answers, so only the first token lets the server recognise a form that is sent twice.
+
+export function startFormToken() {
+  const keep = (formToken) => window.history.replaceState({ ...window.history.state, formToken }, "");
+  const isNewVisit = performance.getEntriesByType("navigation")[0]?.type === "navigate";
+  if (isNewVisit && window.history.state?.formToken) keep(null); // a link to the same URL may inherit the state
+
+  document.addEventListener("formdata", ({ formData }) => {
+    if (!formData.has("form_token")) return;
+    if (!window.history.state?.formToken) keep(formData.get("form_token"));
+    formData.set("form_token", window.history.state.formToken);
+  });
+}
