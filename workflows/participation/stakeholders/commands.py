@@ -23,6 +23,7 @@ from saanphaen.workflows.participation.stakeholders.classification import sector
 from saanphaen.workflows.participation.stakeholders.errors import (
     InvalidStakeholder,
     OfficeManaged,
+    StakeholderChanged,
     StakeholderExists,
 )
 from saanphaen.workflows.participation.stakeholders.permissions import access_of
