@@ -28,7 +28,7 @@ def _series(read: Reading, series_id: int) -> Entry:
         action=_("Withdraw this series"),
         name=name,
         url=url_for("data.measure", measure_id=measure_id, series=series_id),
-        done=_("The series was withdrawn.") if has_values else _("Nothing was changed."),
+        done=_("The series was withdrawn."),
         is_in_effect=has_values,
         done_url=url_for("data.measure", measure_id=measure_id),
         withdraw=lambda uow, reason: withdraw_series(

@@ -166,7 +166,8 @@ def apply(importer: Importer, import_id: int, return_url: str = "") -> Response:
     A preview that is outdated or has open questions is loaded afresh, because its entries may no longer fit its rows.
     """
     try:
-        apply_once(importer, import_id)
+        if not apply_once(importer, import_id):
+            flash(_("This file was already imported, so it was not imported again."), "due")
     except (PreviewOutdated, QuestionsOpen) as error:
         with reading() as read:
             if importer.find(read, import_id).is_preview:  # Otherwise a double click has already applied it.
@@ -184,13 +185,13 @@ def apply(importer: Importer, import_id: int, return_url: str = "") -> Response:
     return redirect(return_url or importer.url(import_id), code=303)
 
 
-def apply_once(importer: Importer, import_id: int, revision: int | None = None) -> None:
-    """Apply an import, unless that has been done. Raises `PreviewOutdated` or `QuestionsOpen`."""
+def apply_once(importer: Importer, import_id: int, revision: int | None = None) -> bool:
+    """Apply an import, or return False if that has been done. Raises `PreviewOutdated` or `QuestionsOpen`."""
 
-    def apply_locked(uow: UnitOfWork) -> ChangeCommand[Any] | None:
+    def apply_locked(uow: UnitOfWork) -> tuple[bool, ChangeCommand[Any] | None]:
         stored = importer.find(uow, import_id, lock=True)
         if not stored.is_preview:
-            return None
+            return False, None
         require_ready(stored, PreviewAction().revision if revision is None else revision)
         source = stored_cells_of(stored) if choices_of(stored) else None
         interpretation = interpretation_of(stored)
@@ -205,10 +206,12 @@ def apply_once(importer: Importer, import_id: int, revision: int | None = None) 
                 now=uow.now,
                 import_id=stored.id,
             )
-        return command
+        return True, command
 
-    if (command := transact(apply_locked)) is not None:
+    is_applied, command = transact(apply_locked)
+    if command is not None:
         importer.submit(command)
+    return is_applied
 
 
 def refusal_of(importer: Importer, error: PreviewOutdated | QuestionsOpen) -> str:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from contextlib import suppress
 from dataclasses import replace
 
 from flask import flash, redirect, render_template, url_for
@@ -116,10 +115,11 @@ def submit_undo(importer: Importer, command: UndoImport) -> Response | tuple[str
         return confirmation_page(importer, command.import_id, form), form.status
     command = replace(command, reason=form.reason)
     try:
-        with suppress(AlreadyUndone):
-            submit_change(command, back=back)
-            if done := presentation_of(command.kind).done:
-                done(command, None)
+        submit_change(command, back=back)
+        if done := presentation_of(command.kind).done:
+            done(command, None)
+    except AlreadyUndone:
+        flash(_("Nothing has changed, because this was already done."), "due")
     except DomainError:
         return confirmation_page(importer, command.import_id, form), 409
     return redirect(back, code=303)

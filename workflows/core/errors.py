@@ -54,3 +54,14 @@ class ValueRefused(DomainError):
     user_message = N_(
         "An answer has the wrong type for this step. Check dates, numbers and the outcome, or tell the administrator."
     )
+
+
+class NothingToChange(DomainError):
+    """Expected a change for a reason or a source to explain, but the stored values are the same."""
+
+    code = "nothing_to_change"
+    fields = ("reason", "note", "source")
+    user_message = N_(
+        "This text is saved only with a change, and the stored values are already the same. Make the change, or leave "
+        "this page."
+    )

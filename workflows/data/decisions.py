@@ -19,6 +19,7 @@ from sqlalchemy.orm import Session
 from saanphaen.engine import Actor
 from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
 from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.core.errors import NothingToChange
 from saanphaen.workflows.data import expiry
 from saanphaen.workflows.data.errors import DataChanged, MeasureNotFound
 from saanphaen.workflows.data.measures import lock_measure, set_archived
@@ -133,6 +134,8 @@ def choose_versions(
             raise DataChanged
         if cell.is_open or row is not cell.candidates[0]:
             chosen.append(row._replace(version=cell.last_version + 1, kind=VersionKind.CHOSEN.value))
+    if note and not chosen:
+        raise NothingToChange
     if chosen:
         origin = ObservationOrigin(Channel.CHOICE, reference=str(measure_id), note=note)
         decision_id = add_batch(session, measure.catalogue, origin, actor=actor, now=now)

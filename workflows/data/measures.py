@@ -168,8 +168,11 @@ def edit_measure(
     *,
     actor: Actor,
     now: dt.datetime,
-) -> Measure:
-    """Change the description of a measure. Changing the unit does not convert the values."""
+) -> bool:
+    """Change the description of a measure. Changing the unit does not convert the values.
+
+    Return whether anything changed.
+    """
     measure = lock_measure(session, measure_id, actor=actor, now=now)
     description = validate_description(description, measure.catalogue)
     if measure.latest_period is not None:  # Once a measure has values, they decide its kind of period.
@@ -178,7 +181,7 @@ def edit_measure(
         description = replace(description, reference_only=False)  # Naming an office is a decision to maintain it.
     changed = {name: value for name, value in asdict(description).items() if value != getattr(measure, name)}
     if not changed:
-        return measure
+        return False
     if "owner" in changed:
         access_of(session, actor, now).require_manage(measure.catalogue)
         _require_owner(session, measure.catalogue, description.owner)
@@ -193,7 +196,7 @@ def edit_measure(
         setattr(measure, name, value)
     measure.revision += 1
     expiry.refresh(session, [measure], now)
-    return measure
+    return True
 
 
 def transfer_measures(session: Session, duplicate: str, office: str, *, actor: Actor, now: dt.datetime) -> None:
@@ -207,19 +210,24 @@ def transfer_measures(session: Session, duplicate: str, office: str, *, actor: A
 
 def archive_measure(
     session: Session, measure_id: int, *, actor: Actor, now: dt.datetime, archived: bool = True
-) -> Measure:
-    """Hide a measure from lists and stop its expiry, or restore it. Its values and links keep working."""
+) -> bool:
+    """Hide a measure from lists and stop its expiry, or restore it. Its values and links keep working.
+
+    Return whether anything changed.
+    """
     measure = lock_measure(session, measure_id, actor=actor, now=now)
-    set_archived(session, measure, archived=archived, actor=actor, now=now)
+    is_changed = set_archived(session, measure, archived=archived, actor=actor, now=now)
     expiry.refresh(session, [measure], now)
-    return measure
+    return is_changed
 
 
-def set_archived(session: Session, measure: Measure, *, archived: bool, actor: Actor, now: dt.datetime) -> None:
-    """Archive or restore a measure as part of a command that is already authorised."""
-    if archived != (measure.archived_at is not None):
+def set_archived(session: Session, measure: Measure, *, archived: bool, actor: Actor, now: dt.datetime) -> bool:
+    """Archive or restore a measure as part of a command that is already authorised. Return whether anything changed."""
+    is_changed = archived != (measure.archived_at is not None)
+    if is_changed:
         measure.archived_at = now if archived else None
         session.execute(insert(MeasureChange), _change_row(measure, "archived", (not archived, archived), actor, now))
+    return is_changed
 
 
 def lock_measure(session: Session, measure_id: int, *, actor: Actor, now: dt.datetime) -> Measure:

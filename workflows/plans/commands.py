@@ -81,6 +81,7 @@ class AttachedFile:
     edition: int | None
     sha256: str
     name: str
+    is_repeat: bool = False  # the same file was already attached under this name and kind, so nothing was added
     replaced: bool = False  # it replaced another file of the same kind and name
     has_duplicate: bool = False  # a file of the same name remains: of another kind, or sealed with the whole plan
 
@@ -287,9 +288,8 @@ def attach_file(
     ):
         # the user is uploading a file that was downloaded from this application
         name = file_name = original_name
-    files_before = {
-        (namesake.role, namesake.sha256) for namesake in files.files_named(uow.session, document, edition_id, file_name)
-    }
+    earlier_files = files.files_named(uow.session, document, edition_id, file_name)
+    files_before = {(namesake.role, namesake.sha256) for namesake in earlier_files}
     with nullcontext() if to_edition else auditing_plan_files(uow, document):
         file = files.add_file(
             uow.session,
@@ -312,20 +312,29 @@ def attach_file(
         supersedes is None and file.supersedes in {namesake.id for namesake in namesakes}
     )
     number = edition.number if edition is not None else None
-    return AttachedFile(file.id, number, file.sha256, file.name, replaced=replaced, has_duplicate=has_duplicate)
+    return AttachedFile(
+        file.id,
+        number,
+        file.sha256,
+        file.name,
+        is_repeat=file in earlier_files and not replaced,
+        replaced=replaced,
+        has_duplicate=has_duplicate,
+    )
 
 
-def begin_edition(uow: UnitOfWork, plan_key: str) -> int:
-    """Start the next edition as a copy of the last one, unless it exists, and return its number.
+def begin_edition(uow: UnitOfWork, plan_key: str) -> tuple[int, bool]:
+    """Start the next edition as a copy of the last one, unless it exists. Return its number and whether it is new.
 
     Raises:
         PlanNotFound: There is no such plan, or nothing to copy.
         PlanClosed: The plan has ended.
     """
     document = _get_open_plan(uow, plan_key)
+    earlier_draft = file_copies.existing_draft(uow.session, document)
     edition = file_copies.begin_as_copy(uow.session, document, actor=uow.actor, now=uow.now)
     file_copies.DRAFT_LISTENER.get()(uow, document)
-    return edition.number
+    return edition.number, earlier_draft is None
 
 
 def _working_edition(uow: UnitOfWork, document: Document) -> Edition:

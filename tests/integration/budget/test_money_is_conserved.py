@@ -205,7 +205,7 @@ class Closing:
             partial(self.office.run, release_leftover, {self.ids[source]: amount + more}, "ประหยัด")
             for more in (0, 0, 1)
         ]
-        assert [one is None for one in at_once(calls, InsufficientFunds)] == [True, True, False]
+        assert [isinstance(one, InsufficientFunds) for one in at_once(calls, InsufficientFunds)] == [False, False, True]
         change, gains = self.year.send(None, target, 0, self.random.randint(1, amount))
         self.office.approve(change)
         self.budget.update({source: -amount, None: amount})

@@ -77,7 +77,8 @@ class Catalogue:
     def edit(self, **fields):
         """Change the description of the first measure."""
         description = replace(description_of(self.measure), **fields)
-        return edit_measure(self.session, self.measure.id, description, actor=SYSTEM, now=NOW)
+        edit_measure(self.session, self.measure.id, description, actor=SYSTEM, now=NOW)
+        return self.measure
 
     @property
     def measure(self):

@@ -22,6 +22,7 @@ from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.processes import definitions
 from saanphaen.workflows.processes.shipped.commands import upgrade
 from tests.support.budget.action_plans import ActionOffice
+from tests.support.pages.flashed import DONE_THEN_NOT, tones_of_two_tabs
 
 HANDOUTS = Facts(works=Works.OTHER, handouts=True)
 STRICTER = ("saanphaen-eligibility.dmn", b"&lt; 500000", b"&lt; 9000000")
@@ -153,9 +154,9 @@ def test_a_planner_answers_many_projects_and_overrides_one(office):
         refused = submit(planner, page, "/overrides", {"reason": reason})
         (field,) = html.fromstring(refused.text).xpath("//main//textarea[@aria-invalid]")
         assert (refused.status_code, field.value.strip()) == (422, reason.strip())
-    assert submit(planner, page, "/overrides", {"reason": "<b>มติ</b>"}).location == page
+    assert tones_of_two_tabs(planner, page, "reason", {"reason": "<b>มติ</b>"}, containing="/overrides") == DONE_THEN_NOT
     assert "&lt;b&gt;มติ" in planner.get(f"{page}?status=overridden").text
-    submit(planner, f"{page}?status=overridden", "/overrides", {"withdraw": "1"})
+    assert tones_of_two_tabs(planner, f"{page}?status=overridden", "withdraw", {"withdraw": "1"}) == DONE_THEN_NOT
     assert check(office, first).status == "blocked"
 
 
@@ -182,7 +183,7 @@ def test_a_table_edited_in_the_grid_applies_once_it_is_adopted(office):
     assert preview.xpath("//*[@data-preview]//@data-check") == ["passed", "warning"]
     assert office.browser("governor").post(page, {"version": 2}).status_code == 403
     assert planner.post(page, {"version": 1}).status_code == 422
-    submit(planner, f"{page}?version=newer", "/criteria", {})
+    assert tones_of_two_tabs(planner, f"{page}?version=newer", "version", containing="/criteria") == DONE_THEN_NOT
 
     assert (check(office, uid).status, recorded(office)[1]["version"]) == ("warning", 2)
     assert recorded(office)[0] != before[0]

@@ -22,6 +22,7 @@ from tests.support.budget.budget_files import ACT, BILL, FARMING, SERVICES
 from tests.support.budget.budget_pages import submit, upload
 from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.imports.list_files import workbook
+from tests.support.pages.flashed import DONE_THEN_NOT, tones_of_two_tabs
 from tests.support.pages.page_text import fetch_texts
 
 MATCHING, BUNDLE = "/budget/1/matching", "/budget/1/lines/2"
@@ -90,7 +91,7 @@ def test_a_pool_is_matched_and_corrected_with_one_save(office):
     planner = office.browser("planner")
     services = (FARMING, "งบดำเนินงาน", SERVICES, 1_996_000)
     imported(planner, "bill", [BILL[0], services, (FARMING, "งบดำเนินงาน", "วัสดุสำนักงาน", 4_000)])
-    submit(planner, MATCHING, "matching", match="1,2:4")
+    assert tones_of_two_tabs(planner, MATCHING, "match", {"match": "1,2:4"}) == DONE_THEN_NOT
     assert planner.post(MATCHING, {"match": "1,2:5", "seen": ["1:0", "2:0"]}).status_code == 409
     submit(planner, f"{MATCHING}?edit=1", "edit=1", match=["1,2:4", "1,2:5"])
     assert [position(office).activities[key].bill for key in (4, 5)] == [500_000_00, 1_500_000_00]

@@ -43,6 +43,7 @@ from tests.support.budget.delivery import register_sheet
 from tests.support.budget.evaluation import PLAN, PLANNED, YEAR, register_old_plan, reported_year
 from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.budget.progress import report
+from tests.support.pages.flashed import DONE_THEN_NOT, tones_of_two_tabs
 from tests.support.plans.paper_records import ADOPTED, LoneOffice
 
 URL, NEXT = f"/evaluations/{YEAR.key}", "/plans/FY2571-NEW/TH-55"
@@ -168,7 +169,8 @@ def test_the_next_plan_opens_with_results_and_lessons(office, start):
     assert f"{NEXT}/previous" in planner.get(f"{NEXT}/findings").text
     send = form_at(planner, f"{NEXT}/previous", "lessons")
     assert send(answer="decline").status_code == 422
-    assert send(answer="decline", reason="ไม่มีงานก่อสร้าง").status_code == 303
+    declining = {"answer": "decline", "reason": "ไม่มีงานก่อสร้าง"}
+    assert tones_of_two_tabs(planner, f"{NEXT}/previous", "answer", declining) == DONE_THEN_NOT
     assert send(answer="use").status_code == 409
     assert f"{NEXT}/previous" not in planner.get(f"{NEXT}/findings").text
     run(office, save_lesson, YEAR, "a", "road", "ขอใช้ที่ดินล่วงหน้าหนึ่งปี")

@@ -35,6 +35,7 @@ from saanphaen.workflows.plans.content.storage.working_copy import edit_working_
 from tests.support.budget.evaluation import PLAN, register_old_plan, reported_year
 from tests.support.budget.ledger import MILLION, funded_year, project_rows
 from tests.support.budget.progress import report
+from tests.support.pages.flashed import DONE_THEN_NOT, tones_of_two_tabs
 from tests.support.plans.paper_records import LoneOffice
 
 NEXT = "/plans/FY2571-NEW/TH-55"
@@ -68,7 +69,8 @@ def draft_of(office):
 
 def test_the_next_plan_leaves_out_finished_works_and_moves_baselines(office):
     with office.engine.unit_of_work(office.actor("planner")) as uow:
-        record_actual(uow, office.unit, 2569, "income1", IndicatorPoint(2026, Decimal(2450), "รายงานประจำปี"))
+        point = IndicatorPoint(2026, Decimal(2450), "รายงานประจำปี")
+        assert [record_actual(uow, office.unit, 2569, "income1", point) for _time in range(2)] == [True, False]
     planner = office.browser("planner")
     url = f"{NEXT}/previous/projects"
     assert url in planner.get(f"{NEXT}/content").text
@@ -93,8 +95,7 @@ def test_a_finished_work_can_be_added_later_and_shows_its_result(office):
     assert {project.uid for project in draft_of(office).every(Project)} == {"same-name", "never", "early"}
     assert planner.post(f"{NEXT}/previous/projects", {}).status_code == 422
 
-    for _repeat in range(2):
-        assert planner.post(f"{NEXT}/previous/projects", {"uid": "road"}).status_code == 303
+    assert tones_of_two_tabs(planner, f"{NEXT}/previous/projects", "uid", {"uid": "road"}) == DONE_THEN_NOT
 
     assert draft_of(office).money("road") == {2031: 10 * MILLION}
     (road,) = office.rows(YearProject, YearProject.uid == "road")

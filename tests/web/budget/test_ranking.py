@@ -21,6 +21,7 @@ from saanphaen.workflows.plans.models import Document, FileRead
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ranking import MILLION, add_projects, content, order, submit_cycle
 from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.flashed import tone
 from tests.support.plans.paper_records import decided
 from tests.support.plans.submitted_content import submit_content
 
@@ -209,3 +210,9 @@ def test_the_list_of_a_cycle_pages_filters_exports_and_hides_other_units(databas
         assert lines[1].endswith(",1,2572,จังหวัด,งบจังหวัด,,ด้านที่ 1 ความมั่นคง,,,2000000.00,2000000.00,,")
         assert lines[4].split(",")[5:8] == ["2000000.00", "", ""]
         assert nation.get(f"{url}?format=xlsx").data.startswith(b"PK")
+
+
+def test_a_move_to_the_same_rank_is_not_confirmed_as_a_move(office):
+    browser = office.browser("planner")
+
+    assert tone(browser, move(browser, page_of(browser, office.url), "a", "1")) == "due"

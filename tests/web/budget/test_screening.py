@@ -34,6 +34,7 @@ from saanphaen.workflows.organization.units import add_unit
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.screening import MILLION, screened, submit_projects
 from tests.support.imports.list_files import workbook_bytes
+from tests.support.pages.flashed import refusal_keeps
 from tests.support.plans.paper_records import A_PDF, ADOPTED, ago, decided
 
 SOURCE = {"source": "นร 1112/ว 9"}
@@ -77,6 +78,8 @@ def test_the_grid_takes_a_range_with_exceptions_and_keeps_corrections(office):
     send(planner, page, SOURCE)
     rest = {"weir": ("Y1", 3_500_000_25), "fair": ("Y2", MILLION)}
     assert screened(office) == rest | {"paving": ("Y1", 6 * MILLION), "lights": ("Y1", 2 * MILLION)}
+
+    assert refusal_keeps(send(planner, planner.get(url), {"source": "นร 1112/ว 10"}), "นร 1112/ว 10")
 
     stale = planner.get(url)
     send(planner, stale, {"outcome-road": "unsupported", "last": "3"})

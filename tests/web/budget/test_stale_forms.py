@@ -13,6 +13,7 @@ from saanphaen.workflows.budget.monitoring.year_end.commands import extend_carry
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.year_end import YearEndOffice
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
+from tests.support.pages.flashed import refusal_keeps
 
 PAVING, LEFTOVER = 1, "v:released_1"
 
@@ -47,7 +48,7 @@ def test_a_total_that_was_not_edited_keeps_the_colleagues_release(office):
     office.run(release_leftover, {PAVING: MILLION // 2}, "ประหยัด")
     form = form_of(agency.get(url)) | {"v:reason": "ตรวจสอบแล้ว"}
     office.run(release_leftover, {PAVING: MILLION}, "ประหยัดเพิ่ม")
-    assert agency.post(url, form).status_code == 303
+    assert refusal_keeps(agency.post(url, form), "ตรวจสอบแล้ว"), "no movement would store the reason"
     assert office.money("released") == {"paving": MILLION}
     unversioned = {name: value for name, value in form.items() if not name.startswith("version:")}
     assert agency.post(url, unversioned).status_code == 409

@@ -14,6 +14,7 @@ from saanphaen.workflows.data.permissions import access_of
 from tests.support.data.open_data import release
 from tests.support.data.statistics import HOTELS, UNNAMED, URL, form_of, imported, upload
 from tests.support.organization.demo_people import PLANNER
+from tests.support.pages.flashed import flashed
 from tests.support.plans.data_requests import texts_at_xpath
 from tests.support.product import Product
 
@@ -63,6 +64,7 @@ def test_files_are_imported_together_unless_they_change_a_value_or_have_a_questi
     assert "4.csv" in page.text
     after = planner.get(planner.post(*form_of(page)).location)
     assert html.fromstring(after.text).xpath("//@data-file") == ["preview", "preview", "applied", "applied"]
+    assert {style for style, _text in flashed(planner, planner.post(*form_of(page)))} == {"due"}
     assert values(product) == [120, 130, 120, 130]
 
 
@@ -140,3 +142,13 @@ def test_a_heading_that_begins_the_name_is_not_repeated(product):
     planner = product.browser(PLANNER)
     imported(planner, "จังหวัด,ปี,รายการ,จำนวนการใช้บริการ,หน่วย\nลำปาง,2565,จำนวนการใช้บริการห้องสมุด,70,คน\n")
     assert texts_at_xpath(planner.get("/data"), "//*[@data-measure]//a") == ["จำนวนการใช้บริการห้องสมุด"]
+
+
+def test_a_preview_that_was_already_imported_says_so(product):
+    planner = product.browser(PLANNER)
+    preview = planner.get(upload(planner, HOTELS).location)
+    planner.post(*form_of(preview))
+
+    ((style, text),) = flashed(planner, planner.post(*form_of(preview)))
+
+    assert (style, "ไม่ได้นำเข้าซ้ำ" in text, values(product)) == ("due", True, [120, 130])

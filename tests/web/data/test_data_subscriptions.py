@@ -25,6 +25,7 @@ from saanphaen.workflows.imports.models import StoredImport
 from saanphaen.workflows.imports.reading import read_table
 from saanphaen.workflows.notifications.models import Notification
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
+from tests.support.pages.flashed import DONE_THEN_NOT, tone
 from tests.support.product import Product
 from tests.support.servers.ckan import LOOPBACK, PUBLISHER, Response, ckan_site, error
 
@@ -247,6 +248,7 @@ def test_an_older_schedule_form_keeps_a_colleagues_schedule(s):
     url = f"{PAGE}/{s.all(Subscription.id)[0]}"
     theirs, mine, *_others = (str(days) for days in INTERVALS if days != s.all(Subscription.interval_days)[0])
     assert_keeps_a_colleagues_value(browser, url, "interval_days", theirs, mine)
+    assert tone(browser, OpenForm(browser, url, "interval_days").send()) == "due"
 
 
 @pytest.mark.both_databases
@@ -259,8 +261,8 @@ def test_the_pages_keep_input_and_show_causes(s):
         ticked = html.fromstring(found.text).xpath("//input[@name='dataset'][@checked]/@value")
         assert (found.status_code, ticked) == (status, ["id-hotels"])
         s.site.overrides["package_search"] = error(409, "Search Error")
-    for _click in range(2):
-        assert browser.post(PAGE, {"address": address, "dataset": "id-hotels", "subscribe": "1"}).status_code == 303
+    subscribing = {"address": address, "dataset": "id-hotels", "subscribe": "1"}
+    assert [tone(browser, browser.post(PAGE, subscribing)) for _click in range(2)] == DONE_THEN_NOT
     assert s.wait() == 1
 
     url = browser.get(f"/notifications/{s.notices()[0]}").location

@@ -6,11 +6,13 @@ from decimal import Decimal
 
 import pytest
 
-from saanphaen.engine import NotAuthorized
-from saanphaen.workflows.data.decisions import undo_batches
+from saanphaen.engine import SYSTEM, NotAuthorized
+from saanphaen.workflows.data.decisions import undo_batches, withdraw_series
 from saanphaen.workflows.data.errors import MeasureNotFound
 from saanphaen.workflows.data.measures import archive_measure, owner_position, possible_owners
 from tests.support.data.catalogue import Catalogue, record_values
+from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.flashed import DONE_THEN_NOT, refusal_keeps, tones_of_two_tabs
 from tests.support.pages.form_users import FormUsers, text_at_xpath
 
 PLANNER = "province_strategy@TH-52"
@@ -186,3 +188,26 @@ def test_an_auditor_finds_entries_and_edits(user):
     assert "สำรวจเอง" in everything
     assert "→ ผู้มาเยือน" in edits
     assert "สำรวจเอง" not in edits
+
+
+def test_a_measure_that_stays_as_it_was_is_not_confirmed_as_saved(product, user):
+    browser = product.browser(product.holder(PLANNER).actor.id)
+
+    assert tones_of_two_tabs(browser, EDIT, "v:name", {"v:name": "ผู้เยี่ยมเยือน"}) == DONE_THEN_NOT
+    assert tones_of_two_tabs(browser, EDIT, "csrf_token", containing="/archive") == DONE_THEN_NOT
+
+
+def test_a_reason_without_a_chosen_source_is_refused_and_kept(product, user):
+    with stored(product) as data:
+        data.record({"2023": 15}, "กรมการปกครอง")
+    browser = product.browser(product.holder(PLANNER).actor.id)
+
+    assert refusal_keeps(OpenForm(browser, SOURCES, "note").send({"note": "นับครบทุกอำเภอ"}), "นับครบทุกอำเภอ")
+
+
+def test_a_withdrawn_series_comes_back_when_it_is_imported_again(product, user):
+    with stored(product) as data:
+        withdraw_series(data.session, data.measure.id, data.series.id, actor=SYSTEM, now=product.clock.now(), note="ผิด")
+        assert data.numbers == {}
+        data.record({"2023": 12})
+        assert (data.numbers, data.measure.archived_at) == ({"2023": 12}, None)

@@ -24,6 +24,7 @@ from tests.support.data.catalogue import NAME, SOURCE, Catalogue, months, observ
 from tests.support.data.open_data import EMAIL, fetch, fields_of, record, release
 from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.flashed import DONE_THEN_NOT, tone
 from tests.support.plans.data_requests import texts_at_xpath
 from tests.support.product import Product
 
@@ -57,7 +58,7 @@ def test_only_what_the_owner_previewed_is_public_until_it_is_withdrawn(product):
     assert EMAIL in html.fromstring(shown.text).xpath("string(//main//dl)")
     assert {fetch(product, url).status_code for url in FORMATS} == {404}
 
-    assert [owner.post(FORM, fields_of(shown)).status_code for _click in range(2)] == [303, 303]
+    assert [tone(owner, owner.post(FORM, fields_of(tab))) for tab in (shown, previewed(owner))] == DONE_THEN_NOT
     record(product, {"2022": 1250, "2024": 1400})
     assert 'data-released="behind"' in owner.get(FORM).text
     outdated = owner.post(FORM, fields_of(shown))

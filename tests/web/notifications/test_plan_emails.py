@@ -35,6 +35,7 @@ from tests.support.administration.audit import exported
 from tests.support.files.letters import docx_text
 from tests.support.organization.approvals import approve
 from tests.support.pages.edit_forms import send_edit_form
+from tests.support.pages.flashed import DONE_THEN_NOT, tone
 from tests.support.plans.drafting import LAMPANG as DRAFTED
 from tests.support.plans.plan_pages import send
 from tests.support.plans.printing import PICTURE
@@ -145,8 +146,8 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: ReviewStory) -> None:
     assert (letter("data-request"), is_marked(request)) == (request, False)
     page = planner.get(documents)
     assert hashlib.sha256(request).hexdigest() in page.text
-    for _twice in range(2):
-        assert planner.post(letters, fields_of(page, "/letters")).status_code == 303
+    tabs = [fields_of(tab, "/letters") for tab in (page, planner.get(documents))]
+    assert [tone(planner, planner.post(letters, fields)) for fields in tabs] == DONE_THEN_NOT
     (before,) = html.fromstring(planner.get(documents).text).xpath("//*[@data-replaced]//a[@download]/@href")
     assert (file_at(planner, before), agency.get(before).status_code) == (request, 404)
     assert lacks(letter("data-request"), "(นายรอง ลงนาม) รองผู้ว่าราชการจังหวัด") == []

@@ -16,6 +16,7 @@ from saanphaen.workflows.plans.models import Consultation, Decision, Document, P
 from saanphaen.workflows.plans.process.correction_notes.commands import CorrectPaperRecord, add_correction
 from saanphaen.workflows.plans.process.correction_notes.related import corrections_of_sealed_file
 from tests.support.files.letters import letters_of_all
+from tests.support.pages.flashed import DONE_THEN_NOT, tones_of_two_tabs
 from tests.support.plans.paper_records import AGENCY, NAMES, LoneOffice, ago
 from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import Product
@@ -43,7 +44,7 @@ def test_a_note_follows_a_signature_and_is_masked_in_public(office):
     assert link in governor.get(f"/tasks/{task.id}").text
     assert office.browser("planner").post(link, {"correction": NOTE}).status_code == 404
     assert governor.post(link, {"correction": " "}).status_code == 422
-    assert governor.post(link, {"correction": f"{NOTE} โทร {PHONE}"}).status_code == 303
+    assert tones_of_two_tabs(governor, link, "correction", {"correction": f"{NOTE} โทร {PHONE}"}) == DONE_THEN_NOT
 
     for url in (f"/tasks/{task.id}", f"{plan}?tab=documents", f"{plan}?tab=history"):
         assert NOTE in governor.get(url).text, url

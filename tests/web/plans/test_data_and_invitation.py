@@ -69,7 +69,9 @@ def test_an_agency_attaches_takes_out_and_sends_and_the_planner_opens(
     assert attach(planner, own.id, "ไม่ใช่งานของตน.pdf")[0] == 403
     other.post(f"/tasks/{theirs.id}/claim")
 
-    sent = [attach(agency, own.id, name)[0] for name in ("ผิด.pdf", "ลำไย.pdf", "ลำไย.pdf", "เกิน.pdf")]
+    answers = [attach(agency, own.id, name) for name in ("ผิด.pdf", "ลำไย.pdf", "ลำไย.pdf", "เกิน.pdf")]
+    assert ["แนบไว้ก่อนแล้ว" in panel for _status, panel in answers] == [False, False, True, False]
+    sent = [status for status, _panel in answers]
     assert sent == [200, 200, 200, 422]
     assert product.engine.task(own.id).assignee == product.holder(own.candidate_groups[0]).actor.id
     assert attach(other, theirs.id, "ปลอม.pdf", b"no document")[0] == 422

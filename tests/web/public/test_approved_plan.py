@@ -91,7 +91,7 @@ def test_the_generated_book_waits_until_its_pictures_are_confirmed(office):
     assert f"{PLAN}/book.pdf" not in citizen.get(HOME).text
 
     with office.engine.unit_of_work(office.actor("planner")) as uow:
-        confirm_pictures(uow, office.key, [image.sha256])
+        assert confirm_pictures(uow, office.key, [image.sha256, "0" * 64]) == 1
     assert bare("สภาพทั่วไป") in book_text(citizen)
 
 

@@ -14,6 +14,7 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.forms.confirmations import confirm_count
 from saanphaen.web.core.inputs import Many
 from saanphaen.web.core.record_forms import Checklist, Form
 from saanphaen.workflows.budget.evaluation.carried_results import (
@@ -116,9 +117,12 @@ def choose_projects(plan_key: str) -> ResponseReturnValue:
     with reading() as read:
         document = get_writable_plan(read, plan_key, actor=current_user.actor)
         form = CarryForm(read, document)
-    if form.submit(lambda uow: carry_projects(uow, plan_key, form.uid)):
-        count = sum(offer.uid in form.uid for offer in form.offers)
-        flash(_("Projects copied from the previous plan: %(count)s.", count=count), "done")
+    if saved := form.submit(lambda uow: carry_projects(uow, plan_key, form.uid)):
+        message = _("Projects copied from the previous plan: %(count)s.", count=saved.result)
+        if form.begins_plan:  # The chapters and goals are copied even without a project.
+            flash(message, "done")
+        else:
+            confirm_count(saved.result, len(set(form.uid)), message)
         endpoint = "writing.index" if form.begins_plan else "projects.index"
         return redirect(url_for(endpoint, **(request.view_args or {})), 303)
     return form.render("evaluation/carried_projects.html", document=document)

@@ -14,6 +14,7 @@ from werkzeug.wrappers import Response
 from saanphaen.web.budget.evaluation import labels
 from saanphaen.web.budget.evaluation.page import load_evaluation, scope_url
 from saanphaen.web.core.composition import Reading, current_access, current_or_new_reading, reading, unit_of_work
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.inputs import Code, Parameter
 from saanphaen.web.core.pagination import int_cursor
 from saanphaen.web.core.permissions import expect
@@ -110,13 +111,15 @@ def answer(cycle: str, unit: str) -> ResponseReturnValue:
         key = _own_development_plan(read, cycle, unit).plan_key
         get_writable_plan(read, key, actor=current_user.actor)
     form = LessonAnswerForm()
-    if not form.submit(
-        lambda uow: answer_lesson(
-            uow, key, form.lesson_id, used=form.answer == "use", reason=form.reason, seen_version=form.seen_version
+    if not (
+        saved := form.submit(
+            lambda uow: answer_lesson(
+                uow, key, form.lesson_id, used=form.answer == "use", reason=form.reason, seen_version=form.seen_version
+            )
         )
     ):
         return _render_lessons(cycle, unit, form), form.status
-    flash(_("The answer to the lesson is saved."), "done")
+    confirm_edit(saved.result, _("The answer to the lesson is saved."))
     return redirect(url_for(".show", cycle=cycle, unit=unit, _anchor=f"lesson-{form.lesson_id}"), 303)
 
 

@@ -48,12 +48,11 @@ class NoteForm(EditForm[EvaluationNote | None]):
     def lock(self, uow: UnitOfWork) -> EvaluationNote | None:
         return commands.lock_note(uow, self.scope, self.key, is_lesson=self.is_lesson)
 
-    def save(self, uow: UnitOfWork) -> None:
-        """Save the note."""
+    def save(self, uow: UnitOfWork) -> bool:
+        """Save the note. Return whether anything changed."""
         if self.is_lesson:
-            commands.save_lesson(uow, self.scope, self.key, self.about, self.text)
-        else:
-            commands.save_judgement(uow, self.scope, self.key, self.text)
+            return commands.save_lesson(uow, self.scope, self.key, self.about, self.text) is not None
+        return commands.save_judgement(uow, self.scope, self.key, self.text)
 
 
 def _subjects(view: EvaluationView, note: EvaluationNote | None) -> dict[str, str]:

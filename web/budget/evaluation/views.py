@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import secrets
 
-from flask import Blueprint, flash, redirect, render_template
+from flask import Blueprint, redirect, render_template
 from flask_babel import force_locale
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -21,6 +21,7 @@ from saanphaen.web.budget.evaluation.report import evaluation_report
 from saanphaen.web.budget.layout import YearFrame, load_readable_year
 from saanphaen.web.budget.monitoring.indicators.listing import load_indicator_list
 from saanphaen.web.core.composition import Reading, current_access, directory, reading, unit_of_work
+from saanphaen.web.core.forms.confirmations import confirm_edit, confirm_outcome
 from saanphaen.web.core.inputs import Action, Button, Code, Parameter, Query
 from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
@@ -125,10 +126,10 @@ def save(scope: str) -> Response | tuple[str, int]:
         evaluation_scope = readable_scope(read, scope)
         current_access(BudgetAccess).require_write(evaluation_scope.unit)
         form = NoteForm(load_evaluation(read, evaluation_scope), key, is_lesson=is_lesson)
-    if not form.submit(form.save):
+    if not (saved := form.submit(form.save)):
         with reading() as read:
             return _render_evaluation(read, evaluation_scope, form), form.status
-    flash(_("The evaluation is saved."), "done")
+    confirm_edit(saved.result, _("The evaluation is saved."))
     return redirect(scope_url(evaluation_scope, _anchor="lessons" if is_lesson else f"judgement-{key}"), 303)
 
 
@@ -140,10 +141,12 @@ def conclude(scope: str) -> Response:
     with unit_of_work() as uow:
         evaluation_scope = readable_scope(uow, scope)
         if EvaluationAction().reopen:
-            commands.reopen_evaluation(uow, evaluation_scope)
+            is_changed = commands.reopen_evaluation(uow, evaluation_scope)
+            message = _("The conclusion is withdrawn.")
         else:
-            commands.conclude_evaluation(uow, evaluation_scope)
-    flash(_("The evaluation is saved."), "done")
+            is_changed = commands.conclude_evaluation(uow, evaluation_scope)
+            message = _("The evaluation is concluded.")
+    confirm_outcome(is_changed, message)
     return redirect(scope_url(evaluation_scope), 303)
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from flask import flash, redirect, render_template, url_for
+from flask import redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
@@ -19,6 +19,7 @@ from saanphaen.web.budget.ledger.project_form import ProjectForm
 from saanphaen.web.budget.ledger.project_history import ledger_history
 from saanphaen.web.budget.project_sections import project_sections
 from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.inputs import Flag, Query
 from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
@@ -69,8 +70,8 @@ def correct(year_id: int, project_id: int) -> Response | tuple[str, int]:
     with reading() as read:
         frame = load_writable_year(read, year_id)
         form = ProjectForm(read, frame.year, readable_project(read.session, frame.year, project_id, frame.access))
-    if form.submit(lambda uow: correct_project(uow, year_id, project_id, form.details())):
-        flash(_("The project's details were saved."), "done")
+    if saved := form.submit(lambda uow: correct_project(uow, year_id, project_id, form.details())):
+        confirm_edit(saved.result, _("The project's details were saved."))
         return redirect(url_for(".project", year_id=year_id, project_id=project_id), 303)
     with reading() as read:
         frame = load_writable_year(read, year_id)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from flask import flash, redirect, url_for
+from flask import redirect, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -11,6 +11,7 @@ from typing_extensions import override
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.budget.layout import load_writable_year
 from saanphaen.web.core.composition import reading
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
@@ -60,10 +61,10 @@ class ScheduleForm(EditForm[Schedule]):
     def lock(self, uow: UnitOfWork) -> Schedule:
         return schedule_of(lock_schedules(uow, self._project.year_id), self._project.id)
 
-    def save(self, uow: UnitOfWork) -> None:
-        """Pass the entries to the command."""
+    def save(self, uow: UnitOfWork) -> bool:
+        """Pass the entries to the command, and return whether anything changed."""
         entered = Schedule(self.continues_id, self.planned_end, self.extended_end, self.extension_letter)
-        set_schedule(uow, self._project.year_id, self._project.id, entered, self.reason)
+        return set_schedule(uow, self._project.year_id, self._project.id, entered, self.reason)
 
 
 @signed_in
@@ -76,7 +77,7 @@ def schedule(year_id: int, project_id: int) -> ResponseReturnValue:
         spans = load_spans(read.session, [year_id], all_links=True)
         form = ScheduleForm(spans, project)
     back = url_for(".project", year_id=year_id, project_id=project_id)
-    if form.submit(form.save):
-        flash(_("The project's details were saved."), "done")
+    if saved := form.submit(form.save):
+        confirm_edit(saved.result, _("The project's details were saved."))
         return redirect(back, 303)
     return form.render("budget/schedule.html", project=project, span=spans.work.get(project_id), back=back)

@@ -6,7 +6,7 @@ remainder is not assigned yet.
 
 from __future__ import annotations
 
-from flask import Blueprint, flash, redirect, render_template, url_for
+from flask import Blueprint, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
@@ -15,6 +15,7 @@ from werkzeug.wrappers import Response
 from saanphaen.web.budget.layout import load_readable_year, load_writable_year
 from saanphaen.web.budget.ledger.entry_form import EntryForm
 from saanphaen.web.core.composition import directory, reading
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.pagination import int_cursor, offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -92,5 +93,5 @@ def record(year_id: int) -> Response | tuple[str, int]:
         with reading():
             return render_template("budget/entry.html", frame=frame, entry=form), form.status
     statement_id, created = saved.result
-    flash(_("The statement was recorded.") if created else _("This statement is already recorded."), "done")
+    confirm_outcome(created, _("The statement was recorded."), otherwise=_("This statement is already recorded."))
     return redirect(url_for(".statement", year_id=year_id, statement_id=statement_id), 303)

@@ -28,6 +28,7 @@ from saanphaen.web.budget.statements.matching_page import (
 from saanphaen.web.core.composition import Reading, reading, transact
 from saanphaen.web.core.error_pages.error_handlers import http_status_for_error
 from saanphaen.web.core.error_pages.field_errors import describe_form_refusal
+from saanphaen.web.core.forms.confirmations import confirm_count, confirm_edit, confirm_outcome
 from saanphaen.web.core.http.request_limits import takes_files
 from saanphaen.web.core.inputs import Action, Code, RecordId
 from saanphaen.web.core.pagination import int_cursor
@@ -54,6 +55,7 @@ from saanphaen.workflows.core.money import format_baht
 from saanphaen.workflows.core.typed_values.numbers import parse_baht
 from saanphaen.workflows.imports.readers.budget_names import folded
 from saanphaen.workflows.imports.readers.values.amounts import is_blank_cell
+from saanphaen.workflows.imports.store import outcome_of
 
 _MAX_OTHER_ACTIVITIES: Final = 30
 
@@ -178,7 +180,8 @@ def apply(year_id: int, import_id: int) -> Response | tuple[str, int]:
     importer = _importer(year_id)
     with reading() as read:
         stored = importer.find(read, import_id)
-        is_valid = not stored.is_preview or importer.accepts_details(read, stored)
+        was_preview = stored.is_preview
+        is_valid = not was_preview or importer.accepts_details(read, stored)
     if not is_valid:
         return pages.import_page(importer, import_id), 422
     result = flow.apply(importer, import_id)
@@ -189,7 +192,12 @@ def apply(year_id: int, import_id: int) -> Response | tuple[str, int]:
             return result
         if not any(line.remainder for line in load_statement_lines(read.session, statement)):
             return result
-        flash(_("The file has been imported. Confirm which activities its lines pay for."), "done")
+        if was_preview:
+            confirm_outcome(
+                outcome_of(stored)["created"],
+                _("The file has been imported. Confirm which activities its lines pay for."),
+                otherwise=_("The ledger already has these lines."),
+            )
         return _redirect_to_matching(year_id, statement.kind)
 
 
@@ -241,7 +249,7 @@ def confirm(year_id: int) -> Response | tuple[str, int]:
         load_writable_year(read, year_id)
     matches = sent_matches()
     try:
-        transact(lambda uow: confirm_matches(uow, year_id, matches, sent_versions()))
+        count = transact(lambda uow: confirm_matches(uow, year_id, matches, sent_versions()))
     except BudgetChanged:
         flash(_("Someone changed these lines in the meantime. Check your selection and confirm it again."), "due")
         return matching_page(year_id), 409
@@ -249,7 +257,10 @@ def confirm(year_id: int) -> Response | tuple[str, int]:
         status = http_status_for_error(error)
         flash(describe_form_refusal(error, status), "due")
         return matching_page(year_id), status
-    flash(_("Matches confirmed: %(count)s.", count=sum(map(len, matches))), "done" if matches else "due")
+    if matches:
+        confirm_count(count, sum(map(len, matches)), _("Matches confirmed: %(count)s.", count=count))
+    else:
+        flash(_("Matches confirmed: %(count)s.", count=0), "due")
     return _redirect_to_matching(year_id, MatchingQuery().kind)
 
 
@@ -275,7 +286,7 @@ def save_split(year_id: int, line_id: int) -> Response | str | tuple[str, int]:
         return _split_page(year_id, line_id, request.form), 422
     versions = {line_id: SplitAction().version or 0}
     try:
-        transact(lambda uow: confirm_shares(uow, year_id, {line_id: form.shares}, versions=versions))
+        count = transact(lambda uow: confirm_shares(uow, year_id, {line_id: form.shares}, versions=versions))
     except BudgetChanged:
         flash(_("Someone changed this line in the meantime. Compare the saved shares with yours."), "due")
         return _split_page(year_id, line_id, {key: text for key, text in request.form.items() if key != "version"}), 409
@@ -283,7 +294,7 @@ def save_split(year_id: int, line_id: int) -> Response | str | tuple[str, int]:
         status = http_status_for_error(error)
         flash(describe_form_refusal(error, status), "due")
         return _split_page(year_id, line_id, request.form), status
-    flash(_("The shares have been saved."), "done")
+    confirm_edit(count, _("The shares have been saved."))
     return _redirect_to_matching(year_id, kind)
 
 

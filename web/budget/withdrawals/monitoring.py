@@ -73,7 +73,7 @@ def _warning_decision(read: Reading, decision_id: int) -> Entry:
         action=_("Withdraw this assignment") if decision.position else _("Withdraw the decision"),
         name=headline(signal),
         url=url_for("signals.show", year_id=signal.year_id, signal_id=signal.id),
-        done=_("The decision was recorded."),
+        done=_("The decision is withdrawn."),
         withdraw=lambda uow, reason: withdraw_decision(uow, decision_id, reason),
         consequences=[_("The warning can then be assigned, postponed or dismissed again.")],
     )
@@ -86,7 +86,7 @@ def _evaluation(read: Reading, evaluation_id: int) -> Entry:
         action=_("Withdraw the conclusion"),
         name=title(scope),
         url=scope_url(scope),
-        done=_("The evaluation is saved."),
+        done=_("The conclusion is withdrawn."),
         withdraw=lambda uow, reason: reopen_evaluation(uow, scope, reason),
         consequences=[
             _(
@@ -106,7 +106,9 @@ def _public_progress(read: Reading, year_id: int) -> Entry:
         url=url_for("delivery_releases.show", year_id=year_id),
         done=_("The figures were removed from the public site."),
         withdraw=lambda uow, reason: unpublish_year_progress(uow, year_id, reason),
-        consequences=[_("The year's public pages and downloads close at once. Earlier releases do not return.")],
+        consequences=[
+            _("The year's public pages and downloads close within a minute. Earlier releases do not return.")
+        ],
         is_in_effect=current_release(read.session, year_id) is not None,
     )
 

@@ -18,3 +18,15 @@ def confirm_outcome(outcome: object, done: str, *, otherwise: str | None = None)
         flash(done, "done")
     else:
         flash(otherwise or _("Nothing has changed, because this was already done."), "due")
+
+
+def confirm_edit(outcome: object, done: str) -> None:
+    """Confirm an edit, or say that its values equalled the stored ones."""
+    confirm_outcome(outcome, done, otherwise=_("Nothing was changed."))
+
+
+def confirm_count(count: int, chosen_count: int, done: str) -> None:
+    """Confirm a command that acted on `count` of the chosen items, and had nothing left to do for the others."""
+    confirm_outcome(count, done)
+    if 0 < count < chosen_count:
+        flash(_("Skipped, because this was already done: %(count)s", count=chosen_count - count), "due")

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from flask import Blueprint, abort, flash, redirect
+from flask import Blueprint, abort, redirect
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from saanphaen.engine import StateConflict
+from saanphaen.engine import StateConflict, UnitOfWork
 from saanphaen.web.core.composition import reading
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import signed_in
@@ -15,6 +16,8 @@ from saanphaen.web.core.record_forms import Form, LongText
 from saanphaen.web.core.repeated_forms.records import mark_as_withdrawal
 from saanphaen.web.core.withdrawals.kinds import Entry, load_entry, take_back_url
 from saanphaen.web.core.withdrawals.preview import preview_withdrawal
+from saanphaen.workflows.core.database.entry_notes.errors import NothingToWithdraw
+from saanphaen.workflows.core.database.entry_notes.queries import notes_of
 from saanphaen.workflows.core.database.ids import is_valid_id
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 
@@ -44,11 +47,19 @@ def submit(entry_kind: str, entry_id: int) -> Response | tuple[str, int]:
     entry = _load(entry_kind, entry_id)
     form = TakeBackForm()
     mark_as_withdrawal()
+
+    def withdraw(uow: UnitOfWork) -> None:
+        entry.withdraw(uow, form.reason)
+        if not entry.is_in_effect:  # The command stored nothing, so only a reason that is on record may pass.
+            notes = notes_of(uow.session, entry_kind, [entry_id]).get(entry_id, ())
+            if all(note.reason != form.reason for note in notes):
+                raise NothingToWithdraw
+
     try:
         if submit_for_approval := entry.submit:
             saved = bool(form.attempt(lambda: submit_for_approval(form.reason)))
         else:
-            saved = bool(form.submit(lambda uow: entry.withdraw(uow, form.reason)))
+            saved = bool(form.submit(withdraw))
     except StateConflict:
         if entry.explain is None:
             raise
@@ -57,7 +68,7 @@ def submit(entry_kind: str, entry_id: int) -> Response | tuple[str, int]:
     if not saved:
         return _render(entry, form, take_back_url(entry_kind, entry_id))
     if entry.done:
-        flash(entry.done, "done")
+        confirm_outcome(entry.is_in_effect, entry.done)
     return redirect(entry.done_url or entry.url, 303)
 
 

@@ -17,6 +17,7 @@ from werkzeug.wrappers import Response
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading, current_access, directory, reading, unit_of_work
+from saanphaen.web.core.forms.confirmations import confirm_edit, confirm_outcome
 from saanphaen.web.core.inputs import Action, Button
 from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
@@ -79,8 +80,8 @@ def add() -> Response | tuple[str, int]:
         return add_measure(uow.session, catalogue, MeasureDescription(**form.values), actor=uow.actor, now=uow.now).id
 
     if saved := form.submit(create_measure):
-        message = _("The measure was added. You can enter its first value now.")
-        return _flash_and_redirect(message, url_for(".value", measure_id=saved.result))
+        flash(_("The measure was added. You can enter its first value now."), "done")
+        return redirect(url_for(".value", measure_id=saved.result), 303)
     return form.render("data/editing/new.html", unit=catalogue)
 
 
@@ -102,12 +103,13 @@ def save(measure_id: int) -> Response | tuple[str, int]:
     with reading() as read:
         form = EditMeasureForm(read, editable_measure(read, measure_id))
 
-    def save_description(uow: UnitOfWork) -> None:
+    def save_description(uow: UnitOfWork) -> bool:
         description = form.description(uow)
-        edit_measure(uow.session, measure_id, description, actor=uow.actor, now=uow.now)
+        return edit_measure(uow.session, measure_id, description, actor=uow.actor, now=uow.now)
 
-    if form.submit(save_description):
-        return _flash_and_redirect(_("The measure was saved."), url_for("data.measure", measure_id=measure_id))
+    if saved := form.submit(save_description):
+        confirm_edit(saved.result, _("The measure was saved."))
+        return redirect(url_for("data.measure", measure_id=measure_id), 303)
     with reading() as read:
         return _edit_page(read, editable_measure(read, measure_id), form), form.status
 
@@ -119,9 +121,10 @@ def archive(measure_id: int) -> Response:
     """Archive or restore a measure."""
     archived = not ArchiveAction().restore
     with unit_of_work() as uow:
-        archive_measure(uow.session, measure_id, actor=uow.actor, now=uow.now, archived=archived)
+        is_changed = archive_measure(uow.session, measure_id, actor=uow.actor, now=uow.now, archived=archived)
     message = _("The measure was archived.") if archived else _("The archiving is undone.")
-    return _flash_and_redirect(message, url_for(".edit", measure_id=measure_id))
+    confirm_outcome(is_changed, message)
+    return redirect(url_for(".edit", measure_id=measure_id), 303)
 
 
 @blueprint.get("/<int:measure_id>/value")
@@ -158,7 +161,8 @@ def save_value(measure_id: int) -> Response | tuple[str, int]:
 
     if saved := form.submit(record_value):
         is_written, url = saved.result
-        return _flash_and_redirect(_("The value was saved.") if is_written else _("Nothing was changed."), url)
+        confirm_edit(is_written, _("The value was saved."))
+        return redirect(url, 303)
     return form.render("data/editing/value.html", measure=measure)
 
 
@@ -192,8 +196,8 @@ def choose_sources(measure_id: int) -> Response | tuple[str, int]:
         with reading() as read:
             return form.render("data/editing/sources.html", measure=measure, **sources_page(read, measure))
     count, endpoint = saved.result
-    message = _("Your choice of sources was saved.") if count else _("Nothing was changed.")
-    return _flash_and_redirect(message, url_for(endpoint, measure_id=measure_id))
+    confirm_edit(count, _("Your choice of sources was saved."))
+    return redirect(url_for(endpoint, measure_id=measure_id), 303)
 
 
 def _require_managed_catalogue(read: Reading) -> str:
@@ -205,11 +209,6 @@ def _require_managed_catalogue(read: Reading) -> str:
 def _edit_page(read: Reading, measure: Measure, form: EditMeasureForm) -> str:
     page = {"changes": change_log(read, measure), "has_choices": bool(disagreements(read.session, measure.id))}
     return render_template("data/editing/edit.html", measure=measure, form=form, **page)
-
-
-def _flash_and_redirect(message: str, url: str) -> Response:
-    flash(message, "done")
-    return redirect(url, 303)
 
 
 def sources_page(read: Reading, measure: Measure) -> dict[str, object]:

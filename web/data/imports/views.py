@@ -91,16 +91,21 @@ def apply_files() -> Response:
     """Import the selected files. A file that would now change a stored value remains a preview."""
     importer = _importer()
     imported = 0
+    repeated = 0
     skipped = 0
     for import_id in _requested_import_ids():
         if (revision := int_cursor(str(import_id), FilesAction().revisions)) is not None:
             try:
-                flow.apply_once(importer, import_id, revision)
-                imported += 1
+                if flow.apply_once(importer, import_id, revision):
+                    imported += 1
+                else:
+                    repeated += 1
             except DomainError:
                 skipped += 1
     # "done" and "due" are the flash styles for success and for a warning.
     flash(_("Files imported: %(count)s", count=imported), "done" if imported else "due")
+    if repeated:
+        flash(_("Skipped, because this was already done: %(count)s", count=repeated), "due")
     if skipped:
         flash(_("Some files now differ from the stored values. Review each of them."), "due")
     return redirect(importer.files_url(_requested_import_ids()), code=303)

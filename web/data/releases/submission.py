@@ -9,12 +9,13 @@ from __future__ import annotations
 from dataclasses import asdict, replace
 from typing import Any
 
-from flask import flash, render_template
+from flask import render_template
 from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
 from saanphaen.web.core.error_pages.user_messages import user_message
 from saanphaen.web.core.forms.confirm_effects import sent_again
+from saanphaen.web.core.forms.confirmations import confirm_count
 from saanphaen.web.core.pagination import Page, offset_page
 from saanphaen.web.data.releases import labels
 from saanphaen.web.data.releases.forms import TermsForm
@@ -77,7 +78,7 @@ class MeasureSubmission:
         """Release the confirmed measures. If that is refused, return False, and the form shows the reason."""
         proposals = list(self._proposals.values())
         preview_hashes = self._form.preview_hashes.split()
-        if not self._form.submit(lambda uow: release_all(uow, proposals, preview_hashes)):
+        if not (saved := self._form.submit(lambda uow: release_all(uow, proposals, preview_hashes))):
             return False
-        flash(_("The data is released."), "done")
+        confirm_count(saved.result, len(proposals), _("The data is released."))
         return True

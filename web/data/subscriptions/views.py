@@ -22,6 +22,7 @@ from saanphaen.web.core.composition import (
     reading,
     transact,
 )
+from saanphaen.web.core.forms.confirmations import confirm_count, confirm_edit
 from saanphaen.web.core.http.post_redirect_get import keep_page
 from saanphaen.web.core.pagination import PAGE_SIZE, Page, int_cursor, offset_page, page_number
 from saanphaen.web.core.permissions import expect
@@ -83,7 +84,7 @@ def add() -> Response | tuple[str, int]:
             return _render_dataset_picker(unit, search, selected), 200
         if not selected:
             return _render_dataset_picker(unit, search, selected, errors=[_("Select at least one dataset.")]), 422
-        transact(lambda uow: commands.subscribe(uow, unit, search.address, selected))
+        added = transact(lambda uow: commands.subscribe(uow, unit, search.address, selected))
     except CatalogueFailed as error:
         message = labels.failure_text(error.failure, error.detail)
         if search.words is not None:
@@ -92,7 +93,7 @@ def add() -> Response | tuple[str, int]:
             ), 422
         search.add_error("address", message)
         return _list_page("data/subscriptions/index.html", search), search.status
-    flash(_("Subscribed. Nothing is imported until you have reviewed it."), "done")
+    confirm_count(len(added), len(selected), _("Subscribed. Nothing is imported until you have reviewed it."))
     return redirect(url_for(".index", unit=unit), code=303)
 
 
@@ -150,8 +151,8 @@ def _save_schedule(subscription_id: int) -> Response | tuple[str, int]:
     with reading() as read:
         subscription = queries.managed_subscription(read.session, subscription_id, current_access(DataAccess))
         form = ScheduleForm(read, subscription)
-    if form.submit(lambda uow: commands.configure(uow, subscription_id, **form.values)):
-        flash(_("Saved."), "done")
+    if saved := form.submit(lambda uow: commands.configure(uow, subscription_id, **form.values)):
+        confirm_edit(saved.result, _("Saved."))
         return redirect(url_for(".show", subscription_id=subscription_id), code=303)
     return _subscription_page("data/subscriptions/show.html", subscription_id, form), form.status
 

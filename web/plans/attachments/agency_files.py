@@ -89,24 +89,29 @@ def attach(task_id: str) -> AnyResponse:
             errors = [problem.message for problem in incoming.problems]
             return _respond(task_id, errors=errors, status=503 if incoming.unavailable else 422)
 
-        def store_files(uow: UnitOfWork) -> None:
+        def store_files(uow: UnitOfWork) -> int:
             data_return = _editable_data_return(uow, claim_for_work(uow, task_id))
             quota = composition().settings.plan_quota
-            for name, file in incoming.files:
+            count = sum(
                 agency_files.attach(
                     uow.session, data_return, file.stored, name=name, quota=quota, actor=uow.actor, now=uow.now
                 )
+                for name, file in incoming.files
+            )
             # Move the files into the store, last in the transaction.
             incoming.keep()
+            return count
 
         try:
-            transact(store_files)
+            count = transact(store_files)
         except FileRefused as refused:
             return _respond(task_id, errors=[describe_file_refusal(refused, "")])
         # The transaction is committed, so the files must not be cleaned up.
         incoming.mark_committed()
-    confirmation = ngettext("%(num)d file is attached now.", "%(num)d files are attached now.", len(uploads))
-    return _respond(task_id, confirmation=confirmation)
+    attached = ngettext("%(num)d file is attached now.", "%(num)d files are attached now.", count)
+    skipped = _("Files that were already attached: %(count)s.", count=len(uploads) - count)
+    sentences = [attached if count else "", skipped if count < len(uploads) else ""]
+    return _respond(task_id, confirmation=" ".join(sentences).strip())
 
 
 @returns.post("/data/<task_id>/detach")

@@ -24,6 +24,7 @@ from werkzeug.wrappers import Response as AnyResponse
 from saanphaen.engine import NotAuthorized, UnitOfWork
 from saanphaen.web.core.composition import composition, reading, transact
 from saanphaen.web.core.error_pages.error_handlers import RETRY_AFTER
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.http.downloads import continues_download
 from saanphaen.web.core.http.preferences import safe_local_url
 from saanphaen.web.core.http.request_limits import takes_files
@@ -171,13 +172,14 @@ def begin(cycle: str, unit: str) -> AnyResponse:
     with reading() as read:
         _ensure_may_draft(visible_document(read, current_user, key))
     try:
-        number = transact(lambda uow: commands.begin_edition(uow, key))
+        number, is_new = transact(lambda uow: commands.begin_edition(uow, key))
     except PlanClosed:
         flash(_("This plan is finished and no longer accepts files."), "due")
     except PlanNotFound:
         flash(_("There is no edition yet; the first file starts one."), "due")
     else:
-        flash(_("Edition %(number)s has been started. Replace the files that need to change.", number=number), "done")
+        message = _("Edition %(number)s has been started. Replace the files that need to change.", number=number)
+        confirm_outcome(is_new, message)
         return redirect(_return_url(key, number), code=303)
     return redirect(_return_url(key), code=303)
 
@@ -268,10 +270,13 @@ def _ensure_may_draft(document: Document) -> None:
 def _upload_success_response(key: str, uploaded: Sequence[AttachedFile], replaced: str) -> AnyResponse:
     edition = uploaded[-1].edition
     names = ", ".join(file.name for file in uploaded)
-    if edition is None and replaced:
+    added_count = sum(not file.is_repeat for file in uploaded)
+    if not (added_count or replaced):
+        message = _("Nothing was changed.")
+    elif edition is None and replaced:
         message = _("“%(new)s” has replaced “%(old)s” in the plan's general files.", new=names, old=replaced)
     elif edition is None:
-        message = ngettext("%(num)d file added to the plan.", "%(num)d files added to the plan.", len(uploaded))
+        message = ngettext("%(num)d file added to the plan.", "%(num)d files added to the plan.", added_count)
     elif replaced:
         message = _(
             "“%(new)s” has replaced “%(old)s” in edition %(edition)s.", new=names, old=replaced, edition=edition
@@ -280,12 +285,14 @@ def _upload_success_response(key: str, uploaded: Sequence[AttachedFile], replace
         message = ngettext(
             "%(num)d file added to edition %(edition)s.",
             "%(num)d files added to edition %(edition)s.",
-            len(uploaded),
+            added_count,
             edition=edition,
         )
     message = " ".join(
         [message, *(_describe_name_clash(file) for file in uploaded if file.replaced or file.has_duplicate)]
     )
+    if added_count < len(uploaded):
+        message += " " + _("Files that were already attached: %(count)s.", count=len(uploaded) - added_count)
     with reading() as read:
         view = PlanView(read, current_user, visible_document(read, current_user, key))
         message = f"{message} {describe_partner_access(view.page, uploaded[-1].file_id)}"
@@ -298,7 +305,7 @@ def _upload_success_response(key: str, uploaded: Sequence[AttachedFile], replace
         if submitted is not None and edition is not None:
             flash(f"{submitted.fact} {message}", "due")
         else:
-            flash(message, "done")
+            flash(message, "done" if added_count or replaced else "due")
         if copies_warning:
             flash(copies_warning, "due")
         return redirect(_return_url(key, edition), code=303)

@@ -5,7 +5,7 @@ Partners are outside organisations with limited access to a plan. A submitted fi
 
 from __future__ import annotations
 
-from flask import Blueprint, flash, make_response, redirect, url_for
+from flask import Blueprint, make_response, redirect, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -13,6 +13,7 @@ from werkzeug.wrappers import Response as AnyResponse
 
 from saanphaen.engine import NotAuthorized, UnitOfWork
 from saanphaen.web.core.composition import reading
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.inputs import Code
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -57,12 +58,13 @@ def change(cycle: str, unit: str, file_id: int) -> AnyResponse:
             raise NotAuthorized
         name = get_withholdable_file(read.session, document, file_id).name
 
-    def save(uow: UnitOfWork) -> None:
+    def save(uow: UnitOfWork) -> bool:
         plan = get_document(uow.session, key)
-        set_withheld(uow, plan, file_id, withholds=withholds, reason=form.reason)
+        is_changed = set_withheld(uow, plan, file_id, withholds=withholds, reason=form.reason)
         end_settled_task(uow, plan)
+        return is_changed
 
-    if not form.submit(save):
+    if not (saved := form.submit(save)):
         with reading() as read:
             document = get_document(read.session, key)
             page = render_page(
@@ -72,5 +74,6 @@ def change(cycle: str, unit: str, file_id: int) -> AnyResponse:
     withheld_message = _(
         "“%(name)s” is withheld from partners. “File access log” shows who has already accessed it.", name=name
     )
-    flash(withheld_message if withholds else _("“%(name)s” is no longer withheld from partners.", name=name), "done")
+    released_message = _("“%(name)s” is no longer withheld from partners.", name=name)
+    confirm_outcome(saved.result, withheld_message if withholds else released_message)
     return redirect(url_for("plans.plan", cycle=cycle, unit=unit, tab="documents", _anchor="parts"), code=303)

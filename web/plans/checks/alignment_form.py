@@ -58,9 +58,9 @@ class AlignmentForm(EditForm[Sequence[Alignment]]):
         if any(self.removes or stored[link.tree, link.node] != link for link in affected):
             super().prepare(uow)
 
-    def save(self, uow: UnitOfWork) -> None:
-        """Add or remove the selected links."""
-        finding_responses.align(uow, self._plan_key, self.uid, *self._links(), serves=not self.removes)
+    def save(self, uow: UnitOfWork) -> bool:
+        """Add or remove the selected links. Return whether anything changed."""
+        return finding_responses.align(uow, self._plan_key, self.uid, *self._links(), serves=not self.removes)
 
     def _links(self) -> list[Alignment]:
         codes = (clean_text(code).partition(":") for code in self.ticked or [""])

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from flask import flash, redirect, render_template, url_for
+from flask import redirect, render_template, url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -17,6 +17,7 @@ from werkzeug.wrappers import Response
 from saanphaen.web.core.composition import Reading, reading
 from saanphaen.web.core.display.change_authors import describe_authors
 from saanphaen.web.core.forms.change_commands import register_value_kind, submit_change
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.inputs import Code, QueryOrAction
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -76,7 +77,7 @@ def save_rules() -> Response | tuple[str, int]:
     if outcome is None:
         return _page(chosen_demands, form), form.status
     saved = _("Saved. It applies to every edition that is submitted from now on.")
-    flash(saved if outcome.result else _("Nothing was changed."), "done")
+    confirm_edit(outcome.result, saved)
     return redirect(url_for("findings.rules", step="/".join(step)), code=303)
 
 

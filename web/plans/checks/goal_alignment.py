@@ -10,12 +10,13 @@ from collections import Counter, defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from flask import flash, redirect, url_for
+from flask import redirect, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from saanphaen.web.core.composition import reading
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.inputs import Code, Query, SearchText
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -97,9 +98,9 @@ def align(cycle: str, unit: str) -> Response | tuple[str, int]:
     """Link an object to goals, or remove a link."""
     with reading() as read:
         form = AlignmentForm(load_writable_workspace(read, cycle, unit).content, GoalQuery().uid)
-    if not form.submit(form.save):
+    if not (saved := form.submit(form.save)):
         return _page(cycle, unit, form)
-    flash(_("The link has been removed.") if form.removes else _("The link is saved."), "done")
+    confirm_outcome(saved.result, _("The link has been removed.") if form.removes else _("The link is saved."))
     return redirect(url_for("findings.above", cycle=cycle, unit=unit, uid=form.uid), code=303)
 
 

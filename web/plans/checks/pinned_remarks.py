@@ -12,7 +12,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from typing import Any, Final
 
-from flask import flash, make_response, redirect, render_template, url_for
+from flask import make_response, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -20,6 +20,7 @@ from werkzeug.wrappers import Response
 
 from saanphaen.engine import NotAuthorized, Task, UnitOfWork
 from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.inputs import Action, Code, Parameter, Query, SearchText
 from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
@@ -141,14 +142,13 @@ def pin(task_id: str) -> Response:
     removes = action.removed_id
     form = PinForm(instance=uid)
 
-    def save(uow: UnitOfWork) -> None:
+    def save(uow: UnitOfWork) -> bool:
         if not can_work_on(uow, uow.tasks.hold(task_id), uow.actor):  # locked, so that the decision includes the remark
             raise NotAuthorized
         task = claim_for_work(uow, task_id)
         reviewed = _reviewed_edition(uow, task)
         if removes is not None:
-            remove_pin(uow.session, reviewed.document, reviewed.edition, reviewed.body, removes)
-            return
+            return remove_pin(uow.session, reviewed.document, reviewed.edition, reviewed.body, removes)
         if (content_object := content_from_file(read_content_bytes(uow.session, reviewed.file)).items.get(uid)) is None:
             raise PlanNotFound(f"Expected an object of edition {reviewed.edition}, but {uid!r} is not one.")
         new_pin = Pin(
@@ -163,18 +163,14 @@ def pin(task_id: str) -> Response:
             capacity=uow.actor.capacity,
             at=uow.now,
         )
-        add_pin(uow.session, reviewed.document, new_pin)
+        return add_pin(uow.session, reviewed.document, new_pin)
 
     if removes is not None:
-        transact(save)
-    elif not form.submit(save):
+        confirm_outcome(transact(save), _("The remark has been removed."))
+    elif saved := form.submit(save):
+        confirm_outcome(saved.result, _("The remark is pinned. It goes to the unit with your decision."))
+    else:
         return _page(task_id, form)
-    flash(
-        _("The remark is pinned. It goes to the unit with your decision.")
-        if removes is None
-        else _("The remark has been removed."),
-        "done",
-    )
     return redirect(_pins_url(task_id, _anchor=f"object-{uid}" if uid.isprintable() else ""), code=303)
 
 

@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from flask import flash, redirect, render_template, url_for
+from flask import redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
@@ -18,6 +18,7 @@ from typing_extensions import override
 from werkzeug.wrappers import Response
 
 from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.inputs import Action, Button, Code, Parameter, Query
 from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
@@ -142,13 +143,14 @@ def answer(cycle: str, unit: str) -> Response | tuple[str, int]:
     action = FindingAction()
     key = action.key
     if action.reopen:
-        transact(lambda uow: finding_responses.reopen_finding(uow, plan, key, seen_version=action.seen))
-        flash(_("The finding is open again."), "done")
+        is_reopened = transact(lambda uow: finding_responses.reopen_finding(uow, plan, key, seen_version=action.seen))
+        confirm_outcome(is_reopened, _("The finding is open again."))
     else:
         form = AnswerForm(key, is_duplicate=action.is_duplicate)
-        if not form.submit(
+        saved = form.submit(
             lambda uow: finding_responses.answer_finding(uow, plan, key, reason=form.reason, likeness=form.verdict)
-        ):
+        )
+        if saved is None:
             return _page(cycle, unit, form), form.status
         if form.verdict is Likeness.SAME:
             message = _(
@@ -157,7 +159,7 @@ def answer(cycle: str, unit: str) -> Response | tuple[str, int]:
             )
         else:
             message = _("Saved under your name. The edition's reviewers can read it.")
-        flash(message, "done")
+        confirm_outcome(saved.result, message)
     query = FindingQuery()
     url = url_for(
         "findings.index", cycle=cycle, unit=unit, about=query.about or None, kind=query.kind or None, page=query.page

@@ -13,6 +13,7 @@ from flask_login import current_user
 from saanphaen.engine import Task
 from saanphaen.web.core.composition import Reading, reading
 from saanphaen.web.core.display.instance_labels import AUDIT_ENTRY_LABELS
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.http.preferences import safe_local_url
 from saanphaen.web.core.inputs import Code, Query
 from saanphaen.web.core.permissions import expect
@@ -88,8 +89,10 @@ def add(original_kind: str, original_key: str) -> ResponseReturnValue:
             form, lambda: CorrectPaperRecord(int(key), form.correction, form.typed_number)
         ):
             return sent
-    elif form.submit(lambda uow: add_correction(uow, kind, key, form.correction, letter_number=form.typed_number)):
-        flash(_("The correction is added."), "done")
+    elif saved := form.submit(
+        lambda uow: add_correction(uow, kind, key, form.correction, letter_number=form.typed_number)
+    ):
+        confirm_outcome(saved.result, _("The correction is added."))
         return redirect(back, code=303)
     return form.render("corrections/add.html", original=original, name=name, back=back)
 

@@ -21,6 +21,7 @@ from saanphaen.web.core.composition import Reading, current_or_new_reading, read
 from saanphaen.web.core.display.change_authors import describe_authors
 from saanphaen.web.core.error_pages.field_errors import specific_error_message
 from saanphaen.web.core.forms.change_commands import register_change_command, register_value_kind, submit_change
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.forms.repair_fields import reason_problem
 from saanphaen.web.core.http.uploads import scan_problem
 from saanphaen.web.core.inputs import Action, Code, Flag, Parameter, Query
@@ -248,20 +249,20 @@ def add_font() -> Response:
     if upload is not None and (problem := scan_problem(upload.filename or "", body)):
         return make_response(_page(_initial_fields(), {"file": problem}), 422)
     try:
-        family = _store_font(body)
+        family, is_new = _store_font(body)
     except FontRefused as refused:
         return make_response(_page(_initial_fields(), {"file": specific_error_message(refused)}), 422)
-    flash(_("The font “%(name)s” can now be chosen for a new version.", name=family), "done")
+    confirm_outcome(is_new, _("The font “%(name)s” can now be chosen for a new version.", name=family))
     return redirect(url_for("papers.index"), code=303)
 
 
-def _store_font(body: bytes) -> str:
+def _store_font(body: bytes) -> tuple[str, bool]:
     if not 0 < len(body) <= form_versions.MAX_FONT_BYTES:
         raise FontRefused
     with printing_turn():
         family = read_font_family(body)
-    transact(lambda uow: form_versions.store_font(uow.session, body, family, now=uow.now))
-    return family
+    is_new = transact(lambda uow: form_versions.store_font(uow.session, body, family, now=uow.now))
+    return family, is_new
 
 
 def _choices(read: Reading) -> dict[str, Mapping[str, object]]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from flask import flash, make_response, redirect, render_template
+from flask import make_response, redirect, render_template
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -10,6 +10,7 @@ from werkzeug.wrappers import Response
 
 from saanphaen.engine import NotAuthorized
 from saanphaen.web.core.composition import reading
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.http.request_limits import takes_files
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -41,17 +42,19 @@ def save_letterhead(cycle: str, unit: str) -> Response:
     document, form = _open_form(cycle, unit)
     form.validate()
     problem = form.receive_emblem()
-    if problem or not form.submit(lambda uow: change_letterhead(uow, document, form.settings(), form.emblem())):
+    if problem or not (
+        saved := form.submit(lambda uow: change_letterhead(uow, document, form.settings(), form.emblem()))
+    ):
         if form.picture is not None:
             problem = problem or _("Choose the file of the emblem again.")
             form.add_error("emblem", problem)
         return make_response(_render_form(document, form, problem), form.status)
-    flash(
+    confirm_edit(
+        saved.result,
         _(
             "The letterhead is saved. Stored letters stay the same until regenerated. A new prefix applies only to "
             "later letters."
         ),
-        "done",
     )
     return redirect(letters_url(document.plan_key), code=303)
 

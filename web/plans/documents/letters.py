@@ -19,6 +19,7 @@ from werkzeug.wrappers import Response
 
 from saanphaen.engine import NotAuthorized
 from saanphaen.web.core.composition import Reading, composition, reading, transact
+from saanphaen.web.core.forms.confirmations import confirm_edit, confirm_outcome
 from saanphaen.web.core.inputs import Action, Button, Code, Parameter, Query
 from saanphaen.web.core.pagination import int_cursor
 from saanphaen.web.core.permissions import expect
@@ -47,6 +48,7 @@ from saanphaen.workflows.plans.documents.official_letters.context import LetterC
 from saanphaen.workflows.plans.documents.official_letters.numbering import number_letter
 from saanphaen.workflows.plans.documents.official_letters.printing import (
     SUFFIXES,
+    StoredCopy,
     build_letter_order,
     find_current_print,
     list_stored_letters,
@@ -108,7 +110,7 @@ def letter(cycle: str, unit: str, kind: str, suffix: str) -> Response:
         if letter_context.is_draft:
             return _serve_draft(letter_context, suffix)
         stored = find_current_print(stored_copies, letter_context)
-        return _serve_stored_letter(document, stored.id if stored else _render_and_store(letter_context), suffix)
+        return _serve_stored_letter(document, stored.id if stored else _render_and_store(letter_context).id, suffix)
     except NotPrinted as error:
         return _rendering_error_response(document, error)
 
@@ -123,10 +125,10 @@ def renew_letter(cycle: str, unit: str) -> Response:
     if letter_context.is_draft:
         abort(404)
     try:
-        _render_and_store(letter_context, replaces=LetterAction().replaces, only_seal=LetterAction().only_seal)
+        copy = _render_and_store(letter_context, replaces=LetterAction().replaces, only_seal=LetterAction().only_seal)
     except NotPrinted as error:
         return _rendering_error_response(document, error)
-    flash(_("The letter has been regenerated. The previous copy is kept."), "done")
+    confirm_outcome(copy.is_new, _("The letter has been regenerated. The previous copy is kept."))
     return redirect(letters_url(plan_key(cycle, unit)), code=303)
 
 
@@ -140,8 +142,8 @@ def save_number(cycle: str, unit: str) -> Response:
         if not signed.takes_number:
             abort(404)
         form = LetterNumberForm(signed)
-    if form.submit(lambda uow: number_letter(uow, signed, form.number, previous=form.previous or "")):
-        flash(_("The letter now has its number."), "done")
+    if saved := form.submit(lambda uow: number_letter(uow, signed, form.number, previous=form.previous or "")):
+        confirm_edit(saved.result, _("The letter now has its number."))
         if round_id := int_cursor("round"):
             return redirect(url_for("invitations.show", unit=unit, round_id=round_id), code=303)
         return redirect(letters_url(plan_key(cycle, unit)), code=303)
@@ -198,8 +200,10 @@ def _with_form_input(read: Reading, letter_context: LetterContext) -> LetterCont
     return replace(letter_context, task=task, form_values=values, by=user.actor if is_candidate else None)
 
 
-def _render_and_store(letter_context: LetterContext, *, replaces: int | None = None, only_seal: bool = False) -> int:
-    """Render a letter in all formats, store it, and return the id of the stored copy."""
+def _render_and_store(
+    letter_context: LetterContext, *, replaces: int | None = None, only_seal: bool = False
+) -> StoredCopy:
+    """Render a letter in all formats, store it, and return the current copy."""
     site = composition().settings.printed_site_url
     with reading() as read:
         if only_seal:

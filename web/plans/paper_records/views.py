@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from functools import partial
 
-from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
+from flask import Blueprint, abort, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -21,6 +21,7 @@ from saanphaen.web.core.composition import Reading, reading, transact
 from saanphaen.web.core.error_pages.error_handlers import error_page
 from saanphaen.web.core.error_pages.error_texts import ErrorText
 from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.http.request_limits import takes_files, takes_long_form
 from saanphaen.web.core.inputs import Action, Code
 from saanphaen.web.core.permissions import expect
@@ -119,10 +120,11 @@ def index(cycle: str, unit: str) -> str:
 def allow_signatures(cycle: str, unit: str) -> ResponseReturnValue:
     """Let the signer allow or forbid wet signatures."""
     allowed = SignatureConsent().allowed == "1"
-    transact(
+    is_changed = transact(
         lambda uow: wet_signatures.set_wet_signature_consent(uow, _readable_plan(uow, cycle, unit), allowed=allowed)
     )
-    flash(_("Signatures on paper are allowed.") if allowed else _("Signatures on paper are not allowed."), "done")
+    message = _("Signatures on paper are allowed.") if allowed else _("Signatures on paper are not allowed.")
+    confirm_outcome(is_changed, message)
     return redirect(url_for(".index", cycle=cycle, unit=unit), code=303)
 
 

@@ -12,13 +12,14 @@ from collections.abc import Iterable
 from dataclasses import replace
 from typing import Any
 
-from flask import abort, flash, make_response, redirect, render_template, url_for
+from flask import abort, make_response, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading, directory, reading
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.pagination import int_cursor, offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -223,18 +224,18 @@ def change_set(cycle: str, unit: str) -> Response:
     revision = form.revision
     removes = form.act == "remove"
 
-    def rename_or_remove(uow: UnitOfWork) -> None:
+    def rename_or_remove(uow: UnitOfWork) -> bool:
         get_writable_plan(uow, space.key)
         project_set = space.content.items.get(uid) or abort(404)
         if removes:
             commands.remove(uow, space.key, uid, revision=revision)
-        else:
-            body = replace(project_set.body, name=form.name)
-            commands.change(uow, space.key, uid, body, revision=revision)
+            return True
+        body = replace(project_set.body, name=form.name)
+        return commands.change(uow, space.key, uid, body, revision=revision).item.revision != project_set.revision
 
-    if not form.submit(rename_or_remove):
+    if not (saved := form.submit(rename_or_remove)):
         return make_response(grid_page(cycle, unit, Refused(), set_form=form), form.status)
-    flash(_("The set is removed.") if removes else _("The set has been renamed."), "done")
+    confirm_edit(saved.result, _("The set is removed.") if removes else _("The set has been renamed."))
     return redirect(url_for("projects.index", cycle=cycle, unit=unit, set=None if removes else uid), code=303)
 
 

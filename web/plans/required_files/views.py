@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from itertools import groupby
 from typing import Final
 
-from flask import Blueprint, flash, redirect, render_template, url_for
+from flask import Blueprint, redirect, render_template, url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -22,6 +22,7 @@ from saanphaen.web.core.composition import Reading, reading
 from saanphaen.web.core.display.change_authors import describe_authors
 from saanphaen.web.core.display.diagrams import steps_of
 from saanphaen.web.core.forms.change_commands import register_value_kind, submit_change
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
@@ -93,10 +94,7 @@ def save() -> Response | tuple[str, int]:
     outcome = form.attempt(lambda: submit_change(command))
     if outcome is None:
         return _render_page(unsaved, form), form.status
-    if outcome.result:
-        flash(_("Saved. It applies to every edition that is submitted from now on."), "done")
-    else:
-        flash(_("Nothing was changed."), "done")
+    confirm_edit(outcome.result, _("Saved. It applies to every edition that is submitted from now on."))
     return redirect(url_for("enclosures.index"), code=303)
 
 

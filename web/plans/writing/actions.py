@@ -15,6 +15,7 @@ from flask_babel import ngettext
 from werkzeug.wrappers import Response
 
 from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.inputs import Action, Code, Many, Parameter
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -157,8 +158,8 @@ def take_back(cycle: str, unit: str) -> Response:
     """Withdraw the assignment of a part from an office."""
     key = visible_plan_key(cycle, unit)
     uid = PartAction().uid
-    transact(lambda uow: assign_parts.withdraw_assignment(uow, key, uid, position=PartAction().position))
-    flash(_("The office no longer has this part. What it wrote stays."), "done")
+    was_assigned = transact(lambda uow: assign_parts.withdraw_assignment(uow, key, uid, position=PartAction().position))
+    confirm_outcome(was_assigned, _("The office no longer has this part. What it wrote stays."))
     return _redirect_to_part(cycle, unit, uid)
 
 

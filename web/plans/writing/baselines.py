@@ -18,6 +18,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import current_or_new_reading, reading
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.inputs import Code, Parameter, QueryOrAction
 from saanphaen.web.core.pagination import Page, offset_page
 from saanphaen.web.core.permissions import expect
@@ -81,27 +82,29 @@ def baseline(cycle: str, unit: str) -> ResponseReturnValue:
     form = BaselineForm(plan)
     parent = form.parent or None
 
-    def save(uow: UnitOfWork) -> str:
+    def save(uow: UnitOfWork) -> tuple[str, bool]:
         uid = form.uid or new_uid()
         if form.unlink:
-            commands.unlink(uow, plan, uid)
+            is_changed = commands.unlink(uow, plan, uid)
         elif form.uid:
-            commands.set_baseline_from_catalogue(uow, plan, uid, form.value)
+            is_changed = commands.set_baseline_from_catalogue(uow, plan, uid, form.value)
         else:
             commands.add_indicator(uow, plan, uid, form.value, parent=parent)
-        return uid
+            is_changed = True
+        return uid, is_changed
 
     saved = form.submit(save)
     if saved is None:
         return _render_baseline_picker(cycle, unit, form.uid, parent, form)
+    uid, is_changed = saved.result
     if form.unlink:
-        flash(_("The link is removed. Enter the source of the baseline."), "done")
+        confirm_outcome(is_changed, _("The link is removed. Enter the source of the baseline."))
     else:
-        flash(_("The baseline, year, unit and source now come from the data catalogue."), "done")
+        confirm_outcome(is_changed, _("The baseline, year, unit and source now come from the data catalogue."))
     if form.return_page == "findings":
         kind = form.finding_kind or None
         return redirect(url_for("findings.index", cycle=cycle, unit=unit, kind=kind), code=303)
-    return redirect(url_for(".part", cycle=cycle, unit=unit, uid=saved.result), code=303)
+    return redirect(url_for(".part", cycle=cycle, unit=unit, uid=uid), code=303)
 
 
 @blueprint.app_template_global()

@@ -58,13 +58,16 @@ class CommentForm(Form):
     def html_id(self) -> str:
         return "new"
 
-    def save(self, uow: UnitOfWork, plan_key: str, item: Item[Body]) -> None:
-        """Add the comment to an object."""
+    def save(self, uow: UnitOfWork, plan_key: str, item: Item[Body]) -> str | None:
+        """Add the comment to an object, and return its owner, or None if it repeats an open comment."""
         anchor = self.anchor
         if self.row is not None or self.column is not None:
             anchor = cell_anchor(item.body, anchor.partition("/")[0], self.row or 0, self.column or 0)
         position, _space, owner = self.owner.partition(" ")
-        add_comment(uow, plan_key, item.uid, self.text, owner=owner, position=position, quote=self.quote, anchor=anchor)
+        comment = add_comment(
+            uow, plan_key, item.uid, self.text, owner=owner, position=position, quote=self.quote, anchor=anchor
+        )
+        return comment.owner if comment else None
 
 
 class ResolutionForm(Form):

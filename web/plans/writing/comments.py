@@ -6,7 +6,7 @@ A comment's owner is the writer who must deal with it, and its anchor is the tab
 
 from __future__ import annotations
 
-from flask import flash, make_response, redirect, render_template, url_for
+from flask import make_response, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -14,6 +14,7 @@ from sqlalchemy import func, select
 from werkzeug.wrappers import Response
 
 from saanphaen.web.core.composition import Reading, directory, reading
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.pagination import PAGE_SIZE, offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -100,9 +101,12 @@ def comment(cycle: str, unit: str) -> Response:
         if uid not in space.whole.items or (share and not share.has(space.whole, uid)):
             raise PlanNotFound(f"Expected an object {uid!r} in {space.key}, but there is none.", uid=uid)
         form = _comment_form(read, space, uid, is_office=share is not None)
-    if not form.submit(lambda uow: form.save(uow, space.key, space.whole.items[uid])):
+    if not (saved := form.submit(lambda uow: form.save(uow, space.key, space.whole.items[uid]))):
         return make_response(_page(cycle, unit, uid, form), form.status)
-    flash(_("The comment is saved, and its owner is notified."), "done")
+    is_own = saved.result == current_user.actor.id  # Nobody is notified of their own comment.
+    confirm_outcome(
+        saved.result, _("The comment is saved.") if is_own else _("The comment is saved, and its owner is notified.")
+    )
     return redirect(url_for(".comments", cycle=cycle, unit=unit, about=uid), code=303)
 
 
@@ -115,9 +119,9 @@ def settle(cycle: str, unit: str) -> Response:
         key = load_workspace(read, cycle, unit, allow_assigned_parts=True).key
     target = CommentTarget()
     form = ResolutionForm(instance=target.comment)
-    if not form.submit(lambda uow: content_comments.settle_comment(uow, key, target.comment, form.answer)):
+    if not (saved := form.submit(lambda uow: content_comments.settle_comment(uow, key, target.comment, form.answer))):
         return make_response(_page(cycle, unit, target.about, resolution=form), form.status)
-    flash(_("The comment is resolved."), "done")
+    confirm_outcome(saved.result, _("The comment is resolved."))
     return redirect(url_for(".comments", cycle=cycle, unit=unit, about=target.about or None), code=303)
 
 

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from flask import flash, redirect, render_template, url_for
+from flask import redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.inputs import Action, Code, Parameter, Query, SearchText
 from saanphaen.web.core.pagination import PAGE_SIZE, offset_page
 from saanphaen.web.core.permissions import expect
@@ -89,6 +90,8 @@ def copy_project(cycle: str, unit: str) -> Response:
         key = plan_to_write(read, cycle, unit).plan_key
     action = CopyAction()
     origin = ObjectOrigin(plan=action.plan, edition=action.edition, uid=action.uid)
-    uid = transact(lambda uow: take_from_edition(uow, key, origin))
-    flash(_("The project is copied. Choose what it serves in this plan; that of the province stays as it is."), "done")
+    uid, is_copied = transact(lambda uow: take_from_edition(uow, key, origin))
+    confirm_outcome(
+        is_copied, _("The project is copied. Choose what it serves in this plan; that of the province stays as it is.")
+    )
     return redirect(url_for("projects.show", cycle=cycle, unit=unit, uid=uid), code=303)

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from flask import flash, url_for
+from flask import url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -17,6 +17,7 @@ from typing_extensions import override
 
 from saanphaen.engine import Task, UnitOfWork
 from saanphaen.web.core.composition import Reading, directory, reading
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.forms.date_ranges import limit_years_from_today
 from saanphaen.web.core.inputs import Parameter
 from saanphaen.web.core.record_forms import Choice, Day, EditForm, LongText
@@ -92,11 +93,12 @@ def submit_assignment_form(cycle: str, unit: str, uid: str) -> AssignmentForm | 
     with reading() as read:
         document = plan_to_write(read, cycle, unit)
         form = AssignmentForm(read, document, uid, assigned_parts(read, document).get(uid))
-    if not form.submit(
+    saved = form.submit(
         lambda uow: assign(uow, form.plan_key, uid, position=form.position, due=form.due, note=form.note)
-    ):
+    )
+    if saved is None:
         return form
-    flash(_("The office has this part among its tasks now."), "done")
+    confirm_outcome(saved.result, _("The office has this part among its tasks now."))
     return None
 
 

@@ -42,13 +42,16 @@ from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.processes.bindings.binding import ActionEffects
 
 
-def save_judgement(uow: Context, scope: EvaluationScope, issue: str, text: str) -> None:
-    """Save the judgement of an issue, or the `OVERALL` one. An empty text removes it."""
-    _save_note(uow, scope, EvaluationNote(is_lesson=False, key=issue, about=issue, text=text))
+def save_judgement(uow: Context, scope: EvaluationScope, issue: str, text: str) -> bool:
+    """Save the judgement of an issue, or the `OVERALL` one. An empty text removes it.
+
+    Return whether anything changed.
+    """
+    return _save_note(uow, scope, EvaluationNote(is_lesson=False, key=issue, about=issue, text=text)) is not None
 
 
-def save_lesson(uow: Context, scope: EvaluationScope, key: str, about: str, text: str) -> int:
-    """Add or change a lesson and return its id. An empty text removes it.
+def save_lesson(uow: Context, scope: EvaluationScope, key: str, about: str, text: str) -> int | None:
+    """Add or change a lesson and return its id, or None if nothing changed. An empty text removes it.
 
     The caller chooses the key, so that a form that is sent twice adds one lesson.
     """
@@ -65,30 +68,38 @@ def lock_note(uow: Context, scope: EvaluationScope, key: str, *, is_lesson: bool
     )
 
 
-def conclude_evaluation(uow: UnitOfWork, scope: EvaluationScope) -> None:
-    """Freeze today's figures and the texts, and close the year's task if it is open."""
+def conclude_evaluation(uow: UnitOfWork, scope: EvaluationScope) -> bool:
+    """Freeze today's figures and the texts, and close the year's task if it is open.
+
+    Return False if the evaluation was already concluded after its period had ended.
+    """
     years = _lock_year_processes(uow, scope)
-    _freeze_figures(uow, scope, _authorize_and_lock(uow, scope))
+    is_concluded = _freeze_figures(uow, scope, _authorize_and_lock(uow, scope))
     with uow.as_system():
         for year in years:
             if YEAR.open_task(uow, year, EVALUATE):
                 uow.messages.correlate("year-evaluated", f"budget-{year.id}")
     for year in years:
         close_reentries(uow, year, {EVALUATE.name})
+    return is_concluded
 
 
-def reopen_evaluation(uow: UnitOfWork, scope: EvaluationScope, reason: str = "") -> None:
-    """Discard the frozen figures and allow changes again. A year that is over gets its task back."""
+def reopen_evaluation(uow: UnitOfWork, scope: EvaluationScope, reason: str = "") -> bool:
+    """Discard the frozen figures and allow changes again. A year that is over gets its task back.
+
+    Return False if the evaluation is not concluded.
+    """
     years = _lock_year_processes(uow, scope)
     evaluation = _authorize_and_lock(uow, scope)
     if evaluation.concluded_on is None:
-        return
+        return False
     if scope.is_over(evaluation.concluded_on):
         for year in years:
             ask_again(uow, year, EVALUATE)
     evaluation.concluded_on = evaluation.figures = None
     save_revision(uow, evaluation)
     note_withdrawal(uow, "evaluation", evaluation.id, reason)
+    return True
 
 
 def _lock_year_processes(uow: UnitOfWork, scope: EvaluationScope) -> list[BudgetYear]:
@@ -132,7 +143,7 @@ def validate_text(text: str, field: str, *, required: bool) -> str:
     return text
 
 
-def _save_note(uow: Context, scope: EvaluationScope, new_note: EvaluationNote) -> int:
+def _save_note(uow: Context, scope: EvaluationScope, new_note: EvaluationNote) -> int | None:
     evaluation = _authorize_and_lock(uow, scope)
     if evaluation.concluded_on:
         raise EvaluationConcluded
@@ -141,7 +152,7 @@ def _save_note(uow: Context, scope: EvaluationScope, new_note: EvaluationNote) -
     )
     text = validate_text(new_note.text, "text", required=old_note is None)
     if old_note and (old_note.text, old_note.about) == (text, new_note.about):
-        return old_note.id
+        return None
     name = old_note.about_name if old_note and old_note.about == new_note.about else _subject_name(uow, scope, new_note)
     note = old_note or new_note
     note.evaluation_id = evaluation.id
@@ -167,12 +178,14 @@ def _subject_name(uow: Context, scope: EvaluationScope, note: EvaluationNote) ->
     return names[note.about]
 
 
-def _freeze_figures(uow: Context, scope: EvaluationScope, evaluation: Evaluation) -> None:
+def _freeze_figures(uow: Context, scope: EvaluationScope, evaluation: Evaluation) -> bool:
     """Store today's figures, unless the evaluation was already concluded after its period had ended."""
-    if evaluation.concluded_on is None or not scope.is_over(evaluation.concluded_on):
+    is_open = evaluation.concluded_on is None or not scope.is_over(evaluation.concluded_on)
+    if is_open:
         evaluation.figures = dump_payload(evaluation_figures(uow.session, scope, day_of(uow.now), ignore_interim=True))
         evaluation.concluded_on = day_of(uow.now)
         save_revision(uow, evaluation)
+    return is_open
 
 
 def _authorize_and_lock(uow: Context, scope: EvaluationScope) -> Evaluation:

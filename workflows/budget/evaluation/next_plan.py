@@ -84,8 +84,11 @@ def count_open_lessons(session: Session, plan_key: str) -> int:
 
 def answer_lesson(
     uow: UnitOfWork, plan_key: str, lesson_id: int, *, used: bool, reason: str = "", seen_version: int | None = None
-) -> None:
-    """Use a lesson, or decline it with a reason. `seen_version` is the `version` that the plan's writer saw."""
+) -> bool:
+    """Use a lesson, or decline it with a reason. `seen_version` is the `version` that the plan's writer saw.
+
+    Return whether anything changed.
+    """
     document = get_writable_plan(uow, plan_key, lock=True)
     offered = next((offer for offer in lessons_for(uow.session, plan_key) if offer.lesson.id == lesson_id), None)
     if offered is None or not offered.is_pending:
@@ -93,8 +96,9 @@ def answer_lesson(
     values = (offered.text, used, validate_text(reason, "reason", required=not used))
     answer = offered.answer or LessonAnswer(note_id=lesson_id, document_id=document.id)
     if (answer.lesson, answer.used, answer.reason) == values:
-        return
+        return False
     if seen_version not in {None, offered.version}:
         raise EvaluationChanged
     answer.lesson, answer.used, answer.reason = values
     save_revision(uow, answer)
+    return True

@@ -43,8 +43,11 @@ def issue_uids_by_name(session: Session, year_id: int) -> dict[str, str]:
     return {name: uid for name, uid in sorted(session.execute(query)) if name}
 
 
-def correct_project(uow: UnitOfWork, year_id: int, project_id: int, details: ProjectDetails) -> None:
-    """Save corrected details. Later submissions of the action plan do not overwrite them."""
+def correct_project(uow: UnitOfWork, year_id: int, project_id: int, details: ProjectDetails) -> bool:
+    """Save corrected details. Later submissions of the action plan do not overwrite them.
+
+    Return whether anything changed.
+    """
     session = uow.session
     year = writable_year(uow, year_id)
     project = readable_project(session, year, project_id, budget_access_of(uow))
@@ -54,7 +57,7 @@ def correct_project(uow: UnitOfWork, year_id: int, project_id: int, details: Pro
     details = replace(details, typed_owner=details.typed_owner or project.typed_owner)
     changes = {name: value for name, value in asdict(details).items() if value != getattr(project, name)}
     if not changes:
-        return
+        return False
     owners = {office.code: office.name_th for office in possible_owners(session, year.unit)}
     for name, allowed_codes in (("owner", owners), ("district", possible_districts(year.unit))):
         if changes.get(name) and changes[name] not in allowed_codes:
@@ -73,6 +76,7 @@ def correct_project(uow: UnitOfWork, year_id: int, project_id: int, details: Pro
         f"{old or '–'} → {new or '–'}" for old, new in zip(before, _details_for_log(project), strict=True) if old != new
     )
     log_year_event(uow, year_id, LedgerAction.PROJECT_CORRECTED, f"{project.name}: {'; '.join(pairs)}")
+    return True
 
 
 def _details_for_log(project: YearProject) -> tuple[str, ...]:

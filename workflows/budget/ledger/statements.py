@@ -98,7 +98,10 @@ class RecordedStatement(NamedTuple):
 
 
 def find_duplicate_statement(session: Session, year_id: int, new: NewStatement) -> LedgerStatement | None:
-    """Return the valid statement with the same content, if any. For a bill or an act, the date is ignored."""
+    """Return the valid statement with the same content, if any. For a bill or an act, the date is ignored.
+
+    A document number or a stated total counts as content if the new statement has one.
+    """
     query = select(LedgerStatement).where(
         LedgerStatement.year_id == year_id, LedgerStatement.kind == new.kind, statement_is_valid()
     )
@@ -112,7 +115,13 @@ def find_duplicate_statement(session: Session, year_id: int, new: NewStatement) 
     elif new.kind in {StatementKind.SPENDING, StatementKind.ALLOTMENT}:
         query = query.where(LedgerStatement.as_of == new.as_of)
     last = session.scalar(query.order_by(LedgerStatement.as_of.desc(), LedgerStatement.id.desc()).limit(1))
-    return last if last and last.sha256 == new.sha256 else None
+    if last is None or last.sha256 != new.sha256:
+        return None
+    has_new_details = new.reference.strip() not in {"", last.reference} or new.stated_total not in {
+        None,
+        last.stated_total,
+    }
+    return None if has_new_details else last
 
 
 def record_statement(uow: UnitOfWork, year_id: int, new: NewStatement) -> RecordedStatement:

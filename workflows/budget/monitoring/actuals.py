@@ -84,8 +84,10 @@ def recordable_years(context: Context, indicator: IndicatorStatus) -> range:
 
 def record_actual(
     uow: Context, unit: str, fiscal_year: int, uid: str, point: IndicatorPoint, *, confirmed: bool = False
-) -> None:
+) -> bool:
     """Add or correct a value. An indicator without a measure in the unit's catalogue gets one.
+
+    Return whether anything changed.
 
     Raises:
         UnconfirmedJump: The value differs more than tenfold from a stored one, and `confirmed` is false.
@@ -110,4 +112,5 @@ def record_actual(
         by_owner=True,
     )
     origin = ObservationOrigin(Channel.MANUAL, checked_text(point.source, "source"))
-    record(uow.session, unit, [observation], origin, actor=uow.actor, now=uow.now, confirmed=confirmed)
+    changes = record(uow.session, unit, [observation], origin, actor=uow.actor, now=uow.now, confirmed=confirmed)
+    return bool(changes.written_count)

@@ -20,7 +20,7 @@ from saanphaen.workflows.budget.ledger.models import BudgetYear, YearProject
 from saanphaen.workflows.budget.ledger.permissions import budget_access_of, readable_project
 from saanphaen.workflows.budget.ledger.spans import LinkedYear, Spans, load_spans
 from saanphaen.workflows.budget.ledger.states import LedgerAction
-from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.errors import N_, DomainError, NothingToChange
 from saanphaen.workflows.core.fiscal_years import buddhist_year, fiscal_year
 from saanphaen.workflows.core.letter_numbers import is_blank_letter_number
 from saanphaen.workflows.plans.content.objects.name_matching import matching_key
@@ -95,8 +95,11 @@ def lock_schedules(uow: UnitOfWork, year_id: int) -> Spans:
     return load_spans(uow.session, [year_id], all_links=True)
 
 
-def set_schedule(uow: UnitOfWork, year_id: int, project_id: int, schedule: Schedule, reason: str = "") -> None:
-    """Save a project's link and dates, and note the change in the history of every linked year."""
+def set_schedule(uow: UnitOfWork, year_id: int, project_id: int, schedule: Schedule, reason: str = "") -> bool:
+    """Save a project's link and dates, and note the change in the history of every linked year.
+
+    Return whether anything changed. A reason without a change raises `NothingToChange`.
+    """
     spans = lock_schedules(uow, year_id)
     project = readable_project(uow.session, uow.session.get_one(BudgetYear, year_id), project_id, budget_access_of(uow))
     before = schedule_of(spans, project_id)
@@ -124,11 +127,14 @@ def set_schedule(uow: UnitOfWork, year_id: int, project_id: int, schedule: Sched
         holder.extended_end = schedule.extended_end
         holder.extension_letter = checked_text(schedule.extension_letter, "extension_letter")
     if not changes:
-        return
+        if reason:
+            raise NothingToChange
+        return False
     detail = f"{project.name}: {'; '.join(filter(None, (*changes, reason)))}"
     for affected_id in sorted(affected | {year.year_id for year in spans.linked[project_id]}):
         log_year_event(uow, affected_id, LedgerAction.PROJECT_CORRECTED, detail)
         reschedule_checks(uow, affected_id)
+    return True
 
 
 def _release_dates(uow: UnitOfWork, spans: Spans, project_id: int, schedule: Schedule, reason: str) -> bool:

@@ -25,6 +25,7 @@ from saanphaen.workflows.data.releases.commands import release
 from saanphaen.workflows.data.releases.description import ReleaseTerms
 from saanphaen.workflows.data.releases.errors import ReleaseOutdated
 from saanphaen.workflows.data.releases.preview import ReleasePreview, counts_people, keyword_of, preview_release
+from saanphaen.workflows.data.releases.queries import find_release
 
 
 class ProposedRelease(NamedTuple):
@@ -59,13 +60,19 @@ def propose_release(
     return ProposedRelease(measure.id, renamed.name, renamed.unit, terms), preview
 
 
-def release_all(uow: UnitOfWork, proposals: Sequence[ProposedRelease], preview_hashes: Sequence[str]) -> None:
-    """Rename and release all the measures or none. `preview_hashes` identify the confirmed previews."""
+def release_all(uow: UnitOfWork, proposals: Sequence[ProposedRelease], preview_hashes: Sequence[str]) -> int:
+    """Rename and release all the measures or none. `preview_hashes` identify the confirmed previews.
+
+    Return how many were released. A measure whose release has the same content is skipped.
+    """
     if len(preview_hashes) != len(proposals):
         raise ReleaseOutdated
+    released_count = 0
     for proposal, sha256 in zip(proposals, preview_hashes, strict=True):
         measure = lock_measure(uow.session, proposal.measure_id, actor=uow.actor, now=uow.now)
         description = replace(description_of(measure), name=proposal.name, unit=proposal.unit)
         edit_measure(uow.session, measure.id, description, actor=uow.actor, now=uow.now)
         uow.session.flush()
-        release(uow, measure.id, proposal.terms, preview_hash=sha256)
+        earlier = find_release(uow.session, measure.id)
+        released_count += release(uow, measure.id, proposal.terms, preview_hash=sha256) is not earlier
+    return released_count

@@ -50,17 +50,19 @@ def refresh_now(uow: UnitOfWork, subscription_id: int) -> None:
     SubscriptionRefresher.request(uow, _load_subscription(uow, subscription_id, lock=False).id)
 
 
-def configure(uow: UnitOfWork, subscription_id: int, *, interval_days: int, owner_id: str) -> None:
-    """Change the schedule and the owner."""
+def configure(uow: UnitOfWork, subscription_id: int, *, interval_days: int, owner_id: str) -> bool:
+    """Change the schedule and the owner. Return whether anything changed."""
     subscription = _load_subscription(uow, subscription_id)
     if interval_days not in INTERVALS:
         raise InvalidField(field="interval_days")
     if owner_id not in possible_owners(uow.session, subscription.catalogue, uow.now):
         raise InvalidField(field="owner")
+    is_changed = (owner_id, interval_days) != (subscription.owner_id, subscription.interval_days)
     subscription.owner_id = owner_id
     if interval_days != subscription.interval_days:
         subscription.interval_days = interval_days
         subscription.next_at = next_refresh(subscription, subscription.checked_at or uow.now)
+    return is_changed
 
 
 def decline(uow: UnitOfWork, subscription_id: int, import_id: int) -> None:

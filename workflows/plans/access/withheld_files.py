@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from saanphaen.workflows.core.errors import NothingToChange
 from saanphaen.workflows.plans.editions.files import get_file
 from saanphaen.workflows.plans.errors import PlanNotFound, ReasonRequired
 from saanphaen.workflows.plans.models import Document, PlanFile, Withholding
@@ -37,12 +38,13 @@ def get_withholdable_file(session: Session, document: Document, file_id: int) ->
     return file
 
 
-def set_withheld(uow: UnitOfWork, document: Document, file_id: int, *, withholds: bool, reason: str) -> None:
-    """Withhold or release a file and all its copies. Nothing is recorded if its state is unchanged.
+def set_withheld(uow: UnitOfWork, document: Document, file_id: int, *, withholds: bool, reason: str) -> bool:
+    """Withhold or release a file and all its copies. Return whether its state changed.
 
     Raises:
         PlanNotFound: The file cannot be withheld.
         ReasonRequired: There is no reason.
+        NothingToChange: The file already has this state, for another reason.
     """
     if not reason.strip():
         raise ReasonRequired("Expected a reason for sharing a file with partners or withholding it, but there is none.")
@@ -50,11 +52,15 @@ def set_withheld(uow: UnitOfWork, document: Document, file_id: int, *, withholds
     actor_columns = {"actor": uow.actor.id, "capacity": uow.actor.capacity, "at": uow.now}
     session.refresh(document, with_for_update=True)
     file = get_withholdable_file(session, document, file_id)
-    if file.withheld != withholds:
-        file_columns = {"sha256": file.sha256, "name": file.name, "withholds": withholds, "reason": reason}
-        session.add(Withholding(document_id=document.id, **file_columns, **actor_columns))
-        session.flush()
-        session.expire(file)
+    file_columns = {"sha256": file.sha256, "withholds": withholds, "reason": reason}
+    if file.withheld == withholds:
+        if not session.scalar(select(Withholding.id).filter_by(document_id=document.id, **file_columns).limit(1)):
+            raise NothingToChange
+        return False
+    session.add(Withholding(document_id=document.id, name=file.name, **file_columns, **actor_columns))
+    session.flush()
+    session.expire(file)
+    return True
 
 
 def list_withholdings(session: Session, document: Document) -> Sequence[Withholding]:

@@ -80,8 +80,8 @@ def attach(
     quota: int,
     actor: Actor,
     now: dt.datetime,
-) -> None:
-    """Attach a stored file to an agency's data. A repeated upload of the same file is ignored.
+) -> bool:
+    """Attach a stored file to an agency's data. Return False if the data already has this file.
 
     The agencies share a quota that is separate from the plan's, so they never use up the space for its editions.
 
@@ -92,7 +92,7 @@ def attach(
     file_name = clean_name(name, KIND_OF_TYPE[stored.media_type])
     existing_files = files_of(session, data_return)
     if any((file.name, file.sha256) == (file_name, stored.sha256) for file in existing_files):
-        return
+        return False
     if len(existing_files) >= MAX_FILES:
         raise FileRefused(f"Expected at most {MAX_FILES} files, but there are more.", reason="many", limit=MAX_FILES)
     used_bytes = session.scalar(
@@ -114,6 +114,7 @@ def attach(
         )
     )
     session.flush()
+    return True
 
 
 def detach(session: Session, data_return: DataReturn, file_id: str) -> str | None:

@@ -194,15 +194,18 @@ def list_font_families(session: Session) -> list[str]:
     return list(dict.fromkeys([BUNDLED_FONT, *session.scalars(select(Font.family).order_by(Font.family))]))
 
 
-def store_font(session: Session, body: bytes, family: str, *, now: dt.datetime) -> None:
+def store_font(session: Session, body: bytes, family: str, *, now: dt.datetime) -> bool:
     """Store a font file. The font is not used until a version names it.
+
+    Return False if the installation already has this file.
 
     Raises:
         FontRefused: The installation already has the maximum number of font files.
     """
     sha256 = hashlib.sha256(body).hexdigest()
     if session.get(Font, sha256) is not None:
-        return
+        return False
     if (session.scalar(select(func.count()).select_from(Font)) or 0) >= MAX_FONTS:
         raise FontRefused(f"Expected at most {MAX_FONTS} files of fonts, but there would be more.")
     session.add(Font(sha256=sha256, family=family, body=body, at=now))
+    return True

@@ -120,20 +120,24 @@ def may_set_wet_signature_consent(read: UnitOfWork, document: Document, actor: A
     return may_act_in(read.session, actor.id, [_signer_position(document)], read.now)
 
 
-def set_wet_signature_consent(uow: UnitOfWork, document: Document, *, allowed: bool) -> None:
+def set_wet_signature_consent(uow: UnitOfWork, document: Document, *, allowed: bool) -> bool:
     """Allow or forbid wet signatures on all plans of a unit.
+
+    Return whether anything changed.
 
     Raises:
         NotAuthorized: The actor is not the signer.
     """
     if not may_set_wet_signature_consent(uow, document, uow.actor, allowed=allowed):
         raise NotAuthorized(act="allow_wet_signatures")
-    if allowed != wet_signatures_allowed(uow.session, document, uow.now):
+    is_changed = allowed != wet_signatures_allowed(uow.session, document, uow.now)
+    if is_changed:
         consent = WetSignatureConsent(
             position=_signer_position(document), person_id=uow.actor.id, allowed=allowed, at=uow.now
         )
         uow.session.add(consent)
         uow.session.flush()
+    return is_changed
 
 
 def _consenting_signer(session: Session, document: Document, at: dt.datetime) -> str | None:

@@ -49,26 +49,31 @@ def pending_pins_by_plan(session: Session, editions: Mapping[int, int], body: st
     return pins_by_plan
 
 
-def remove_pin(session: Session, document: Document, edition: int, body: str, pin_id: str) -> None:
-    """Remove a remark that its body has not sent yet. Any other ID is ignored."""
+def remove_pin(session: Session, document: Document, edition: int, body: str, pin_id: str) -> bool:
+    """Remove a remark that its body has not sent yet. Any other ID is ignored. Return whether there was one."""
     for pin in find_pending_pins(session, document, edition, body):
         if str(pin.id) == pin_id:
             session.delete(pin)
+            return True
+    return False
 
 
-def add_pin(session: Session, document: Document, pin: Pin) -> None:
+def add_pin(session: Session, document: Document, pin: Pin) -> bool:
     """Store a pinned remark until its body decides. A duplicate is ignored.
+
+    Return whether it was added.
 
     Raises:
         TooManyPins: The edition already has the maximum number of pins.
     """
     others = find_pending_pins(session, document, pin.edition, pin.body)
     if any((other.uid, other.text) == (pin.uid, pin.text) for other in others):
-        return
+        return False
     if len(others) >= MAX_PINS:
         raise TooManyPins
     session.add(pin)
     session.flush()
+    return True
 
 
 def plan_keys_with_pins(session: Session, task_id: str) -> list[str]:

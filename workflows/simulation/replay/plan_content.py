@@ -104,7 +104,7 @@ def adopt_member_projects(uow: UnitOfWork, key: str) -> None:
         edition = last_submitted_number(uow.session, get_document(uow.session, member_key))
         assert edition is not None
         origin = ObjectOrigin(plan=member_key, edition=edition, uid=invented_uid(spec["from"], spec["project"]))
-        uid = take_from_edition(uow, key, origin)
+        uid, _is_copied = take_from_edition(uow, key, origin)
         with edit_working_copy(uow, key) as working_copy:
             content = working_copy.content()
             sibling = content.items[invented_uid(unit, spec["beside"])]

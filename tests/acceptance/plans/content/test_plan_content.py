@@ -136,7 +136,7 @@ def test_last_years_plan_keeps_its_ids_and_a_clusters_copy_names_its_origin(stor
     approve(story)
     announce(story, LAMPANG)
 
-    uid = of_cluster(take_from_edition, origin)
+    uid, _is_copied = of_cluster(take_from_edition, origin)
     copy, its_activity = of_cluster(queries.working_copy).subtree(uid)
     assert (copy.derived_from, its_activity.derived_from) == (origin, replace(origin, uid=activity.uid))
     assert (uid != project.uid, copy.body.links) == (True, (Link(kind=Kind.ISSUE, typed="น้ำ"),))

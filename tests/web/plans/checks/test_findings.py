@@ -25,6 +25,7 @@ from tests.support.command import Command
 from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.crawl import traced_statements
 from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.flashed import DONE_THEN_NOT, tone, tones_of_two_tabs
 from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.drafting import CYCLE
 from tests.support.plans.drafting import LAMPANG as PLAN
@@ -186,7 +187,9 @@ def test_a_screeners_remark_is_pinned_and_leads_the_writer_to_its_object(draftin
         )
     ] == [422, 404, 303, 303, 303]
     wrong, _right = fetch_texts(screener, address, "//*[@data-pin]//button/@value")
-    screener.post(address, {"uid": uid, "remove": wrong})
+    removal = {"uid": uid, "remove": wrong}
+    assert tones_of_two_tabs(screener, address, "remove", removal) == DONE_THEN_NOT
+    assert tone(screener, OpenForm(screener, address, "text").send({"uid": uid, "text": "ระบุพิกัด\nและผู้ดูแล"})) == "due"
     assert "ระบุพิกัด" not in planner.get(f"{LAMPANG}?tab=all").text
     (mark,) = fetch_texts(screener, f"/tasks/{task}", "//input[@name='shown']/@value")
     decided = screener.confirm(f"/tasks/{task}/complete", {"v:outcome": "approve_with_observations", "shown": mark})
@@ -415,7 +418,7 @@ def test_a_node_that_a_newer_tree_drops_stays_readable_and_is_a_finding(drafting
         sorted(judged["node"]),
     )
     assert OpenForm(planner, above, "judgement").send(judged | {"judgement": "ดี", "reason": "ข้าว"}).status_code == 422
-    OpenForm(planner, above, "judgement").send(judged | {"reason": "ข้าว"})
+    assert tones_of_two_tabs(planner, above, "judgement", judged | {"reason": "ข้าว"}) == DONE_THEN_NOT
     assert fetch_texts(planner, above, "//*[@data-chain]//li[2]/div") == ["R1 เป้าหมาย R1 region · สอดคล้องบางส่วน · ข้าว"]
     assert fetch_texts(planner, f"{FINDINGS}/above", "//*[@data-tree='region']//*[contains(@class, 'chip')]") == [
         "แผนนี้รองรับแล้ว",

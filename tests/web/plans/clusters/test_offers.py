@@ -26,6 +26,7 @@ from saanphaen.workflows.plans.editions.lifecycle import get_document, get_editi
 from saanphaen.workflows.plans.models import Document
 from saanphaen.workflows.plans.states import EditionState
 from tests.support.command import Command
+from tests.support.pages.flashed import refusal_keeps
 from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.offers import CLUSTER, CYCLE, FIRE, LAMPANG, LAMPHUN, ROAD, SEEKING, PlanDrafters
 from tests.support.plans.printing import SEALED
@@ -442,3 +443,13 @@ def test_a_job_finds_a_provinces_duplicates_among_ministries_projects_and_again_
     assert cluster.reads(SEEKING, lamphun.offer(theirs)) == ["waiting"]
     assert (cluster.reads(SEEKING), seeker.run_due_searches()) == (["waiting"], 1)
     assert ["ลำพูน (ใช้งบกระทรวง/กรม)" in one for one in cluster.reads("//*[@data-alike]")] == [False, True]
+
+
+def test_a_new_note_on_an_accepted_offer_is_refused_and_kept(sides) -> None:
+    cluster, lampang, _lamphun = sides
+    fire = lampang.write(FIRE, "5208", 1_000_000)
+    cluster.answer(lampang.offer(fire), "taken")
+
+    refused = lampang.browser.post(lampang.offers, {"uid": fire, "note": "ลดฝุ่นควัน"})
+
+    assert refusal_keeps(refused, "ลดฝุ่นควัน")

@@ -23,6 +23,7 @@ from tests.support.command import Command
 from tests.support.organization.approvals import approve
 from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.flashed import DONE_THEN_NOT, tone
 from tests.support.plans.drafting import LAMPANG as PLAN
 from tests.support.plans.plan_pages import LAMPANG, files_of, send
 from tests.support.plans.printing import FONT
@@ -94,9 +95,12 @@ def test_a_version_is_tried_and_approved_first_and_prints_in_the_font_of_an_offi
     font = FONT.read_bytes()
     for encoding in ("ascii", "utf-16-be"):
         font = font.replace("Sarabun".encode(encoding), "TH Test".encode(encoding))
-    for body, status in ((b"no font", 422), (font, 303)):
-        sent = {"file": (io.BytesIO(body), "a.ttf")}
-        assert admin.post("/forms/fonts", sent, content_type="multipart/form-data").status_code == status
+
+    def upload(body):
+        return admin.post("/forms/fonts", {"file": (io.BytesIO(body), "a.ttf")}, content_type="multipart/form-data")
+
+    assert upload(b"no font").status_code == 422
+    assert [tone(admin, upload(font)) for _time in range(2)] == DONE_THEN_NOT
     form = {"unit": "TH-52", "from_year": "๒๕๗๑", "digits": "arabic", "money": "baht", "font": "TH Test"}
     form |= {"note": "ใช้แบบอักษรของจังหวัด", "source": shipped_source()}
     form["layout"] = shipped_layout() + "[หน้าโครงการ]\nแถว = 12. รหัส | {รหัส}"

@@ -8,6 +8,7 @@ from lxml import html
 from saanphaen.workflows.install import search_indexer
 from saanphaen.workflows.plans.documents import forms
 from tests.support.files.letters import docx_text
+from tests.support.pages.flashed import DONE_THEN_NOT, tone
 from tests.support.plans.task_steps import product, to_the_signature
 
 __all__ = ["product"]
@@ -62,7 +63,9 @@ def test_the_number_reaches_the_letter_the_plan_and_the_audit_report(product, pl
 def test_an_older_page_does_not_replace_a_letters_number(product, plan):
     planner = product.browser(PLANNER)
     send = number_form(planner, plan, "submission")
-    assert [send(number).status_code for number in ("", "-", "ลพ 1/11", "ลพ 1/11")] == [422, 422, 303, 303]
+    other_tab = number_form(planner, plan, "submission")
+    assert [send(number).status_code for number in ("", "-")] == [422, 422]
+    assert [tone(planner, tab("ลพ 1/11")) for tab in (send, other_tab)] == DONE_THEN_NOT
 
     refused = html.fromstring(send("ลพ 1/22").text)
 

@@ -12,6 +12,7 @@ from tests.support.data.catalogue import NAME, SOURCE, UNIT
 from tests.support.data.statistics import imported
 from tests.support.organization.demo_people import browser_of
 from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.flashed import DONE_THEN_NOT, tones_of_two_tabs
 from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.plan_pages import files_of, send
@@ -34,6 +35,10 @@ def uid(drafting, planner):
     (value,) = fetch_texts(planner, f"{DESK}/{uid}", OFFERED)
     assert OpenForm(planner, f"{DESK}/{uid}", containing="/baseline").send({"value": value}).status_code == 303
     return uid
+
+
+def test_a_link_that_is_already_removed_is_not_confirmed_again(planner, uid):
+    assert tones_of_two_tabs(planner, f"{DESK}/{uid}", "unlink", {"unlink": "1"}) == DONE_THEN_NOT
 
 
 def test_staff_follow_a_sealed_number_and_reviewers_read_its_source_as_text(drafting, planner, uid):

@@ -17,6 +17,7 @@ from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.plans.models import Cycle, Document, Edition
 from saanphaen.workflows.plans.review.decisions import DecisionTarget, add_observation
 from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.flashed import tone
 from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.drafting import LAMPANG, open_drafting
 from tests.support.plans.plan_pages import files_of, send
@@ -230,7 +231,10 @@ def test_a_cluster_copies_a_sealed_project_of_its_province_once_and_names_its_or
 
     assert members in cluster.get(members.replace("content/members", "projects")).text
     assert form_in(cluster.get(members), "/members").items() >= named.items()
-    (address,) = {cluster.post(members, named).location for _twice in "12"}
+    copies = [OpenForm(cluster, members, "edition", containing="/members") for _tab in range(2)]
+    answers = [(answer.location, tone(cluster, answer)) for answer in (form.send() for form in copies)]
+    address = answers[0][0]
+    assert answers == [(address, "done"), (address, "due")]
 
     assert (uid in address, fetch_texts(cluster, members, "//*[@data-copy]/@href")) == (False, [f"{address}/overview"])
     assert fetch_texts(cluster, address, "//*[@data-origin] | //*[@id='sum-all']") == [

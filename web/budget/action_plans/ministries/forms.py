@@ -126,7 +126,7 @@ class ObjectionForm(Form):
     reason = LongText(
         _l("What the agency should change, and why"),
         limit=MAX_REASON_LENGTH,
-        hint=_l("The agency gets a task to reply."),
+        hint=_l("The agency gets a task to reply. If it has no account, the planning office does."),
     )
     due_on = Day(_l("Reply due"))
     letter = Text(_l("Letter number"), limit=100)

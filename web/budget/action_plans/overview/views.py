@@ -16,6 +16,7 @@ from saanphaen.web.budget.action_plans.overview.envelope_form import EnvelopeFor
 from saanphaen.web.budget.action_plans.overview.opening_form import ActionPlanOpeningForm
 from saanphaen.web.budget.action_plans.overview.page import action_plan_request, action_plan_tabs, visible_action_plan
 from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.inputs import Query, RecordId
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -93,8 +94,8 @@ def save_envelope(document_id: int) -> tuple[str, int] | Response:
     with reading() as read:
         form = EnvelopeForm(_editable_plan(read, document_id))
         key = form.record.plan_key
-    if form.submit(lambda uow: set_envelope(uow, key, form.envelope, provisional=not form.final)):
-        flash(_("The envelope is saved."), "done")
+    if saved := form.submit(lambda uow: set_envelope(uow, key, form.envelope, provisional=not form.final)):
+        confirm_edit(saved.result, _("The envelope is saved."))
         return redirect(url_for("plans.plan", **plan_url_arguments(key)), code=303)
     with reading() as read:
         return form.render("action_plans/envelope.html", document=_editable_plan(read, document_id))

@@ -114,8 +114,8 @@ class ProposalForm(Form):
             self.problems.append(_("Check the entries and save again."))
         return super().submission()
 
-    def save(self, uow: UnitOfWork, plan_key: str, uid: str) -> None:
-        """Save the request and its evidence."""
+    def save(self, uow: UnitOfWork, plan_key: str, uid: str) -> bool:
+        """Save the request and its evidence. Return whether anything changed."""
         if uploads := [file.value.stored for file in self.files if file.value]:
             editing.record_uploads(uow, plan_key, uploads, quota=composition().settings.plan_quota)
         typed = Request(
@@ -131,7 +131,7 @@ class ProposalForm(Form):
             removed_evidence_keys=self.removed_evidence,
             shown_requests={uid: self.shown},
         )
-        editing.edit_requests(uow, plan_key, [uid], edit)
+        return bool(editing.edit_requests(uow, plan_key, [uid], edit))
 
     @override
     def show_refusal(self, error: DomainError) -> None:

@@ -102,17 +102,16 @@ class BulkChangeForm(TickedProjectsForm):
         if not needs_text and self.action not in {*_BULK_CHANGES, "return", "decline", "withdraw", "take_back"}:
             self.add_error("action", _("Choose what to do with the ticked projects."))
 
-    def apply(self, uow: UnitOfWork, plan_key: str) -> None:
-        """Call the command of the chosen action."""
+    def apply(self, uow: UnitOfWork, plan_key: str) -> int:
+        """Call the command of the chosen action, and return the number of proposals on which it acted."""
         if self.action == "withdraw":
-            withdraw_proposals(uow, plan_key, self.uids)
-        elif self.action == "decline":
-            decline_proposals(uow, plan_key, self.uids, reason=self.text)
-        elif self.action == "return" and self.due:
-            return_proposals(uow, plan_key, self.uids, reason=self.text, due=self.due)
-        else:
-            shown = {uid: Request(ministry=name) for uid, name in self.shown_ministries.items() if uid in self.uids}
-            edit_requests(uow, plan_key, self.uids, replace(self._edit(), shown_requests=shown))
+            return withdraw_proposals(uow, plan_key, self.uids)
+        if self.action == "decline":
+            return decline_proposals(uow, plan_key, self.uids, reason=self.text)
+        if self.action == "return" and self.due:
+            return return_proposals(uow, plan_key, self.uids, reason=self.text, due=self.due)
+        shown = {uid: Request(ministry=name) for uid, name in self.shown_ministries.items() if uid in self.uids}
+        return edit_requests(uow, plan_key, self.uids, replace(self._edit(), shown_requests=shown))
 
     def _edit(self) -> RequestEdit:
         if self.action in _BULK_CHANGES:

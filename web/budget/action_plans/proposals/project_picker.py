@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from flask import flash, redirect, render_template, url_for
+from flask import redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
@@ -16,6 +16,7 @@ from saanphaen.web.budget.action_plans.proposals.loading import (
     writable_plan_key,
 )
 from saanphaen.web.core.composition import reading
+from saanphaen.web.core.forms.confirmations import confirm_count
 from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -43,7 +44,8 @@ def pick_projects(document_id: int) -> Response | tuple[str, int]:
     form = TickedProjectsForm()
     if not (saved := form.submit(lambda uow: propose_from_plan(uow, key, form.uids))):
         return _render_picker(document_id, form), form.status
-    flash(_("Projects proposed from the development plan: %(count)s.", count=saved.result), "done")
+    message = _("Projects proposed from the development plan: %(count)s.", count=saved.result)
+    confirm_count(saved.result, len(set(form.uids)), message)
     return redirect(url_for(".index", document_id=document_id), code=303)
 
 

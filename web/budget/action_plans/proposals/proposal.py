@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
-from flask import flash, redirect, url_for
+from flask import redirect, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
@@ -18,6 +18,7 @@ from saanphaen.web.budget.action_plans.proposals.forms import ProposalForm, mini
 from saanphaen.web.budget.action_plans.proposals.loading import blueprint, load_proposal_workspace, writable_plan_key
 from saanphaen.web.core.composition import reading
 from saanphaen.web.core.forms.confirm_questions import amount_question
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.http.request_limits import takes_files
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -54,9 +55,9 @@ def save(document_id: int, uid: str) -> Response | tuple[str, int]:
         project = project_of(workspace, uid)
         check = edition_checks(read.session, workspace.document, workspace.whole).get(project.uid)
     form = _form(project, check)
-    if not form.submit(lambda uow: form.save(uow, key, project.uid)):
+    if not (saved := form.submit(lambda uow: form.save(uow, key, project.uid))):
         return _render_proposal(document_id, uid, form), form.status
-    flash(_("The request is saved and checked."), "done")
+    confirm_edit(saved.result, _("The request is saved and checked."))
     return redirect(url_for(".show", document_id=document_id, uid=uid), code=303)
 
 

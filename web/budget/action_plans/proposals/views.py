@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from flask import flash, redirect, render_template, url_for
+from flask import redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -26,6 +26,7 @@ from saanphaen.web.budget.action_plans.proposals.loading import (
     writable_plan_key,
 )
 from saanphaen.web.core.composition import present_user, reading, transact
+from saanphaen.web.core.forms.confirmations import confirm_count, confirm_outcome
 from saanphaen.web.core.http.post_redirect_get import keep_page
 from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
@@ -76,16 +77,15 @@ def change_many(document_id: int) -> Response | tuple[str, int]:
     if form.action == "take_back" and form.validate():
         keep_page()
         return take_back_page("proposals", document_id)
-    if not form.submit(lambda uow: form.apply(uow, key)):
+    if not (saved := form.submit(lambda uow: form.apply(uow, key))):
         return _list_page(document_id, form), form.status
-    if form.action == "withdraw":
-        flash(_("Proposals withdrawn: %(count)s. “Undo my changes” restores them.", count=len(form.uids)), "done")
-    elif form.action == "decline":
-        flash(_("Proposals declined: %(count)s. “Undo my changes” restores them.", count=len(form.uids)), "done")
-    elif form.action == "return":
-        flash(_("Proposals returned to their offices: %(count)s", count=len(form.uids)), "done")
-    else:
-        flash(_("The projects are saved."), "done")
+    count = saved.result
+    messages = {
+        "withdraw": _("Proposals withdrawn: %(count)s. “Undo my changes” restores them.", count=count),
+        "decline": _("Proposals declined: %(count)s. “Undo my changes” restores them.", count=count),
+        "return": _("Proposals returned to their offices: %(count)s", count=count),
+    }
+    confirm_count(count, len(set(form.uids)), messages.get(form.action, _("Projects saved: %(count)s", count=count)))
     query = ProposalsQuery()
     return redirect(url_for(".index", document_id=document_id, q=query.search or None, page=query.page), code=303)
 
@@ -95,8 +95,8 @@ def change_many(document_id: int) -> Response | tuple[str, int]:
 @describe_route(_l("Use the newer edition"), expect.ACTION_PLAN_DRAFTERS)
 def adopt_source(document_id: int) -> Response:
     """Move to the newest sealed edition of the development plan."""
-    transact(lambda uow: adopt_newest_source(uow, accessible_plan(uow, document_id).plan_key))
-    flash(_("The action plan now uses the newest edition of the development plan."), "done")
+    is_adopted = transact(lambda uow: adopt_newest_source(uow, accessible_plan(uow, document_id).plan_key))
+    confirm_outcome(is_adopted, _("The action plan now uses the newest edition of the development plan."))
     return redirect(url_for(".index", document_id=document_id), code=303)
 
 

@@ -148,8 +148,10 @@ def move(document_id: int) -> Response:
         new=rank,
         total=format_baht(ranking.rows[rank - 1].running_total),
     )
+    if rank == before.rank:
+        message = _("Nothing was changed.")
     if not wants_json:
-        flash(message, "done")
+        flash(message, "due" if rank == before.rank else "done")
         return _redirect_to_list(document_id, action.uid)
     with reading() as read:
         document = read.session.get_one(Document, document_id)

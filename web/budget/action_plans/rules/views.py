@@ -21,6 +21,7 @@ from saanphaen.engine import GridColumn, Task
 from saanphaen.web.budget.action_plans.overview.page import visible_action_plan
 from saanphaen.web.budget.action_plans.rules.forms import AnswersForm, OverrideForm
 from saanphaen.web.core.composition import Reading, current_or_new_reading, directory, reading, transact
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.http.submitted_forms import form_source_url
 from saanphaen.web.core.inputs import Action, Code, Parameter, Query
 from saanphaen.web.core.pagination import offset_page
@@ -212,12 +213,12 @@ def override(document_id: int) -> Response | tuple[str, int]:
     key = form.result or ""
     back = form_source_url() or url_for(".checks", document_id=document_id)
     if form.withdraw:
-        transact(lambda uow: overrides.withdraw_override(uow, plan, uid, key))
-        flash(_("The override is withdrawn."), "done")
-    elif form.submit(
+        is_withdrawn = transact(lambda uow: overrides.withdraw_override(uow, plan, uid, key))
+        confirm_outcome(is_withdrawn, _("The override is withdrawn."))
+    elif saved := form.submit(
         lambda uow: overrides.override_rule(uow, plan, uid, key, amount=form.amount or 0, reason=form.reason)
     ):
-        flash(_("The override is recorded under your name."), "done")
+        confirm_outcome(saved.result, _("The override is recorded under your name."))
     else:
         return form.render("action_plans/rules/override.html", document_id=document_id, back=back)
     return redirect(back, code=303)
@@ -269,8 +270,8 @@ def adopt(document_id: int) -> Response:
     """Move the plan's cycle to the version that was previewed."""
     with reading() as read:
         cycle_id = visible_action_plan(read, document_id).cycle_id
-    transact(lambda uow: table_upgrade.adopt_tables(uow, cycle_id, AdoptionAction().version))
-    flash(_("The new criteria now apply to this year's drafts."), "done")
+    is_adopted = transact(lambda uow: table_upgrade.adopt_tables(uow, cycle_id, AdoptionAction().version))
+    confirm_outcome(is_adopted, _("The new criteria now apply to this year's drafts."))
     return redirect(url_for(".tables", document_id=document_id), code=303)
 
 

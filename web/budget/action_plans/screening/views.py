@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final, NamedTuple
 
-from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
+from flask import Blueprint, abort, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -23,6 +23,7 @@ from saanphaen.web.budget.action_plans.screening.imports import ScreeningImporte
 from saanphaen.web.budget.action_plans.screening.labels import PROBLEMS
 from saanphaen.web.core.composition import Reading, directory, reading, transact
 from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.http.downloads import download
 from saanphaen.web.core.http.request_limits import takes_files, takes_long_form
 from saanphaen.web.core.inputs import Action, Button, Parameter
@@ -60,6 +61,7 @@ from saanphaen.workflows.budget.action_plans.screening.submission import (
     get_submission,
 )
 from saanphaen.workflows.core.charts import Bar, BarChart
+from saanphaen.workflows.core.errors import NothingToChange
 from saanphaen.workflows.core.files.kinds import XLSX
 from saanphaen.workflows.core.form_values import mapping, text
 from saanphaen.workflows.core.money import format_baht, to_baht
@@ -209,10 +211,10 @@ def save(document_id: int) -> Response | tuple[str, int]:
     except InvalidResults as error:
         form.add_problem_errors(error.problems)
         return _render_screening(document_id, form), 409
-    except SourceMissing as error:
+    except (SourceMissing, NothingToChange) as error:
         form.errors["source"] = user_message(error)
         return _render_screening(document_id, form, revision), 422
-    flash(_("Screening results saved: %(count)s.", count=f"{count:,}"), "done")
+    confirm_edit(count, _("Screening results saved: %(count)s.", count=f"{count:,}"))
     return redirect(url_for(".page", document_id=document_id, page=int_cursor("page")), code=303)
 
 

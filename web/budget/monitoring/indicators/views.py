@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from flask import Blueprint, flash, redirect, render_template, url_for
+from flask import Blueprint, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
@@ -14,6 +14,7 @@ from saanphaen.web.budget.monitoring.indicators import labels
 from saanphaen.web.budget.monitoring.indicators.forms import ActualForm
 from saanphaen.web.budget.monitoring.indicators.listing import IndicatorQuery, indicators_url
 from saanphaen.web.core.composition import Reading, current_access, reading
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import signed_in
@@ -56,8 +57,8 @@ def record(year_id: int) -> Response | tuple[str, int]:
             raise BudgetChanged
         key = (frame.year.unit, frame.year.fiscal_year, row.uid)
         form = ActualForm(read, frame.year, row)
-    if form.submit(lambda uow: record_actual(uow, *key, form.point(), confirmed=form.is_confirmed)):
-        flash(_("The value was saved in the data catalogue."), "done")
+    if saved := form.submit(lambda uow: record_actual(uow, *key, form.point(), confirmed=form.is_confirmed)):
+        confirm_edit(saved.result, _("The value was saved in the data catalogue."))
         return redirect(url_for(".show", year_id=year_id, uid=row.uid), 303)
     with reading() as read:
         frame = load_readable_year(read, year_id)

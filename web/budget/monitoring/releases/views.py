@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from flask import Blueprint, flash, redirect, render_template, url_for
+from flask import Blueprint, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
@@ -15,6 +15,7 @@ from werkzeug.wrappers import Response
 from saanphaen.web.budget.layout import load_readable_year, load_writable_year
 from saanphaen.web.budget.monitoring.releases import labels
 from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.inputs import Action, Code, Flag, Query
 from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
@@ -60,12 +61,14 @@ def release(year_id: int) -> Response | tuple[str, int]:
     with reading() as read:
         load_writable_year(read, year_id)
     try:
-        transact(lambda uow: publish_year_progress(uow, year_id, ReleaseAction().previewed))
+        is_released = transact(lambda uow: publish_year_progress(uow, year_id, ReleaseAction().previewed))
     except BudgetChanged:
         return _render_preview(year_id, outdated=True), 409
     except ImpossibleFigures:
         return _render_preview(year_id), 409
-    flash(_("The figures were released."), "done")
+    confirm_outcome(
+        is_released, _("The figures were released."), otherwise=_("The public site already shows these figures.")
+    )
     return redirect(url_for(".show", year_id=year_id), 303)
 
 

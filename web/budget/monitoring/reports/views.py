@@ -10,7 +10,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence
 from typing import Final
 
-from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask import Blueprint, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
@@ -27,6 +27,7 @@ from saanphaen.web.budget.project_sections import add_project_section
 from saanphaen.web.core.composition import Reading, composition, current_access, reading, unit_of_work
 from saanphaen.web.core.error_pages.error_handlers import http_status_for_error
 from saanphaen.web.core.error_pages.field_errors import describe_form_refusal
+from saanphaen.web.core.forms.confirmations import confirm_count, confirm_edit
 from saanphaen.web.core.http.downloads import download_sheet
 from saanphaen.web.core.http.request_limits import takes_long_form
 from saanphaen.web.core.inputs import Action, Code, Query
@@ -230,14 +231,14 @@ def record(year_id: int) -> Response | tuple[str, int]:
     try:
         with unit_of_work() as uow:
             require_same_money(uow, year_id, reply.reports, widget.owned[0].ledger)
-            record_reports(uow, year_id, reply.reports)
+            report_ids = record_reports(uow, year_id, reply.reports)
     except DomainError as error:
         status = http_status_for_error(error)
         refusal = FormError("report-form", describe_form_refusal(error, status))
         with reading() as read:
             frame, widget = _load_report_form(read, year_id)
             return _render_report_form(frame, widget, WidgetState(widget, state.inputs), [refusal]), status
-    flash(_("The progress is recorded."), "done")
+    confirm_count(len(report_ids), len(reply.reports), _("The progress is recorded."))
     if project_id := int_cursor("project"):
         return redirect(url_for("budget.project", year_id=year_id, project_id=project_id), 303)
     return redirect(url_for("budget.projects", year_id=year_id), 303)
@@ -251,8 +252,8 @@ def frequency(year_id: int) -> Response:
     with reading() as read:
         load_writable_year(read, year_id)
     with unit_of_work() as uow:
-        set_monthly(uow, year_id, monthly=FrequencyAction().every == "month")
-    flash(_("The new frequency applies from next month."), "done")
+        is_changed = set_monthly(uow, year_id, monthly=FrequencyAction().every == "month")
+    confirm_edit(is_changed, _("The new frequency applies from next month."))
     return redirect(url_for(".index", year_id=year_id), 303)
 
 

@@ -70,17 +70,18 @@ class DecisionForm(Form):
         self.change("topic", choices={item.key: item.name for item in signal.items})
         self.omit(*(self.fields.keys() - _FIELDS_BY_ACTION[self.action]))
 
-    def decide(self, uow: UnitOfWork, year_id: int, signal_id: int) -> None:
-        """Call the command of the action."""
+    def decide(self, uow: UnitOfWork, year_id: int, signal_id: int) -> bool:
+        """Call the command of the action, and return whether it changed anything."""
+        if self.action == "reopen":
+            return commands.reopen_signal(uow, year_id, signal_id, seen_decision_count=self.seen)
+        if self.action == "meet":
+            return commands.record_project_for_need(uow, year_id, signal_id, self.topic, self.project)
         if self.action == "assign":
             recipient = commands.OWNERS if self.to == commands.OWNERS else ""
             commands.assign_signal_items(uow, year_id, signal_id, recipient, self.due_on, instruction=self.instruction)
-        elif self.action == "reopen":
-            commands.reopen_signal(uow, year_id, signal_id, seen_decision_count=self.seen)
-        elif self.action == "meet":
-            commands.record_project_for_need(uow, year_id, signal_id, self.topic, self.project)
         else:
             commands.postpone_or_dismiss(uow, year_id, signal_id, self.reason, self.until)
+        return True
 
 
 def _has_owners(read: Reading, unit: str, signal: Signal) -> bool:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from flask import Blueprint, flash, redirect, render_template, url_for
+from flask import Blueprint, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
@@ -19,6 +19,7 @@ from saanphaen.web.budget.layout import load_readable_year
 from saanphaen.web.budget.monitoring.signals import labels
 from saanphaen.web.budget.monitoring.signals.forms import DecisionForm, SignalQuery
 from saanphaen.web.core.composition import Reading, current_access, directory, present_user, reading, trying
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.http.preferences import select_locale
 from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
@@ -149,9 +150,9 @@ def decide(year_id: int, signal_id: int) -> Response | tuple[str, int]:
     # The permission check takes a lock, so it runs in a transaction that is rolled back.
     with trying() as trial_run:
         form = DecisionForm(trial_run, commands.lock_signal_for_decision(trial_run, year_id, signal_id))
-    if not form.submit(lambda uow: form.decide(uow, year_id, signal_id)):
+    if not (saved := form.submit(lambda uow: form.decide(uow, year_id, signal_id))):
         return _render_signal(year_id, signal_id, form), form.status
-    flash(_("The decision was recorded."), "done")
+    confirm_outcome(saved.result, _("The decision was recorded."))
     return redirect(url_for(".show", year_id=year_id, signal_id=signal_id), 303)
 
 

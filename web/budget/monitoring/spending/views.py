@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Any, Final, Self
 
-from flask import Blueprint, abort, flash, redirect, render_template, url_for
+from flask import Blueprint, abort, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
@@ -22,6 +22,7 @@ from saanphaen.web.budget.monitoring.spending import page
 from saanphaen.web.budget.monitoring.spending.forms import SLOTS, TargetsForm
 from saanphaen.web.budget.monitoring.withdrawal_figures import report_figures
 from saanphaen.web.core.composition import Reading, current_access, reading
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.http.downloads import download_sheet
 from saanphaen.web.core.http.request_limits import takes_files
 from saanphaen.web.core.inputs import Code, OneOf, Query, SearchText
@@ -225,13 +226,8 @@ def save_targets() -> Response | tuple[str, int]:
             abort(403)
         form = TargetsForm(scope, year_number, load_spending_targets(read.session, scope, year_number))
 
-    def save_changes(uow: UnitOfWork) -> bool:
-        changed = form.changed(uow)
-        set_targets(uow, scope, year_number, changed, form.values["source"])
-        return bool(changed)
-
-    if saved := form.submit(save_changes):
-        flash(_("The targets were saved.") if saved.result else _("Nothing has been changed."), "done")
+    if saved := form.submit(lambda uow: set_targets(uow, scope, year_number, form.changed(uow), form.values["source"])):
+        confirm_edit(saved.result, _("The targets were saved."))
         return redirect(url_for(".targets", scope=scope, fiscal_year=year_number), 303)
     with reading() as read:
         return _targets_page(read, form), form.status

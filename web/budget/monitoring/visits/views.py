@@ -29,6 +29,7 @@ from saanphaen.web.core.composition import (
     transact,
     unit_of_work,
 )
+from saanphaen.web.core.forms.confirmations import confirm_count, confirm_edit, confirm_outcome
 from saanphaen.web.core.http.request_limits import takes_files
 from saanphaen.web.core.http.uploads import describe_file_refusal
 from saanphaen.web.core.inputs import Button, Query
@@ -85,7 +86,8 @@ def record(year_id: int, project_id: int) -> Response | tuple[str, int]:
         site = _load_editable_site(read, year_id, project_id)
         form = NewVisitForm(read, site.project)
     if saved := form.submit(lambda uow: commands.record_visit(uow, year_id, project_id, form.visit())):
-        return _redirect_to_visit(year_id, saved.result, _("The visit is saved."))
+        flash(_("The visit is saved."), "done")
+        return _redirect_to_visit(year_id, saved.result)
     with reading() as read:
         return _render("form", _load_editable_site(read, year_id, project_id), form=form), form.status
 
@@ -106,8 +108,9 @@ def correct(year_id: int, visit_id: int) -> Response | tuple[str, int]:
     with reading() as read:
         site, visit = _load_editable_visit(read, year_id, visit_id)
         form = CorrectVisitForm(read, site.project, visit)
-    if form.submit(lambda uow: commands.correct_visit(uow, year_id, visit_id, form.corrected(uow))):
-        return _redirect_to_visit(year_id, visit_id, _("The visit is saved."))
+    if saved := form.submit(lambda uow: commands.correct_visit(uow, year_id, visit_id, form.corrected(uow))):
+        confirm_edit(saved.result, _("The visit is saved."))
+        return _redirect_to_visit(year_id, visit_id)
     return _render_correction(year_id, visit_id, form), form.status
 
 
@@ -119,8 +122,9 @@ def follow_up(year_id: int, visit_id: int) -> Response | tuple[str, int]:
     with reading() as read:
         site, _visit = _load_editable_visit(read, year_id, visit_id)
         form = FollowUpForm(read, site.year.unit)
-    if form.submit(lambda uow: commands.assign_follow_up(uow, year_id, visit_id, form.reason, form.due_on)):
-        return _redirect_to_visit(year_id, visit_id, _("The follow-up task is assigned."))
+    if saved := form.submit(lambda uow: commands.assign_follow_up(uow, year_id, visit_id, form.reason, form.due_on)):
+        confirm_outcome(saved.result, _("The follow-up task is assigned."))
+        return _redirect_to_visit(year_id, visit_id)
     return _render_visit(year_id, visit_id, form), form.status
 
 
@@ -131,15 +135,22 @@ def follow_up(year_id: int, visit_id: int) -> Response | tuple[str, int]:
 def upload(year_id: int, visit_id: int) -> Response | tuple[Response | str, int]:
     """Store every usable photograph, and report why the others were rejected."""
     with reading() as read:
-        _load_editable_visit(read, year_id, visit_id)
-    refusals = list(
-        _store_uploads(lambda uow, picture: photos.add_photo(uow, composition().files, year_id, visit_id, picture))
-    )
+        _site, visit = _load_editable_visit(read, year_id, visit_id)
+        earlier_ids = {photo.id for photo in visit.photos}
+    photo_ids: list[int] = []
+
+    def store(uow: UnitOfWork, picture: Photograph) -> None:
+        photo_ids.append(photos.add_photo(uow, composition().files, year_id, visit_id, picture))
+
+    refusals = list(_store_uploads(store))
     if request.accept_mimetypes.best == "application/json":
         return jsonify(message=" ".join(refusals)), 422 if refusals else 200
+    if photo_ids:
+        count = len(set(photo_ids) - earlier_ids)
+        confirm_count(count, len(photo_ids), _("Photographs added: %(count)s", count=count))
     if refusals:
         return _render_visit(year_id, visit_id, refusals=refusals), 422
-    return _redirect_to_visit(year_id, visit_id, _("The visit is saved."))
+    return _redirect_to_visit(year_id, visit_id)
 
 
 @blueprint.post("/projects/<int:project_id>/photos")
@@ -216,8 +227,7 @@ def _store_uploads(store: Callable[[UnitOfWork, Photograph], object]) -> Iterato
             yield describe_file_refusal(error, file.filename or "")
 
 
-def _redirect_to_visit(year_id: int, visit_id: int, message: str) -> Response:
-    flash(message, "done")
+def _redirect_to_visit(year_id: int, visit_id: int) -> Response:
     return redirect(url_for(".show", year_id=year_id, visit_id=visit_id), 303)
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Sequence
 
-from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask import Blueprint, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -22,6 +22,7 @@ from saanphaen.web.budget.project_sections import ProjectLink, ProjectSection, a
 from saanphaen.web.core.composition import Reading, current_access, reading, transact
 from saanphaen.web.core.error_pages.refusals import redirect_if_refused
 from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.forms.confirmations import confirm_edit, confirm_outcome
 from saanphaen.web.core.http.request_limits import takes_long_form
 from saanphaen.web.core.inputs import Action, Button, Code
 from saanphaen.web.core.permissions import expect
@@ -142,12 +143,12 @@ def settle(year_id: int) -> ResponseReturnValue:
         form = YearEndForm(Settlement(read.session, frame.year, day_of(read.now)))
     if not form.problems:
         try:
-            transact(
+            is_recorded = transact(
                 lambda uow: commands.settle_year(
                     uow, year_id, form.decisions, seen_digest=form.seen, unknown_is_zero=form.unknown_is_zero
                 )
             )
-            flash(_("The record is saved."), "done")
+            confirm_edit(is_recorded, _("The record is saved."))
             return redirect(url_for(".show", year_id=year_id), 303)
         except DomainError as error:
             form.show(error)
@@ -206,10 +207,10 @@ def install_panels(panels: Panels) -> None:
 
 
 def _submit_or_render(
-    form: Form, command: Callable[[UnitOfWork], None], back_url: str, title: str, lead: str
+    form: Form, command: Callable[[UnitOfWork], bool], back_url: str, title: str, lead: str
 ) -> ResponseReturnValue:
-    if form.submit(command):
-        flash(_("The record is saved."), "done")
+    if saved := form.submit(command):
+        confirm_outcome(saved.result, _("The record is saved."))
         return redirect(back_url, 303)
     return form.render("monitoring/year_end/form.html", back=back_url, heading=title, lead=lead)
 

@@ -72,17 +72,21 @@ def index(cycle: str, unit: str) -> ResponseReturnValue:
     release = ReleaseForm(instance=ReleaseForm().sha256[:12])
     form = release if release.sha256 else DecisionForm()
 
-    def decide(uow: UnitOfWork) -> None:
+    def decide(uow: UnitOfWork) -> int:
+        """Record the decision, and return the number of ticked pictures that needed none."""
         if not isinstance(form, DecisionForm):
             decisions.release_book(uow, key, release.sha256, release.ruling, release.reason)
         elif form.withdraws:
             decisions.withdraw_decision(uow, key, form.withdraws)
         else:
-            decisions.confirm_pictures(uow, key, form.pictures)
+            return len(set(form.pictures)) - decisions.confirm_pictures(uow, key, form.pictures)
+        return 0
 
-    if form.submit(decide):
+    if saved := form.submit(decide):
         is_withdrawal = isinstance(form, DecisionForm) and form.withdraws
         flash(_("The decision is withdrawn.") if is_withdrawal else _("Your decision is recorded."), "done")
+        if saved.result:
+            flash(_("Skipped, because this was already done: %(count)s", count=saved.result), "due")
         return redirect(url, code=303)
     with reading() as read:
         return _render_files(read, _planned_document(read, key), form), form.status

@@ -10,6 +10,7 @@ from werkzeug.wrappers import Response
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.forms.confirmations import confirm_count, confirm_outcome
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
@@ -50,6 +51,8 @@ def answer_proposals(cycle: str, unit: str) -> Response:
     if saved is None:
         return make_response(render_proposals(cycle, unit, reply=form), form.status)
     flash(_("Proposals answered: %(count)s", count=len(saved.result)), "done")
+    if unnotified_count := sum(not outcome.is_sender_notified for outcome in saved.result.values()):
+        flash(_("Answers whose sender has nobody here to notify: %(count)s", count=unnotified_count), "due")
     mention_late_referral(key, form, len(saved.result))
     return redirect(received_url(cycle, unit), code=303)
 
@@ -64,19 +67,19 @@ def send_to_call(cycle: str, unit: str) -> Response | tuple[str, int]:
         key = call.plan.plan_key
         form = SendingForm(proposing_offices(read.session, call.plan))
 
-    def send(uow: UnitOfWork) -> int:
+    def send(uow: UnitOfWork) -> tuple[int, bool]:
         count = send_drafts(uow, key, form.uids, default_office=form.default_office or "") if form.uids else 0
-        if form.finish:
-            finish_proposing(uow, key, call.position)
-        return count
+        return count, bool(form.finish) and finish_proposing(uow, key, call.position)
 
     saved = form.submit(send)
     if not saved:
         return render_proposals(cycle, unit, sending=form), form.status
-    has_finished = form.finish and call.position
-    sent = _("Proposals sent: %(count)s", count=saved.result) if saved.result or not has_finished else ""
+    count, has_finished = saved.result
+    sent = _("Proposals sent: %(count)s", count=count) if count or not has_finished else ""
     finished = _("Your office has finished proposing.") if has_finished else ""
-    flash(" · ".join(filter(None, (sent, finished))), "done")
+    flash(" · ".join(filter(None, (sent, finished))), "done" if count or has_finished else "due")
+    if skipped_count := len(set(form.uids)) - count:
+        flash(_("Skipped, because this was already done: %(count)s", count=skipped_count), "due")
     return _back_to_list(cycle, unit)
 
 
@@ -110,8 +113,8 @@ def invite_offices(cycle: str, unit: str) -> Response | tuple[str, int]:
 @describe_route(_l("Close the call"), expect.PROVINCE_DRAFT_EDITORS)
 def end_call(cycle: str, unit: str) -> Response:
     """End the offices' tasks."""
-    transact(lambda uow: close_call(uow, require_call(uow, cycle, unit).plan.plan_key))
-    flash(_("The call is closed. You can invite an office again at any time."), "done")
+    is_closed = transact(lambda uow: close_call(uow, require_call(uow, cycle, unit).plan.plan_key))
+    confirm_outcome(is_closed, _("The call is closed. You can invite an office again at any time."))
     return _back_to_list(cycle, unit)
 
 
@@ -122,10 +125,10 @@ def _invitation_page(cycle: str, unit: str) -> Response | tuple[str, int]:
         offices = invitable_offices(read, call.plan)
         invitations = invitations_of(read.session, call.intake) if call.intake else ()
         form = InvitationForm(offices, {invitation.position for invitation in invitations})
-    if not form.submit(lambda uow: invite(uow, key, form.offices, due=form.due, note=form.note)):
+    if not (saved := form.submit(lambda uow: invite(uow, key, form.offices, due=form.due, note=form.note))):
         back = url_for(".proposals", cycle=cycle, unit=unit)
         return form.render("projects/call/invite.html", back=back, has_offices=bool(offices))
-    flash(_("Offices invited: %(count)s", count=len(form.offices)), "done")
+    confirm_count(saved.result, len(set(form.offices)), _("Offices invited: %(count)s", count=saved.result))
     return _back_to_list(cycle, unit)
 
 

@@ -15,6 +15,7 @@ from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from saanphaen.web.core.composition import Reading, composition, reading, transact
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.http.submitted_forms import form_source_url
 from saanphaen.web.core.inputs import Code, Query
 from saanphaen.web.core.permissions import expect
@@ -201,6 +202,10 @@ def send_offers(cycle: str, unit: str) -> Response:
     else:
         # "due" is the warning style.
         flash(_("The cluster already has the current versions of these projects."), "due")
+    if 0 < len(late_flags) < len(set(form.uids)):
+        flash(
+            _("Skipped, because this was already done: %(count)s", count=len(set(form.uids)) - len(late_flags)), "due"
+        )
     return redirect(url_for("projects.offers", cycle=cycle, unit=unit), code=303)
 
 
@@ -256,11 +261,12 @@ def mark_offer(cycle: str, unit: str, offer_id: int) -> Response:
     with reading() as read:
         plan_to_write(read, **plan_url_arguments(plan_to_mark(read.session, get_document(read.session, key)).plan_key))
     funder = Funder.PROVINCE if FunderChoice().funder == Funder.PROVINCE else Funder.CLUSTER
-    is_for_next_edition = transact(lambda uow: mark_funder(uow, key, offer_id, funder))
-    if is_for_next_edition:
-        flash(_("The next edition will name this funder. The signed edition stays as it is."), "done")
+    marked = transact(lambda uow: mark_funder(uow, key, offer_id, funder))
+    if marked.is_for_next_edition:
+        message = _("The next edition will name this funder. The signed edition stays as it is.")
     else:
-        flash(_("The plan now lists this project's money under: %(funder)s", funder=FUNDER_LABELS[funder]), "done")
+        message = _("The plan now lists this project's money under: %(funder)s", funder=FUNDER_LABELS[funder])
+    confirm_outcome(marked.is_changed, message)
     return redirect(form_source_url() or url_for("projects.offers", cycle=cycle, unit=unit), code=303)
 
 
@@ -277,13 +283,15 @@ def answer_offer(cycle: str, unit: str, offer_id: int) -> Response:
     saved = form.submit(lambda uow: record_offer_answer(uow, key, offer_id, form.reply()))
     if saved is None:
         return make_response(_offer_page(cycle, unit, offer_id, form), form.status)
-    leftover_uid = saved.result
+    leftover_uid, is_notified = saved.result
     with reading() as read:
         province = read.session.get_one(Offer, offer_id).province
     if province in _external_partners(key):
         message = _("The answer is saved. The province gets it when you send it a sealed file.")
-    else:
+    elif is_notified:
         message = _("The sender is notified of the answer.")
+    else:
+        message = _("The answer is saved. The sender has nobody here to notify, so tell them yourself.")
     next_step_hint = _("On the project page, choose what it supports in this plan.")
     flash(f"{message} {next_step_hint}" if form.outcome == OfferState.TAKEN and unit in clusters() else message, "done")
     mention_late_referral(key, form, 1)

@@ -69,8 +69,10 @@ def add_to_cycle(uow: UnitOfWork, code: str, units: Sequence[UnitOfCycle], calen
             start_content(uow, get_document(uow.session, f"{code}/{unit.unit}"))
 
 
-def set_envelope(uow: UnitOfWork, plan_key: str, satang: int | None, *, provisional: bool) -> None:
+def set_envelope(uow: UnitOfWork, plan_key: str, satang: int | None, *, provisional: bool) -> bool:
     """Change the envelope in the plan's draft. Sealed editions keep theirs.
+
+    Return whether anything changed.
 
     Raises:
         PlanNotFound: There is no such action plan.
@@ -81,3 +83,4 @@ def set_envelope(uow: UnitOfWork, plan_key: str, satang: int | None, *, provisio
         if not copy.document.is_action_plan:
             raise PlanNotFound(f"Expected an action plan, but {plan_key} is a development plan.", plan=plan_key)
         update_basis(copy, envelope=satang, envelope_provisional=provisional)
+    return copy.has_changes

@@ -29,13 +29,17 @@ class NobodyToReturnTo(DomainError):
     user_message = N_("A ticked project has no office with staff in the system. Edit it yourself, or decline it.")
 
 
-def return_proposals(uow: UnitOfWork, plan_key: str, uids: Collection[str], *, reason: str, due: dt.date) -> None:
-    """Give each proposal's office a task in which it can revise that proposal, even after the call has closed."""
+def return_proposals(uow: UnitOfWork, plan_key: str, uids: Collection[str], *, reason: str, due: dt.date) -> int:
+    """Give each proposal's office a task in which it can revise that proposal, even after the call has closed.
+
+    Return how many were returned. One whose office already has the same task is skipped.
+    """
     document = _lock(uow, plan_key, reason)
     with edit_working_copy(uow, plan_key) as copy:
         projects = {uid: require_project(copy, uid) for uid in uids}
         offices = {uid: _offices(copy, uid) for uid in uids}
     positions = _positions_by_office(uow, document)
+    returned_count = 0
     for uid, project in projects.items():
         office = next((office for office in offices[uid] if office in positions), None)
         if office is None:
@@ -43,10 +47,12 @@ def return_proposals(uow: UnitOfWork, plan_key: str, uids: Collection[str], *, r
         subject = f"ข้อเสนอที่ส่งกลับให้แก้ไข: {project.name}"
         if assign(uow, plan_key, uid, position=positions[office], due=due, note=reason, subject=subject):
             add_note(uow, NOTE_KIND, note_key(document.id, [office]), NoteAction.RETURNED, reason, value=project.name)
+            returned_count += 1
+    return returned_count
 
 
-def decline_proposals(uow: UnitOfWork, plan_key: str, uids: Collection[str], *, reason: str) -> None:
-    """Remove proposals from the plan, and tell their offices why. Undo restores them."""
+def decline_proposals(uow: UnitOfWork, plan_key: str, uids: Collection[str], *, reason: str) -> int:
+    """Remove proposals from the plan, and tell their offices why. Undo restores them. Return how many were removed."""
     document = _lock(uow, plan_key, reason)
     positions = _positions_by_office(uow, document)
     with edit_working_copy(uow, plan_key) as copy:
@@ -59,6 +65,7 @@ def decline_proposals(uow: UnitOfWork, plan_key: str, uids: Collection[str], *, 
             facts = {"name": project.name, "reason": reason, "declined": uid}
             for office in positions.keys() & offices:
                 notify_about_part(uow.session, document, positions[office], facts, instance_id=uid, now=uow.now)
+    return len(set(uids))
 
 
 def _lock(uow: UnitOfWork, plan_key: str, reason: str) -> Document:

@@ -95,8 +95,8 @@ def record_uploads(uow: UnitOfWork, plan_key: str, files: Sequence[StoredFile], 
         uow.session.flush()
 
 
-def edit_requests(uow: UnitOfWork, plan_key: str, uids: Collection[str], edit: RequestEdit) -> None:
-    """Apply one edit to some proposals.
+def edit_requests(uow: UnitOfWork, plan_key: str, uids: Collection[str], edit: RequestEdit) -> int:
+    """Apply one edit to some proposals, and return how many of them it changed.
 
     Raises:
         NotAuthorized: An office edits another's proposal, is not being asked, or marks the administration budget.
@@ -105,6 +105,7 @@ def edit_requests(uow: UnitOfWork, plan_key: str, uids: Collection[str], edit: R
         RequestChanged: A colleague has given an edited field another value.
     """
     lock_for_proposals(uow, plan_key)
+    changed_count = 0
     if not edit.fields.keys() <= set(FIELDS):
         raise ContentRefused(f"Expected only the fields {FIELDS}, but got another.", field="request")
     with edit_working_copy_or_share(uow, plan_key) as copy:
@@ -117,10 +118,12 @@ def edit_requests(uow: UnitOfWork, plan_key: str, uids: Collection[str], edit: R
                 _ensure_no_conflict(request_of(project), edit.shown_requests[uid], edit)
             if (request := _apply_edit(request_of(project), edit)) != request_of(project):
                 copy.change(uid, replace(project, request=request))
+                changed_count += 1
+    return changed_count
 
 
-def withdraw_proposals(uow: UnitOfWork, plan_key: str, uids: Collection[str], reason: str = "") -> None:
-    """Remove proposals with their activities. Undo restores them."""
+def withdraw_proposals(uow: UnitOfWork, plan_key: str, uids: Collection[str], reason: str = "") -> int:
+    """Remove proposals with their activities. Undo restores them. Return how many were removed."""
     document = lock_for_proposals(uow, plan_key)
     with edit_working_copy_or_share(uow, plan_key) as copy:
         for uid in dict.fromkeys(uids):
@@ -128,6 +131,7 @@ def withdraw_proposals(uow: UnitOfWork, plan_key: str, uids: Collection[str], re
             offices = [party.unit for party in project.parties if party.part is Part.LEADS and party.unit]
             note_proposal_withdrawal(uow, document.id, offices, project.name, reason, uid=uid)
             copy.remove(uid)
+    return len(set(uids))
 
 
 def require_project(copy: WorkingCopy, uid: str) -> Project:

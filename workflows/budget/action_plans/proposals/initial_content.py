@@ -62,11 +62,14 @@ def lock_for_proposals(uow: UnitOfWork, plan_key: str) -> Document:
     return document
 
 
-def adopt_newest_source(uow: UnitOfWork, plan_key: str) -> None:
-    """Let a planner move the action plan to the newest edition of the development plan. Proposals stay as they are."""
+def adopt_newest_source(uow: UnitOfWork, plan_key: str) -> bool:
+    """Let a planner move the action plan to the newest edition of the development plan. Proposals stay as they are.
+
+    Return whether anything changed.
+    """
     get_writable_plan(uow, plan_key)
     document = lock_for_proposals(uow, plan_key)
-    _write_basis_and_structure(uow, document, newest_source_edition(uow.session, document))
+    return _write_basis_and_structure(uow, document, newest_source_edition(uow.session, document))
 
 
 def add_missing_issues(uow: UnitOfWork, document: Document, source: Content) -> None:
@@ -83,7 +86,7 @@ def _recorded_source(basis: AnnualBasis | None) -> SourceEdition | None:
 
 def _write_basis_and_structure(
     uow: UnitOfWork, document: Document, source: SourceEdition | None, envelope: int | None = None
-) -> None:
+) -> bool:
     uow.session.flush()
     uow.session.refresh(document, with_for_update=True)
     with uow.as_system():  # The system is the author, so that a user's undo never removes the structure.
@@ -95,6 +98,7 @@ def _write_basis_and_structure(
             update_basis(copy, source_plan=source.plan, source_edition=source.edition, source_sha256=source.sha256)
             _copy_structure(copy, source.content(uow.session))
         copy.save()
+    return copy.has_changes
 
 
 def _copy_structure(copy: WorkingCopy, source: Content) -> None:

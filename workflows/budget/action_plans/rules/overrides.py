@@ -51,8 +51,10 @@ def may_override(uow: UnitOfWork, document: Document, actor: Actor | None = None
     return True
 
 
-def override_rule(uow: UnitOfWork, plan_key: str, uid: str, result_key: str, *, amount: int, reason: str) -> None:
+def override_rule(uow: UnitOfWork, plan_key: str, uid: str, result_key: str, *, amount: int, reason: str) -> bool:
     """Let a project go ahead despite a blocking result. `amount` is the request that the actor saw.
+
+    Return False if the project already has an override with this reason.
 
     Raises:
         FindingGone: The result or the amount has changed, or someone else has overridden it.
@@ -80,7 +82,7 @@ def override_rule(uow: UnitOfWork, plan_key: str, uid: str, result_key: str, *, 
         if result.override:
             if result.override.reason.split() != reason.split():
                 raise FindingGone
-            return
+            return False
         answer = Answer(
             code=OVERRIDE,
             field=result_key,
@@ -91,13 +93,15 @@ def override_rule(uow: UnitOfWork, plan_key: str, uid: str, result_key: str, *, 
             on=uow.now.astimezone(BANGKOK).date(),
         )
         copy.change(uid, replace(project, answers=(*_answers_without_override(project, result_key), answer)))
+    return True
 
 
-def withdraw_override(uow: UnitOfWork, plan_key: str, uid: str, result_key: str) -> None:
-    """Remove an override, if the project still has it."""
+def withdraw_override(uow: UnitOfWork, plan_key: str, uid: str, result_key: str) -> bool:
+    """Remove an override, and return whether the project still had it."""
     with edit_working_copy(uow, plan_key) as copy:
         project = _require_project(copy, uid)
         copy.change(uid, replace(project, answers=_answers_without_override(project, result_key)))
+    return copy.has_changes
 
 
 def declare_project_facts(uow: UnitOfWork, plan_key: str, uids: Collection[str], facts: Facts) -> int:

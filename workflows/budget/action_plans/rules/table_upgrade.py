@@ -79,8 +79,10 @@ def may_adopt_tables(uow: UnitOfWork, cycle_id: int, actor: Actor) -> bool:
     return may_perform("start", groups) or is_own_cycle(uow.session, groups, uow.session.get_one(Cycle, cycle_id))
 
 
-def adopt_tables(uow: UnitOfWork, cycle_id: int, version: int) -> None:
+def adopt_tables(uow: UnitOfWork, cycle_id: int, version: int) -> bool:
     """Pin the previewed version to a cycle and check its drafts again. Sealed editions do not change.
+
+    Return False if the cycle already has that version.
 
     Raises:
         NotAuthorized: The actor does not manage the cycle.
@@ -94,13 +96,14 @@ def adopt_tables(uow: UnitOfWork, cycle_id: int, version: int) -> None:
     if version != latest_version(session, ACTION_PLAN):
         raise TablesChanged
     if newer_tables(session, cycle_id) is None:
-        return
+        return False
     session.add(CycleRules(cycle_id=cycle_id, version=version, actor=uow.actor.id, at=uow.now))
     session.flush()
     for edition in filter(None, (last_edition(session, document) for document in documents)):
         lock_edition(session, edition)
         if edition.state == EditionState.DRAFT and (file := find_content_file(session, edition)):
             refresh_draft(session, file, uow.now)
+    return True
 
 
 def _visible_results(check: ProjectCheck) -> Sequence[tuple[str, bool]]:

@@ -24,6 +24,7 @@ from saanphaen.workflows.budget.ledger.notifications import announcing_screening
 from saanphaen.workflows.budget.ledger.states import ScreeningOutcome
 from saanphaen.workflows.budget.ledger.years import set_screening
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import NothingToChange
 from saanphaen.workflows.core.province_table import NATION
 from saanphaen.workflows.organization.authority import Authority
 from saanphaen.workflows.organization.positions.capacities import Directory, filter_filled_positions
@@ -88,6 +89,9 @@ def record_results(
     if problems:
         raise InvalidResults(problems)
     if not changes:
+        same_source = select(ScreeningEntry.id).filter_by(edition_id=submission.edition.id, source=source).limit(1)
+        if source.strip() and not session.scalar(same_source):
+            raise NothingToChange
         return 0
     if len(source) > MAX_SOURCE_LENGTH or not (source.strip() or recording_position(uow, document) == SCREENERS):
         raise SourceMissing(field="source")

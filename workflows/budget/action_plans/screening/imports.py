@@ -7,6 +7,7 @@ A screening list rates each activity of a submitted action plan as Y1 (supported
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Final
 
@@ -27,6 +28,7 @@ from saanphaen.workflows.budget.action_plans.screening.results import (
     screening_revision,
 )
 from saanphaen.workflows.budget.action_plans.screening.submission import SubmittedActionPlan, get_submission
+from saanphaen.workflows.core.errors import NothingToChange
 from saanphaen.workflows.core.money import to_baht
 from saanphaen.workflows.core.spreadsheets import ExportSheet
 from saanphaen.workflows.imports.codec import build, dump, parse
@@ -104,7 +106,9 @@ def apply_results(uow: UnitOfWork, stored: StoredImport, revision: int | None) -
     if revision != before:
         raise PreviewOutdated(target=True)
     results = results_by_activity(file_results.lines)
-    count = record_results(uow, document.id, results, source=stored.name[:MAX_SOURCE_LENGTH])
+    count = 0
+    with suppress(NothingToChange):  # The source is only the name of the file, so nothing that was typed is lost.
+        count = record_results(uow, document.id, results, source=stored.name[:MAX_SOURCE_LENGTH])
     stored.undo = dump(ScreeningRecord(file_results.edition, before, before + count))
     rejected = replace(file_results, lines=[row for row in file_results.lines if row.problem])
     mark_applied(stored, outcome={"changed": count}, rejected=dump(rejected), now=uow.now, item_keys=results)

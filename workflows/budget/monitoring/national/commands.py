@@ -31,7 +31,7 @@ from saanphaen.workflows.budget.monitoring.national.models import SpendingReport
 from saanphaen.workflows.budget.monitoring.national.targets import MONTHS, TargetSlot, load_spending_targets
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.database.command_context import Context
-from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.errors import N_, DomainError, NothingToChange
 from saanphaen.workflows.core.fiscal_years import fiscal_month_end
 from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.models import Unit
@@ -117,12 +117,14 @@ def record_report(
 
 def set_targets(
     uow: Context, scope: str, fiscal_year: int, values: Mapping[TargetSlot, Decimal | None], source: str
-) -> None:
-    """Enter or revise targets. None removes one, and slots that are not given stay as they are."""
+) -> int:
+    """Enter or revise targets. None removes one, and slots that are not given stay as they are.
+
+    Return how many changed. A new source without a change raises `NothingToChange`.
+    """
     lock_scope(uow, scope)
-    before = {
-        slot: target.percent for slot, target in load_spending_targets(uow.session, scope, fiscal_year).slots.items()
-    }
+    stored = load_spending_targets(uow.session, scope, fiscal_year).slots
+    before = {slot: target.percent for slot, target in stored.items()}
     changed = {slot: percent for slot, percent in values.items() if percent != before.get(slot)}
     for slot, percent in changed.items():
         if percent is not None and not 0 <= percent <= _MAX_PERCENT:
@@ -136,6 +138,8 @@ def set_targets(
             if high < low and changed.keys() & {earlier, later}:
                 raise InvalidTarget(field=(later if later in changed else earlier).name)
     source = checked_text(source, "source", required=bool(changed))
+    if not changed and source not in {"", *(target.source for target in stored.values())}:
+        raise NothingToChange
     uow.session.add_all(
         TargetEntry(
             **slot._asdict(),
@@ -149,3 +153,4 @@ def set_targets(
         for slot, percent in changed.items()
     )
     uow.session.flush()
+    return len(changed)

@@ -32,8 +32,8 @@ def why_not_publish(
     return None if snapshot.is_possible and not position.outdated_lapses else ImpossibleFigures()
 
 
-def publish_year_progress(uow: Context, year_id: int, previewed: str | None = None) -> None:
-    """Replace the public snapshot. Releasing the same content twice changes nothing.
+def publish_year_progress(uow: Context, year_id: int, previewed: str | None = None) -> bool:
+    """Replace the public snapshot. Return False if the public already has the same content.
 
     Raises:
         BudgetChanged: The snapshot no longer has the hash `previewed`, or has no project.
@@ -48,12 +48,13 @@ def publish_year_progress(uow: Context, year_id: int, previewed: str | None = No
         raise refusal
     if current := current_release(uow.session, year_id):
         if load_release_snapshot(uow.session, current) == snapshot:
-            return
+            return False
         current.ended_at = uow.now
     uow.session.add(
         DeliveryRelease(**audit_columns(uow, year_id), sha256=sha256, content=orjson.dumps(snapshot).decode())
     )
     log_year_event(uow, year_id, LedgerAction.PUBLISHED)
+    return True
 
 
 def unpublish_year_progress(uow: Context, year_id: int, reason: str = "") -> None:

@@ -26,9 +26,15 @@ def is_monthly(session: Session, unit: str) -> bool:
     return bool(session.scalar(select(ReportSetting.monthly).filter_by(unit=unit)))
 
 
-def set_monthly(uow: UnitOfWork, year_id: int, *, monthly: bool) -> None:
-    """Choose how often the unit of a year asks for reports. It applies to all its years from next month."""
-    uow.session.merge(ReportSetting(unit=writable_year(uow, year_id).unit, monthly=monthly))
+def set_monthly(uow: UnitOfWork, year_id: int, *, monthly: bool) -> bool:
+    """Choose how often the unit of a year asks for reports. It applies to all its years from next month.
+
+    Return whether anything changed.
+    """
+    unit = writable_year(uow, year_id).unit
+    is_changed = monthly != is_monthly(uow.session, unit)
+    uow.session.merge(ReportSetting(unit=unit, monthly=monthly))
+    return is_changed
 
 
 def next_month(day: dt.date) -> dt.date:

@@ -85,7 +85,7 @@ def ensure_may_report(uow: UnitOfWork, year: BudgetYear, project_ids: Collection
 
 
 def record_reports(uow: UnitOfWork, year_id: int, reports: Sequence[NewReport]) -> list[int]:
-    """Append reports and return their ids. A report that is empty or repeats that day's last one is skipped."""
+    """Append reports and return their ids. An empty report is skipped, and so is a repeat (see `_content`)."""
     year = lock_year(uow, year_id)
     ensure_may_report(uow, year, {report.project_id for report in reports})
     tasks = {
@@ -122,7 +122,7 @@ def append_reports(
     )
     same_days = same_days.options(selectinload(ProgressReport.spending))
     last_content = {
-        _duplicate_key(row): _content(row) for row in uow.session.scalars(same_days.order_by(ProgressReport.id))
+        (row.project_id, row.as_of): _content(row) for row in uow.session.scalars(same_days.order_by(ProgressReport.id))
     }
     added = []
     for report in reports:
@@ -136,8 +136,8 @@ def append_reports(
             and all(value in (None, "") for value in _values(row))
         )
         # Only an import gives `parts`, and it looks for repetition in the sheet as a whole.
-        if report.parts or (not empty and last_content.get(_duplicate_key(row)) != _content(row)):
-            last_content[_duplicate_key(row)] = _content(row)
+        if report.parts or (not empty and last_content.get((row.project_id, row.as_of)) != _content(row)):
+            last_content[row.project_id, row.as_of] = _content(row)
             added.append(row)
     with announcing_late_figures(uow, year_id):
         uow.session.add_all(added)
@@ -190,21 +190,22 @@ def schedule_task_update(uow: Context, year_id: int) -> None:
         reschedule_checks(uow, affected_id)
 
 
-def _duplicate_key(row: ProgressReport) -> tuple[int, dt.date, str]:
-    """Return the project, day and source, within which an identical report counts as a duplicate."""
-    return row.project_id, row.as_of, row.source
-
-
 def _values(row: ProgressReport) -> list[object]:
     return [getattr(row, name) for name in FIELDS]
 
 
 def _content(row: ProgressReport) -> tuple[object, ...]:
-    return (
-        _values(row),
-        row.parts,
-        {figure.activity_id: (figure.as_of, figure.total, figure.paid) for figure in row.spending},
-    )
+    """Return what must be equal for a report to repeat the last one of its project and day.
+
+    Only the amounts that still count are compared, so a report whose amounts were withdrawn can be entered again.
+    """
+    withdrawn = {figure.activity_id for figure in row.spending if figure.is_withdrawal}
+    amounts = {
+        figure.activity_id: (figure.as_of, figure.total, figure.paid)
+        for figure in row.spending
+        if figure.activity_id not in withdrawn
+    }
+    return row.recorded_by, row.source, _values(row), row.parts, amounts
 
 
 def _check_spending(uow: Context, year_id: int, reports: Sequence[NewReport]) -> None:

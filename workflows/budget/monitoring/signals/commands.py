@@ -148,20 +148,31 @@ def postpone_or_dismiss(
     _record_decision(uow, signal, state, [item.key for item in items], comment=reason, until=until)
 
 
-def reopen_signal(uow: UnitOfWork, year_id: int, signal_id: int, *, seen_decision_count: int | None = None) -> None:
-    """Cancel a signal's postponements and dismissals, unless it has decisions that the user has not seen."""
+def reopen_signal(uow: UnitOfWork, year_id: int, signal_id: int, *, seen_decision_count: int | None = None) -> bool:
+    """Cancel a signal's postponements and dismissals, unless it has decisions that the user has not seen.
+
+    Return whether it had any.
+    """
     signal = lock_signal_for_decision(uow, year_id, signal_id)
     if seen_decision_count not in (None, len(signal.decisions)):
         raise BudgetChanged
-    for decision in signal.decisions:
-        if decision.state in (SignalState.POSTPONED, SignalState.DISMISSED) and not decision.cancelled:
-            decision.cancelled = True
-            note_withdrawal(uow, "warning-decision", decision.id, "")
+    in_force = [
+        decision
+        for decision in signal.decisions
+        if decision.state in (SignalState.POSTPONED, SignalState.DISMISSED) and not decision.cancelled
+    ]
+    for decision in in_force:
+        decision.cancelled = True
+        note_withdrawal(uow, "warning-decision", decision.id, "")
     summarize_signal(signal, day_of(uow.now))
+    return bool(in_force)
 
 
-def record_project_for_need(uow: UnitOfWork, year_id: int, signal_id: int, key: str, project: str) -> None:
-    """Record the project that meets a need raised in opinions. The published answer does not change."""
+def record_project_for_need(uow: UnitOfWork, year_id: int, signal_id: int, key: str, project: str) -> bool:
+    """Record the project that meets a need raised in opinions. The published answer does not change.
+
+    Return False if the same project is already on record.
+    """
     signal = lock_signal_for_decision(uow, year_id, signal_id)
     project = checked_text(project, "project", required=True)
     item = next(
@@ -174,8 +185,10 @@ def record_project_for_need(uow: UnitOfWork, year_id: int, signal_id: int, key: 
         item.outcome = True
         item.active = False
         _record_decision(uow, signal, SignalState.DONE, [key], comment=comment)
-    elif all(decision.comment != comment for decision in signal.decisions):
+        return True
+    if all(decision.comment != comment for decision in signal.decisions):
         raise BudgetChanged
+    return False
 
 
 def projects_to_report(session: Session, decision: SignalDecision, today: dt.date) -> ReportScope:

@@ -114,10 +114,12 @@ def record_visit(uow: UnitOfWork, year_id: int, project_id: int, new: NewVisit) 
     return visit.id
 
 
-def correct_visit(uow: UnitOfWork, year_id: int, visit_id: int, new: NewVisit) -> None:
-    """Replace a visit's details, and record who changed them."""
+def correct_visit(uow: UnitOfWork, year_id: int, visit_id: int, new: NewVisit) -> bool:
+    """Replace a visit's details, and record who changed them. Return whether anything changed."""
     site, visit = editable_visit(uow, year_id, visit_id)
     values = _validated_values(uow, new)
+    if all(getattr(visit, name) == value for name, value in values.items()):
+        return False
     if (new.visited_on, bool(new.verdict)) != (visit.visited_on, bool(visit.verdict)):
         visit.check_years = _answered_check(uow, site, new, visit)
     for name, value in values.items():
@@ -125,6 +127,7 @@ def correct_visit(uow: UnitOfWork, year_id: int, visit_id: int, new: NewVisit) -
     visit.changed_by = uow.actor.id
     visit.changed_at = uow.now
     reschedule_checks(uow, year_id)
+    return True
 
 
 def withdraw_visit(uow: UnitOfWork, year_id: int, visit_id: int, reason: str = "") -> None:
@@ -140,18 +143,23 @@ def withdraw_visit(uow: UnitOfWork, year_id: int, visit_id: int, reason: str = "
     reschedule_checks(uow, year_id)
 
 
-def assign_follow_up(uow: UnitOfWork, year_id: int, visit_id: int, request: str, due_on: dt.date) -> None:
-    """Give the project's owner a task. The planners get it if the owner has no account."""
+def assign_follow_up(uow: UnitOfWork, year_id: int, visit_id: int, request: str, due_on: dt.date) -> bool:
+    """Give the project's owner a task. The planners get it if the owner has no account.
+
+    Return False if the same task is already open.
+    """
     (year, project, _access), visit = editable_visit(uow, year_id, visit_id)
     request = checked_text(request, "follow_up", required=True)
     require_date_within_next_year(uow, due_on, "due_on")
-    if visit.follow_up == request:
-        return
     if visit.follow_up:
+        open_tasks = (uow.tasks.get(task.id) for task in VISIT.open_tasks(uow, visit))
+        if visit.follow_up == request and any(task.variables.get("due") == due_on.isoformat() for task in open_tasks):
+            return False
         raise BudgetChanged
     position = staffed_positions(uow, [project.owner]).get(project.owner) or planner_of(year.unit)
     visit.follow_up = request
     VISIT.start(uow, visit, year.unit, project.name, {"position": position, "due": due_on.isoformat()})
+    return True
 
 
 def _validated_values(uow: UnitOfWork, new: NewVisit) -> dict[str, object]:

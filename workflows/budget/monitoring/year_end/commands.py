@@ -11,6 +11,7 @@ from collections import Counter
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import NotAuthorized, UnitOfWork
@@ -27,7 +28,7 @@ from saanphaen.workflows.budget.ledger.command_support import (
 )
 from saanphaen.workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, FundsInUse, InvalidEntry
 from saanphaen.workflows.budget.ledger.funds import Move, append_moves, move_funds
-from saanphaen.workflows.budget.ledger.models import BudgetYear, YearActivity, YearEnd, YearProject
+from saanphaen.workflows.budget.ledger.models import BudgetYear, Movement, YearActivity, YearEnd, YearProject
 from saanphaen.workflows.budget.ledger.notifications import announce_year_end
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
 from saanphaen.workflows.budget.ledger.states import LedgerAction, MovementKind
@@ -46,7 +47,7 @@ from saanphaen.workflows.budget.monitoring.year_end.settlement import Settlement
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
 from saanphaen.workflows.core.database.entry_notes.errors import NothingToWithdraw
-from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.errors import DomainError, NothingToChange
 
 
 def why_not_settle_year(
@@ -78,8 +79,11 @@ def why_not_withdraw_year_end(
     return None
 
 
-def release_leftover(uow: UnitOfWork, year_id: int, totals: Mapping[int, int], reason: str) -> None:
-    """Set the total that each activity releases. A lower total recovers leftover money that is still free."""
+def release_leftover(uow: UnitOfWork, year_id: int, totals: Mapping[int, int], reason: str) -> bool:
+    """Set the total that each activity releases. A lower total recovers leftover money that is still free.
+
+    Return whether any money moved. A new reason for the same totals raises `NothingToChange`.
+    """
     session = uow.session
     year = lock_year(uow, year_id)
     position = load_year_position(session, year_id)
@@ -101,7 +105,12 @@ def release_leftover(uow: UnitOfWork, year_id: int, totals: Mapping[int, int], r
         raise NotLeftover
     if position.leftover + sum(movement.amount for movement in moves) < 0:
         raise FundsInUse
-    move_funds(uow, year_id, moves, basis=checked_text(reason, "reason", required=True))
+    reason = checked_text(reason, "reason", required=True)
+    if moves:
+        move_funds(uow, year_id, moves, basis=reason)
+    else:
+        _require_reason_on_record(uow, year_id, reason)
+    return bool(moves)
 
 
 def withdraw_leftover(uow: UnitOfWork, year_id: int, project_id: int, reason: str) -> None:
@@ -125,10 +134,10 @@ def settle_year(
     *,
     seen_digest: str | None = None,
     unknown_is_zero: bool = False,
-) -> None:
+) -> bool:
     """Record the year-end list, using the suggestion for each row that has no decision.
 
-    `seen_digest` identifies the list that the user saw.
+    `seen_digest` identifies the list that the user saw. Return False if the list is already on record.
     """
     year, settlement = _lock_settlement(uow, year_id)
     if refusal := why_not_settle_year(budget_access_of(uow), year, settlement.position):
@@ -138,6 +147,8 @@ def settle_year(
         raise BudgetChanged
     decisions = {row.key: decisions.get(row.key, row.suggestion) for row in settlement.rows}
     reasons = {key: checked_text(decision.reason, "reason") for key, decision in decisions.items()}
+    is_recorded = False
+    explained: set[int | None] = set()  # The rows whose reason is stored.
     with _changing_year_end(uow, year, settlement.position):
         for row in settlement.rows:
             settlement.check(row, decisions[row.key])
@@ -145,6 +156,8 @@ def settle_year(
             if (is_returned or settlement.has_year_ended) and row.is_unknown and not unknown_is_zero:
                 raise SpendingUnknown
             if is_returned:
+                is_recorded = True
+                explained.add(row.key)
                 returned = decisions[row.key].returned - row.money.recorded_return
                 append_moves(uow, year_id, [Move(row.key, None, returned, MovementKind.RETURN)], basis=reasons[row.key])
         position = settlement.position
@@ -155,14 +168,22 @@ def settle_year(
             and settlement.rows
             and (is_changed or position.outdated_lapses or not position.has_year_end)
         ):
-            _append_decision(uow, position, _year_end_row(uow, year_id, settlement, decisions), reasons)
-            for row in (row for row in decided if not row.is_changed_by(decisions[row.key])):
-                detail = f"{activity_name(uow, row.key)} · {reasons[row.key]}"
-                log_year_event(uow, year_id, LedgerAction.CARRY_OVER, detail)
+            is_recorded = True
+            explained |= _append_decision(uow, position, _year_end_row(uow, year_id, settlement, decisions), reasons)
+            explained -= {row.key for row in decided if not row.is_changed_by(decisions[row.key])}
+        for key in (key for key, reason in reasons.items() if reason and key not in explained):
+            if not settlement.has_year_ended:
+                raise NothingToChange(activity_id=key)
+            is_recorded = True  # The history keeps the reason for an amount that stays as it is.
+            log_year_event(uow, year_id, LedgerAction.CARRY_OVER, f"{activity_name(uow, key)} · {reasons[key]}")
+    return is_recorded
 
 
-def extend_carry_over(uow: UnitOfWork, year_id: int, until: dt.date, reason: str) -> None:
-    """Set the last day of the year's carry-over, on the basis of the Finance Ministry's agreement."""
+def extend_carry_over(uow: UnitOfWork, year_id: int, until: dt.date, reason: str) -> bool:
+    """Set the last day of the year's carry-over, on the basis of the Finance Ministry's agreement.
+
+    Return whether the day changed. A new reason for the same day raises `NothingToChange`.
+    """
     year, settlement = _lock_settlement(uow, year_id)
     if refusal := why_not_extend_carry_over(budget_access_of(uow), year, day_of(uow.now)):
         raise refusal
@@ -170,9 +191,12 @@ def extend_carry_over(uow: UnitOfWork, year_id: int, until: dt.date, reason: str
     first_day, last_day = settlement.carry_over_date_limits
     if not first_day <= until <= last_day:
         raise InvalidEntry(field="until")
+    if until == settlement.until:
+        _require_reason_on_record(uow, year_id, reason)
+        return False
     with _changing_year_end(uow, year, settlement.position):
-        if until != settlement.until:
-            append_moves(uow, year_id, [Move(None, None, 0, MovementKind.EXTENSION, until)], basis=reason)
+        append_moves(uow, year_id, [Move(None, None, 0, MovementKind.EXTENSION, until)], basis=reason)
+    return True
 
 
 def reverse_year_end(uow: UnitOfWork, year_id: int, reason: str) -> None:
@@ -229,8 +253,13 @@ def _changing_year_end(uow: UnitOfWork, year: BudgetYear, before: YearPosition) 
     announce_year_end(uow, year.id, before, after)
 
 
-def _append_decision(uow: UnitOfWork, before: YearPosition, row: YearEnd, reasons: Mapping[int | None, str]) -> None:
-    """Store a decision and log its effect. It replaces the amounts that an earlier version stored."""
+def _append_decision(
+    uow: UnitOfWork, before: YearPosition, row: YearEnd, reasons: Mapping[int | None, str]
+) -> set[int | None]:
+    """Store a decision and log its effect. It replaces the amounts that an earlier version stored.
+
+    Return the keys of the rows whose amounts changed.
+    """
     previous = _carried_and_lapsed(before)
     if before.year_end is None:
         for (key, kind), amount in (+previous).items():
@@ -243,6 +272,7 @@ def _append_decision(uow: UnitOfWork, before: YearPosition, row: YearEnd, reason
         if amount:
             detail = " · ".join(filter(None, (activity_name(uow, key), reasons.get(key))))
             log_year_event(uow, row.year_id, LedgerAction(kind), detail, amount)
+    return {key for (key, _kind), amount in differences.items() if amount}
 
 
 def _carried_and_lapsed(position: YearPosition) -> Counter[tuple[int | None, MovementKind]]:
@@ -252,3 +282,9 @@ def _carried_and_lapsed(position: YearPosition) -> Counter[tuple[int | None, Mov
         amounts[key, MovementKind.CONTRACT_LAPSE] = money.lapsed_contract
         amounts[key, MovementKind.LAPSE] = money.lapsed - money.lapsed_contract
     return amounts
+
+
+def _require_reason_on_record(uow: UnitOfWork, year_id: int, reason: str) -> None:
+    """Refuse a reason that comes with no movement to store it, unless an earlier movement has it."""
+    if not uow.session.scalar(select(Movement.id).filter_by(year_id=year_id, basis=reason).limit(1)):
+        raise NothingToChange

@@ -101,8 +101,10 @@ def assign(
 
 def withdraw_assignment(
     uow: UnitOfWork, plan_key: str, uid: str, *, position: str | None = None, instance_id: str = "", reason: str = ""
-) -> None:
+) -> bool:
     """Withdraw a part from its office. The office's edits are kept.
+
+    Return whether the part was assigned.
 
     Raises:
         NotAuthorized: The actor is not one of the plan's writers.
@@ -119,6 +121,7 @@ def withdraw_assignment(
                 )
             _notify_withdrawal(uow, copy, assignment, ": ".join(filter(None, (_WITHDRAWN_REASON, note.reason))))
         withdraw_parts(uow, copy.document, {uid}, reason=_WITHDRAWN_REASON)
+    return assignment is not None
 
 
 def _note_recall(uow: UnitOfWork, copy: WorkingCopy, assignment: AssignedPart, reason: str) -> EntryNote:

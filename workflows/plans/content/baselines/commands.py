@@ -56,8 +56,10 @@ def lock_baseline(uow: UnitOfWork, plan_key: str, uid: str) -> Baseline | None:
         return _indicator(copy, uid).baseline
 
 
-def set_baseline_from_catalogue(uow: UnitOfWork, plan_key: str, uid: str, value_key: str) -> None:
+def set_baseline_from_catalogue(uow: UnitOfWork, plan_key: str, uid: str, value_key: str) -> bool:
     """Give an indicator the baseline, year, unit, area and source of the value with a `CatalogueValue.key`.
+
+    Return whether anything changed.
 
     Raises:
         MeasureNotFound: The value is not in a catalogue that both the plan and the actor may use.
@@ -65,6 +67,7 @@ def set_baseline_from_catalogue(uow: UnitOfWork, plan_key: str, uid: str, value_
     """
     with edit_working_copy_or_share(uow, plan_key) as copy:
         copy.change(uid, _link_to_key(uow, copy, _indicator(copy, uid), value_key))
+    return copy.has_changes
 
 
 def add_indicator(uow: UnitOfWork, plan_key: str, uid: str, value_key: str, *, parent: str | None = None) -> None:
@@ -76,10 +79,14 @@ def add_indicator(uow: UnitOfWork, plan_key: str, uid: str, value_key: str, *, p
         copy.add(Item(uid=uid, body=_link_to_key(uow, copy, Indicator(), value_key), parent=parent))
 
 
-def unlink(uow: UnitOfWork, plan_key: str, uid: str) -> None:
-    """End an indicator's link. Its baseline stays as a typed number, without the catalogue's source."""
+def unlink(uow: UnitOfWork, plan_key: str, uid: str) -> bool:
+    """End an indicator's link. Its baseline stays as a typed number, without the catalogue's source.
+
+    Return whether it was linked.
+    """
     with edit_working_copy_or_share(uow, plan_key) as copy:
         copy.change(uid, replace(_indicator(copy, uid), measure=None))
+    return copy.has_changes
 
 
 def with_latest_baselines(session: Session, content: Content, latest: Mapping[str, LatestValue]) -> Content:

@@ -73,8 +73,10 @@ def sending_rights(read: UnitOfWork, intake: Document, position: str) -> Sending
     return SendingRights(may_add=task is not None, may_resend=invitation is not None, task=task)
 
 
-def invite(uow: UnitOfWork, plan_key: str, positions: Collection[str], *, due: dt.date, note: str = "") -> None:
+def invite(uow: UnitOfWork, plan_key: str, positions: Collection[str], *, due: dt.date, note: str = "") -> int:
     """Give offices the task of proposing projects. An open task is replaced if its date or note differs.
+
+    Return how many offices got a task. One that already has the same task is skipped.
 
     Raises:
         NotAuthorized: The actor is not one of the plan's writers.
@@ -83,6 +85,7 @@ def invite(uow: UnitOfWork, plan_key: str, positions: Collection[str], *, due: d
     intake = open_intake(uow, plan_key)
     if not set(positions) <= invitable_offices(uow, intake).keys():
         raise ContentRefused(f"Expected staffed offices of {intake.unit}, but got another.", field="offices")
+    invited_count = 0
     for position in dict.fromkeys(positions):
         variables = {"plan": plan_key, "position": position, "due": due.isoformat(), "request": note}
         if earlier := uow.session.get(ContentAssignment, (intake.id, position)):
@@ -92,22 +95,31 @@ def invite(uow: UnitOfWork, plan_key: str, positions: Collection[str], *, due: d
             _withdraw(uow, earlier, _INVITED_AGAIN_REASON)
         invitation = ContentAssignment(document_id=intake.id, uid=position, position=position)
         INVITATION.start(uow, invitation, intake.unit, intake.title, variables)
+        invited_count += 1
+    return invited_count
 
 
-def finish_proposing(uow: UnitOfWork, plan_key: str, position: str) -> None:
-    """Complete an office's task, if it is still open.
+def finish_proposing(uow: UnitOfWork, plan_key: str, position: str) -> bool:
+    """Complete an office's task, and return whether it was still open.
 
     Raises:
         DraftsUnsent: The office has drafts that it could no longer send afterwards.
     """
     intake = get_document(uow.session, intake_key(plan_key))
-    if invitation := uow.session.get(ContentAssignment, (intake.id, position)):
-        INVITATION.complete(uow, invitation, PROPOSE_PROJECTS, {})
+    invitation = uow.session.get(ContentAssignment, (intake.id, position))
+    return invitation is not None and INVITATION.complete(uow, invitation, PROPOSE_PROJECTS, {})
 
 
-def close_call(uow: UnitOfWork, plan_key: str) -> None:
-    """End the offices' tasks. Drafts and proposals stay, and a writer of the plan can invite offices again."""
-    _close(get_calling_plan(uow, plan_key, lock=True), uow)
+def close_call(uow: UnitOfWork, plan_key: str) -> bool:
+    """End the offices' tasks. Drafts and proposals stay, and a writer of the plan can invite offices again.
+
+    Return whether any office was still invited.
+    """
+    plan = get_calling_plan(uow, plan_key, lock=True)
+    intake = find_intake(uow.session, plan)
+    was_open = bool(intake and invitations_of(uow.session, intake))
+    _close(plan, uow)
+    return was_open
 
 
 def with_call(binding: Binding[Document]) -> Binding[Document]:

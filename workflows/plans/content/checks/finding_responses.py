@@ -45,8 +45,10 @@ class NodeRefused(DomainError):
     user_message = N_("This target cannot be chosen for the plan. Choose one from the list.")
 
 
-def answer_finding(uow: UnitOfWork, plan_key: str, key: str, *, reason: str, likeness: Likeness | None = None) -> None:
+def answer_finding(uow: UnitOfWork, plan_key: str, key: str, *, reason: str, likeness: Likeness | None = None) -> bool:
     """Dismiss a finding, or classify its two projects. The answer applies until the finding changes.
+
+    Return False if the finding already has this answer.
 
     Raises:
         FindingGone: The finding no longer exists, or already has a different answer.
@@ -60,9 +62,10 @@ def answer_finding(uow: UnitOfWork, plan_key: str, key: str, *, reason: str, lik
             raise ReasonRequired("Expected a reason why the finding is set aside, but got none.")
         if (existing_answer := finding.answer) is not None:
             if (existing_answer.likeness, existing_answer.reason) == (likeness, reason):
-                return
+                return False
             raise FindingGone
         record_answer(uow, copy, finding, reason=reason, likeness=likeness)
+    return True
 
 
 def record_answer(
@@ -83,8 +86,10 @@ def record_answer(
     copy.change(finding.uid, replace(body, answers=(*body.answers, new_answer)))
 
 
-def reopen_finding(uow: UnitOfWork, plan_key: str, key: str, *, seen_version: str | None = None) -> None:
+def reopen_finding(uow: UnitOfWork, plan_key: str, key: str, *, seen_version: str | None = None) -> bool:
     """Withdraw the answer to a finding.
+
+    Return whether it had an answer.
 
     Raises:
         FindingGone: The finding no longer exists, or its answer's version differs from `seen_version`.
@@ -102,6 +107,7 @@ def reopen_finding(uow: UnitOfWork, plan_key: str, key: str, *, seen_version: st
                     answers=tuple(stored_answer for stored_answer in body.answers if stored_answer != finding.answer),
                 ),
             )
+    return copy.has_changes
 
 
 def lock_alignments(uow: UnitOfWork, plan_key: str, uid: str) -> tuple[Alignment, ...]:
@@ -111,8 +117,10 @@ def lock_alignments(uow: UnitOfWork, plan_key: str, uid: str) -> tuple[Alignment
         return item.body.alignments if item else ()
 
 
-def align(uow: UnitOfWork, plan_key: str, uid: str, *alignments: Alignment, serves: bool) -> None:
+def align(uow: UnitOfWork, plan_key: str, uid: str, *alignments: Alignment, serves: bool) -> bool:
     """Link an object to nodes of higher-level plans, or remove those links if `serves` is false.
+
+    Return whether anything changed.
 
     Raises:
         NodeRefused: A node cannot be selected, or a judgement (a rating of the link) is unknown.
@@ -137,6 +145,7 @@ def align(uow: UnitOfWork, plan_key: str, uid: str, *alignments: Alignment, serv
             [replace(alignment, name=nodes[key].name) for key, alignment in alignments_by_key.items()] if serves else []
         )
         copy.change(uid, replace(body, alignments=(*others, *added)))
+    return copy.has_changes
 
 
 def _get_finding(uow: UnitOfWork, copy: WorkingCopy, key: str) -> ContentFinding:

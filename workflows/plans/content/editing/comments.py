@@ -122,8 +122,8 @@ def owners_for(
 
 def add_comment(
     uow: UnitOfWork, plan_key: str, uid: str, text: str, *, owner: str, position: str, quote: str = "", anchor: str = ""
-) -> None:
-    """Comment on an object and notify the owner. An identical open comment is not added again.
+) -> ContentComment | None:
+    """Comment on an object and notify the owner. Return None if the actor has an identical open comment.
 
     Raises:
         NotAuthorized: The actor may not read any of the working copy.
@@ -151,9 +151,13 @@ def add_comment(
         raise OwnerRefused(field="owner")
     unresolved = open_comments(session, document.id)
     quote = shortened(quote, MAX_QUOTE_LENGTH)
-    identity = (uid, anchor, text, owner, uow.actor.id)
-    if any((other.uid, other.anchor, other.text, other.owner, other.asked_by) == identity for other in unresolved):
-        return
+    identity = (uid, anchor, quote, text, owner, position, uow.actor.id)
+    if any(
+        (other.uid, other.anchor, other.quote, other.text, other.owner, other.owner_position, other.asked_by)
+        == identity
+        for other in unresolved
+    ):
+        return None
     if len(unresolved) >= MAX_OPEN_COMMENTS:
         raise TooManyComments
     row = ContentComment(
@@ -173,10 +177,11 @@ def add_comment(
     session.add(row)
     session.flush()
     _notify_about_comment(uow, content, row, owner, position)
+    return row
 
 
-def settle_comment(uow: UnitOfWork, plan_key: str, number: int, answer: str = "") -> None:
-    """Resolve a comment and notify its author. Repeating the same answer has no effect.
+def settle_comment(uow: UnitOfWork, plan_key: str, number: int, answer: str = "") -> bool:
+    """Resolve a comment and notify its author. Return False if the actor has already given this answer.
 
     Raises:
         NotAuthorized: `may_settle` does not allow the actor to resolve the comment.
@@ -199,7 +204,7 @@ def settle_comment(uow: UnitOfWork, plan_key: str, number: int, answer: str = ""
     if len(answer) > MAX_COMMENT_LENGTH:
         raise CommentRefused(field="answer")
     if (row.settled_by, row.answer) == (uow.actor.id, answer):
-        return
+        return False
     update_if_open = update(ContentComment).filter_by(id=number, settled_at=None).returning(ContentComment.id)
     if session.scalar(update_if_open.values(answer=answer, settled_by=uow.actor.id, settled_at=uow.now)) is None:
         raise CommentSettled
@@ -207,6 +212,7 @@ def settle_comment(uow: UnitOfWork, plan_key: str, number: int, answer: str = ""
     settle_proposal(session, [row.owner], key_prefix=_notification_key(row), now=uow.now, kind=MessageKind.PLAN_COMMENT)
     if may_act_in(session, row.asked_by, [row.asked_as], uow.now):
         _notify_about_comment(uow, content, row, row.asked_by, row.asked_as, answer=answer)
+    return True
 
 
 def may_settle(row: ContentComment, document: Document, person: str, positions: Collection[str]) -> bool:

@@ -90,20 +90,25 @@ def carry_over(uow: UnitOfWork, plan_key: str) -> int:
         return _fill_empty_plan(uow, copy, source, projects)
 
 
-def carry_projects(uow: UnitOfWork, plan_key: str, uids: Collection[str]) -> None:
-    """Copy the chosen projects of the previous plan that a plan lacks. An empty plan begins as in `carry_over`."""
+def carry_projects(uow: UnitOfWork, plan_key: str, uids: Collection[str]) -> int:
+    """Copy the chosen projects of the previous plan that a plan lacks. An empty plan begins as in `carry_over`.
+
+    Return the number of projects that were copied.
+    """
     with edit_working_copy(uow, plan_key) as copy:
         source = previous_content(uow, copy.document)
         if not copy.has_parts(None):
             _fill_empty_plan(uow, copy, source, set(uids))
-            return
+            return len(copy.content().every(Project))
         draft = copy.content()
-        missing = _with_parts_and_sets(source, projects_to_carry(source, draft).intersection(uids))
+        projects = projects_to_carry(source, draft).intersection(uids)
+        missing = _with_parts_and_sets(source, projects)
         for item in source.items.values():
             if item.uid in missing and copy.find(item.uid) is None:
                 links = tuple(_carried_link(link, source, copy, missing) for link in item.body.links)
                 links = tuple(_with_known_issue(link, draft) for link in links)
                 _add_carried(copy, source, replace(item, body=replace(item.body, links=links)))
+    return len(projects)
 
 
 def projects_to_carry(source: Content, draft: Content) -> set[str]:

@@ -10,10 +10,12 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.errors import NothingToChange
 from saanphaen.workflows.plans.access.edition_access import Reader, find_readable_editions
 from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
 from saanphaen.workflows.plans.content.new_plan.copying import copies_by_origin
@@ -103,18 +105,26 @@ class OfferReply:
     to_cluster: bool = False  # whether a province refers it to its cluster, which starts a linked proposal
 
 
-def record_offer_answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: OfferReply) -> str:
-    """Answer one proposal as `answer_together` does. Return the project that keeps some of it, or an empty string."""
+class AnswerOutcome(NamedTuple):
+    """What the answer to one offer did."""
+
+    remnant_uid: str  # The project in which some of an earlier answer remains, or an empty string.
+    is_sender_notified: bool
+
+
+def record_offer_answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: OfferReply) -> AnswerOutcome:
+    """Answer one proposal as `answer_together` does."""
     return answer_together(uow, plan_key, {offer_id: reply.turn}, reply)[offer_id]
 
 
-def answer_together(uow: UnitOfWork, plan_key: str, turns: Mapping[int, int], reply: OfferReply) -> dict[int, str]:
+def answer_together(
+    uow: UnitOfWork, plan_key: str, turns: Mapping[int, int], reply: OfferReply
+) -> dict[int, AnswerOutcome]:
     """Give all these proposals the same answer, and notify their senders. `turns` has each offer's `turn` by its ID.
 
     Whatever an earlier answer added and the new one does not is removed, unless it was edited or the plan is signed.
-    Return for each offer the uid of the project in which some of it remains, or an empty string. A return changes
-    nothing in the plan, and neither does declining a revision of an accepted proposal. Repeating an answer changes only
-    its reason.
+    Return the outcomes by the offers' IDs. A return changes nothing in the plan, and neither does declining a revision
+    of an accepted proposal. Repeating an answer changes only its reason.
 
     Raises:
         NotAuthorized: The actor is not a writer of the plan.
@@ -128,7 +138,7 @@ def answer_together(uow: UnitOfWork, plan_key: str, turns: Mapping[int, int], re
         PartOfClusterOffer: A merged proposal would move, although the cluster has it in the project it was merged into.
         NothingToMergeInto: The plan has no such project.
     """
-    remnants = {}
+    outcomes = {}
     with edit_working_copy(uow, plan_key) as copy:
         plan = copy.document
         proposals = _proposals_to_answer(uow, plan, turns, reply)
@@ -142,11 +152,11 @@ def answer_together(uow: UnitOfWork, plan_key: str, turns: Mapping[int, int], re
         copy.offer_removals.forget()
     reconcile(uow, plan)
     for proposal, event in zip(proposals, events, strict=True):
-        _notify_sender(uow, copy, proposal.current.row, event)
-        remnants[event.offer_id] = _project_with_remnants(uow, copy, proposal, event)
+        is_notified = _notify_sender(uow, copy, proposal.current.row, event)
+        outcomes[event.offer_id] = AnswerOutcome(_project_with_remnants(uow, copy, proposal, event), is_notified)
     if plan.level == PlanLevel.PROVINCE:
         _update_linked_proposals(uow, plan, proposals, events, reply)
-    return remnants
+    return outcomes
 
 
 def _proposals_to_answer(
@@ -300,7 +310,8 @@ def _update_linked_proposals(
 ) -> None:
     """Propose to the cluster what was referred to it, and withdraw the offers that the new answer contradicts."""
     if reply.to_cluster:
-        offer_projects(uow, plan.plan_key, [answer.target for answer in answers], note=reply.reason)
+        with suppress(NothingToChange):  # The answer itself stores the reason.
+            offer_projects(uow, plan.plan_key, [answer.target for answer in answers], note=reply.reason)
         return
     if reply.outcome == OfferState.RETURNED or (holder := find_offer_holder(uow.session, plan, uow.now)) is None:
         return
@@ -334,10 +345,11 @@ def _repeats_answer(
     return offered.state is OfferState.TAKEN or present_uids == expected_uids
 
 
-def take_from_edition(uow: UnitOfWork, plan_key: str, origin: ObjectOrigin) -> str:
+def take_from_edition(uow: UnitOfWork, plan_key: str, origin: ObjectOrigin) -> tuple[str, bool]:
     """Copy a project from a province's sealed edition, without an offer from the province.
 
-    A project is copied only once. Return the uid of its copy, or of the project into which it was merged.
+    A project is copied only once. Return the uid of its copy, or of the project into which it was merged, and
+    whether the copy is new.
 
     Raises:
         PlanNotFound: The plan does not belong to the province's cluster, the cluster may not read the edition, or the
@@ -348,7 +360,7 @@ def take_from_edition(uow: UnitOfWork, plan_key: str, origin: ObjectOrigin) -> s
         key = source.frame.unit, origin.uid
         earlier_offers = offers_of_project(uow.session, copy.document, key)
         if (existing_uid := cluster_project_uids(copy.content(), earlier_offers).get(key)) is not None:
-            return existing_uid
+            return existing_uid, False
         previous_offer = filter_current_offers(earlier_offers).get(key)
         row = create_offer(
             uow, copy.document, source, origin.uid, previous_offer=previous_offer, edition=origin.edition
@@ -370,7 +382,7 @@ def take_from_edition(uow: UnitOfWork, plan_key: str, origin: ObjectOrigin) -> s
         copy.offer_removals.forget()
     reconcile(uow, copy.document)
     _notify_sender(uow, copy, row, event)
-    return into
+    return into, True
 
 
 def _record_answer(
@@ -395,11 +407,11 @@ def _record_answer(
     )
 
 
-def _notify_sender(uow: UnitOfWork, copy: WorkingCopy, row: Offer, answer: ProposalEvent) -> None:
+def _notify_sender(uow: UnitOfWork, copy: WorkingCopy, row: Offer, answer: ProposalEvent) -> bool:
     if (plan := find_source_plan(uow.session, copy.document, row)) is None:
-        return
+        return False
     host = copy.find(answer.target) if answer.act == Act.MERGE else None
-    notify_of_offers(
+    return notify_of_offers(
         uow.session,
         plan,
         [row],

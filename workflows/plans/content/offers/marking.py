@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from sqlalchemy.orm import Session
 
@@ -38,11 +38,17 @@ def funder_to_mark(proposal: Proposal, draft: Content) -> Funder | None:
     return Funder.PROVINCE if Funder.CLUSTER in funders and not proposal.is_awaiting_first_answer else None
 
 
-def mark_funder(uow: UnitOfWork, plan_key: str, offer_id: int, funder: Funder) -> bool:
+class MarkedFunder(NamedTuple):
+    """Whether naming a funder changed the draft, and whether that draft follows a signed edition."""
+
+    is_changed: bool
+    is_for_next_edition: bool
+
+
+def mark_funder(uow: UnitOfWork, plan_key: str, offer_id: int, funder: Funder) -> MarkedFunder:
     """List an offered project's money under the province or the cluster. The amounts of third parties stay theirs.
 
-    Only the province's draft changes. Return whether the plan is signed, so that the mark awaits the next edition.
-    Repeating the command changes nothing.
+    Only the province's draft changes. Repeating the command changes nothing.
 
     Raises:
         NotAuthorized: The actor is not a writer of the plan.
@@ -61,4 +67,4 @@ def mark_funder(uow: UnitOfWork, plan_key: str, offer_id: int, funder: Funder) -
             raise OfferChanged(state=proposal.state)
         for item in marked:
             copy.change(item.uid, item.body)
-    return is_signed(copy.document)
+    return MarkedFunder(is_changed=copy.has_changes, is_for_next_edition=is_signed(copy.document))

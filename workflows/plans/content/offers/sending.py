@@ -17,6 +17,7 @@ from sqlalchemy import update
 
 from saanphaen.engine import NotAuthorized
 from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.core.errors import NothingToChange
 from saanphaen.workflows.organization.geography import cluster_of, province_of, provinces_overlapping
 from saanphaen.workflows.plans.content.models import Offer, ProposalEvent
 from saanphaen.workflows.plans.content.new_plan.copying import detach_with_parts
@@ -87,6 +88,7 @@ def offer_projects(
         OfferedProjectUnnamed: A project has no name.
         JointBenefitMissing: The note, which explains how the provinces benefit together, is empty.
         TooManyOffers: The province would exceed `MAX_OFFERS`.
+        NothingToChange: Nothing is sent again, so a new note would be lost.
     """
     session = uow.session
     province = get_writable_plan(uow, plan_key)
@@ -111,6 +113,8 @@ def offer_projects(
             new_offers.append(row)
     _store_revisions(uow, new_offers, proposals, issue=issue)
     reconcile(uow, cluster)
+    if note and not new_offers and any(proposals[uid].current.row.note != note for uid in uids):
+        raise NothingToChange
     if not new_offers or cluster is province:  # An external cluster learns of them from a file.
         return new_offers
     if not takes_only_addenda(cluster):

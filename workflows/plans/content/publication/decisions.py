@@ -65,8 +65,10 @@ def release_book(uow: UnitOfWork, plan_key: str, sha256: str, ruling: str, reaso
     _record(uow, document, [PublicationDecision(sha256=sha256, name=book.name, ruling=ruling, reason=reason)])
 
 
-def confirm_pictures(uow: UnitOfWork, plan_key: str, hashes: Collection[str]) -> None:
+def confirm_pictures(uow: UnitOfWork, plan_key: str, hashes: Collection[str]) -> int:
     """Record that some pictures of a plan's chapters show no citizen number. Those already confirmed are skipped.
+
+    Return how many of them still waited for a decision.
 
     Raises:
         NotAuthorized: The actor is not a planner of the plan.
@@ -81,6 +83,7 @@ def confirm_pictures(uow: UnitOfWork, plan_key: str, hashes: Collection[str]) ->
         raise PublicationChanged
     decisions = [PublicationDecision(sha256=sha256, name="", ruling=Ruling.CONFIRM, reason="") for sha256 in chosen]
     _record(uow, document, decisions)
+    return len(chosen)
 
 
 def replace_book(uow: UnitOfWork, plan_key: str, sha256: str, copy: Attachment) -> None:

@@ -52,14 +52,14 @@ def notify_of_offers(
     name: str = "",
     event: ProposalEvent | None = None,
     to_office: bool = False,
-) -> None:
+) -> bool:
     """Notify the writers of a plan of the current state of offers that were sent together.
 
     `fate` is what happened to the offer after it was answered, such as its removal; the answer's reason does not apply
     to that and is omitted. `into_from` is the source province of the project into which the offer was merged.
     `event` is the act to report, if it is not a new offer. An office, and not the writers, hears of its own answers.
     `name` replaces the name of the first offer. With `to_office`, the office hears of an act that the planners entered
-    for it.
+    for it. Return whether anybody holds the position that is to be notified.
     """
     first = offers[0]
     has_office = document.level == PlanLevel.PROVINCE and first.province != document.unit
@@ -88,3 +88,4 @@ def notify_of_offers(
     people = sorted({holder.person for holder in holders_of_any(session, [position], now)})
     notices = [Notice(person_id=person_id, kind=MessageKind.PLAN_OFFER, key=key, facts=facts) for person_id in people]
     notify(session, notices, now=now)
+    return bool(people)

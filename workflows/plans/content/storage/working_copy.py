@@ -205,6 +205,11 @@ class WorkingCopy:
         )
         self._has_structure_changed = False
 
+    @property
+    def has_changes(self) -> bool:
+        """Whether anything was added, changed, moved or removed through this working copy."""
+        return bool(self._log)
+
     def content(self) -> Content:
         """Return the whole current content."""
         return Content(self.frame, map(item_from_row, in_plan_order(self._rows.values())))

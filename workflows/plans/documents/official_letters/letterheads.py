@@ -90,8 +90,10 @@ def locked_letterhead(uow: UnitOfWork, document: Document) -> Letterhead:
 
 def change_letterhead(
     uow: UnitOfWork, document: Document, settings: Mapping[str, str | None], emblem: bytes | None
-) -> None:
+) -> bool:
     """Save a new letterhead for all plans of a unit. If `emblem` is None, the current emblem is kept.
+
+    Return whether anything changed.
 
     Raises:
         NotAuthorized: The actor is not a writer of the unit's plans.
@@ -99,6 +101,8 @@ def change_letterhead(
     POLICY.check_position(uow.session, "change_letterhead", uow.actor, uow.now, position=planner_group_of(document))
     before = locked_letterhead(uow, document)
     values = {"book_digits": before.book_digits, **settings, "emblem": before.emblem if emblem is None else emblem}
-    if any(getattr(before, name) != value for name, value in values.items()):
+    is_changed = any(getattr(before, name) != value for name, value in values.items())
+    if is_changed:
         author_columns = {"actor": uow.actor.id, "capacity": uow.actor.capacity, "at": uow.now}
         uow.session.add(Letterhead(unit=document.unit, **values, **author_columns))
+    return is_changed

@@ -18,8 +18,10 @@ from saanphaen.workflows.plans.rules.registry_numbers import LETTER_NUMBERED
 from saanphaen.workflows.plans.states import StepState
 
 
-def number_letter(uow: UnitOfWork, letter: LetterContext, number: str, *, previous: str) -> None:
+def number_letter(uow: UnitOfWork, letter: LetterContext, number: str, *, previous: str) -> bool:
     """Give a letter its number, or correct the `previous` one. The signature's own audit entry stays as it is.
+
+    Return False if the letter already has this number.
 
     Raises:
         NotAuthorized: The actor does not write the plan.
@@ -37,7 +39,7 @@ def number_letter(uow: UnitOfWork, letter: LetterContext, number: str, *, previo
     if current is None or not current.takes_number or current.number not in {previous, number}:
         raise LetterNumberChanged(field="number")
     if current.number == number:
-        return
+        return False
     details = {"plan": document.plan_key, "of_task": task.id, "number": number}
     uow.history.attest(task.instance_id, LETTER_NUMBERED, details, element_id=None)
     # Make the task and the letter searchable by the new number.
@@ -48,6 +50,7 @@ def number_letter(uow: UnitOfWork, letter: LetterContext, number: str, *, previo
         session.execute(update(Consultation).where(of_round).values(letter_number=number))
     elif _last_signature(uow, document, task.element_id) == task.id:
         document.submission_number = number
+    return True
 
 
 def _last_signature(uow: UnitOfWork, document: Document, element_id: str) -> str | None:

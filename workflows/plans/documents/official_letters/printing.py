@@ -13,7 +13,7 @@ import datetime as dt
 import hashlib
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
@@ -346,6 +346,13 @@ def find_current_print(prints: Sequence[StoredLetter], context: LetterContext) -
     )
 
 
+class StoredCopy(NamedTuple):
+    """The current copy of a letter. `is_new` is False if somebody else stored it first."""
+
+    id: int
+    is_new: bool
+
+
 def store_letter(
     uow: UnitOfWork,
     context: LetterContext,
@@ -353,7 +360,7 @@ def store_letter(
     version_and_letterhead: tuple[str, int],
     *,
     replaces: int | None,
-) -> int:
+) -> StoredCopy:
     """Store a print of a letter and return its id.
 
     If a concurrent request has already stored a print, the id of that print is returned instead.
@@ -365,7 +372,7 @@ def store_letter(
     if (
         existing := find_current_print(list_stored_letters(session, document), context)
     ) is not None and existing.id != replaces:
-        return existing.id
+        return StoredCopy(existing.id, is_new=False)
     stored = StoredLetter(
         document_id=document.id,
         task_id=context.task.id,
@@ -392,7 +399,7 @@ def store_letter(
     uow.history.attest(
         instance_id, LETTER_STORED, details | ({"replaces": existing.id} if existing else {}), element_id=None
     )
-    return stored.id
+    return StoredCopy(stored.id, is_new=True)
 
 
 def file_name(kind: LetterKind, suffix: str) -> str:

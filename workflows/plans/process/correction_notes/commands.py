@@ -37,8 +37,8 @@ def why_not_correct(read: UnitOfWork, original: Original) -> ApprovalIsOpen | No
     return ApprovalIsOpen() if isinstance(original.record, Task) and open_approvals_of(read, original.record) else None
 
 
-def add_correction(uow: UnitOfWork, kind: str, key: str, text: str, *, letter_number: str = "") -> None:
-    """Add a note to a record of the actor's position. Repeating the latest note has no effect.
+def add_correction(uow: UnitOfWork, kind: str, key: str, text: str, *, letter_number: str = "") -> bool:
+    """Add a note to a record of the actor's position. Return False if it repeats the latest note.
 
     Raises:
         OriginalNotFound: The actor's position has made no such record.
@@ -50,9 +50,10 @@ def add_correction(uow: UnitOfWork, kind: str, key: str, text: str, *, letter_nu
     if original.kind is OriginalKind.PAPER_RECORD:
         raise SecondPersonNeeded(act=PAPER_CORRECTION)
     _validate(original, text, letter_number)
-    _store(uow, original, text, letter_number)
+    is_added = _store(uow, original, text, letter_number)
     if letter_number and original.kind is OriginalKind.TASK:
         find_task_by(uow.session, original.key, letter_number)
+    return is_added
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,7 +94,7 @@ def _validate(original: Original, text: str, letter_number: str) -> None:
     )
 
 
-def _store(uow: UnitOfWork, original: Original, text: str, letter_number: str, **confirmation: object) -> None:
+def _store(uow: UnitOfWork, original: Original, text: str, letter_number: str, **confirmation: object) -> bool:
     instance_id = str(original.instance_id or "")
     if instance_id:
         uow.instances.hold(instance_id)
@@ -103,7 +104,7 @@ def _store(uow: UnitOfWork, original: Original, text: str, letter_number: str, *
         raise refusal
     earlier = corrections_for(uow.session, original.kind, original.key)
     if earlier and (earlier[-1].reason, earlier[-1].value) == (text.strip(), letter_number):
-        return
+        return False
     note = add_note(uow, original.kind, original.key, NoteAction.CORRECTED, text, value=letter_number)
     notify_correction_note(uow.session, note)
     if instance_id:
@@ -112,3 +113,4 @@ def _store(uow: UnitOfWork, original: Original, text: str, letter_number: str, *
             notify_approvers(uow, original.record, RequestChange.CORRECTED, reason=note.reason)
             details["of_task"] = original.key  # The entry then does not keep an approver from withdrawing an agreement.
         uow.history.attest(instance_id, CORRECTION_ADDED, {**details, **confirmation}, element_id=None)
+    return True
