@@ -205,9 +205,9 @@ def test_the_year_end_stores_each_reason_or_refuses_it(sqlite_url, tmp_path):
         with pytest.raises(NothingToChange):
             office.run(release_leftover, {1: MILLION // 2}, REASON)
 
-        office.go_to("2026-09-20")
+        running = office.later
         with pytest.raises(NothingToChange):
-            office.run(settle_year, {1: SettlementDecision(0, 0, REASON)})
+            run(office, settle_year, running.id, {running.activities["paving"]: SettlementDecision(0, 0, REASON)})
 
         office.go_to("2027-01-05")
         planner, page = office.browser("planner"), f"/budget/{office.year_id}/year-end"

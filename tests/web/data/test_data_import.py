@@ -64,7 +64,8 @@ def test_files_are_imported_together_unless_they_change_a_value_or_have_a_questi
     assert "4.csv" in page.text
     after = planner.get(planner.post(*form_of(page)).location)
     assert html.fromstring(after.text).xpath("//@data-file") == ["preview", "preview", "applied", "applied"]
-    assert {style for style, _text in flashed(planner, planner.post(*form_of(page)))} == {"due"}
+    other_tab = form_of(page, form_token="another drawing")
+    assert {style for style, _text in flashed(planner, planner.post(*other_tab))} == {"due"}
     assert values(product) == [120, 130, 120, 130]
 
 
@@ -146,9 +147,10 @@ def test_a_heading_that_begins_the_name_is_not_repeated(product):
 
 def test_a_preview_that_was_already_imported_says_so(product):
     planner = product.browser(PLANNER)
-    preview = planner.get(upload(planner, HOTELS).location)
-    planner.post(*form_of(preview))
+    url = upload(planner, HOTELS).location
+    first, second = (form_of(planner.get(url)) for _tab in range(2))
+    planner.post(*first)
 
-    ((style, text),) = flashed(planner, planner.post(*form_of(preview)))
+    ((style, text),) = flashed(planner, planner.post(*second))
 
     assert (style, "ไม่ได้นำเข้าซ้ำ" in text, values(product)) == ("due", True, [120, 130])

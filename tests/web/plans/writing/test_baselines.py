@@ -6,15 +6,16 @@ from decimal import Decimal
 
 import pytest
 
+from saanphaen.workflows.plans.content.baselines.commands import unlink
 from saanphaen.workflows.plans.content.objects.kinds import Indicator, Issue
 from saanphaen.workflows.plans.content.objects.values import Baseline
 from tests.support.data.catalogue import NAME, SOURCE, UNIT
 from tests.support.data.statistics import imported
 from tests.support.organization.demo_people import browser_of
 from tests.support.pages.edit_forms import OpenForm
-from tests.support.pages.flashed import DONE_THEN_NOT, tones_of_two_tabs
 from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.drafting import LAMPANG as PLAN_KEY
 from tests.support.plans.plan_pages import files_of, send
 from tests.support.plans.working_copy import FINDINGS, sign, to_signature
 from tests.support.plans.writing import DESK, WRITERS, add_content_object, content_of, form_in, save_object_form
@@ -37,8 +38,9 @@ def uid(drafting, planner):
     return uid
 
 
-def test_a_link_that_is_already_removed_is_not_confirmed_again(planner, uid):
-    assert tones_of_two_tabs(planner, f"{DESK}/{uid}", "unlink", {"unlink": "1"}) == DONE_THEN_NOT
+def test_unlinking_says_whether_there_was_a_link(drafting, uid):
+    with drafting.engine.unit_of_work(drafting.holder(WRITERS).actor) as uow:
+        assert [unlink(uow, PLAN_KEY, uid) for _time in range(2)] == [True, False]
 
 
 def test_staff_follow_a_sealed_number_and_reviewers_read_its_source_as_text(drafting, planner, uid):
