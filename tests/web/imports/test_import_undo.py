@@ -14,6 +14,7 @@ from saanphaen.workflows.participation.opinions.intake.importing import imports_
 from tests.support.command import Command
 from tests.support.imports.import_cases import ADMIN, CASES, SECOND
 from tests.support.imports.import_pages import count, every_kind, send, states, upload
+from tests.support.pages.flashed import tone
 from tests.support.participation.opinions import group_opinions, open_hearing, round_transaction
 
 UNDO = "/imports/1/undo"
@@ -56,6 +57,7 @@ def test_the_result_page_leads_to_the_undo(product, case):
 
     assert states(product) == ["undone"]
     assert "ถอนเมื่อ" in browser.get("/imports/1").text
+    assert tone(browser, browser.post(UNDO, {})) == "due"
 
 
 def test_the_history_of_a_plan_shows_its_undone_import(product):

@@ -18,6 +18,7 @@ from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.plans.models import Document
 from tests.support.core.task_forms import date_fields
 from tests.support.pages.crawl import Visitor, traced_statements
+from tests.support.pages.flashed import DONE_THEN_NOT, tone
 from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.offers import CLUSTER, FIRE, LAMPANG, ROAD, PlanDrafters
 from tests.support.plans.proposals import propose_for_office
@@ -87,8 +88,8 @@ def test_a_return_and_each_disagreement_give_tasks_that_end_with_their_cause(pro
     cluster.answer(second, "taken")
     assert (disagreements(lampang), roles_with_tasks(product)) == (["funded_twice"], PROVINCE)
     assert lampang.reads("//@data-mark") == ["cluster"]
-    for _click in range(2):
-        assert lampang.send(f"{lampang.offers}/{second}/funder?funder=cluster", {})[0] == 303
+    marking = f"{lampang.offers}/{second}/funder?funder=cluster"
+    assert [tone(lampang.browser, lampang.browser.post(marking)) for _click in range(2)] == DONE_THEN_NOT
     assert (tasks(product), lampang.reads("//@data-mark | //@data-changed")) == ([], [])
     assert lampang.send(f"{lampang.offers}/{second}/funder?funder=province", {})[0] == 409
 
