@@ -31,6 +31,12 @@ class Application(Flask):
     jinja_environment = _Templates
     jinja_options = {"finalize": without_exponent, "bytecode_cache": CompiledTemplates()}  # noqa: RUF012 - Flask copies it
 
+    @override
+    def create_jinja_environment(self) -> Environment:
+        environment = super().create_jinja_environment()
+        environment.undefined = undefined_class()
+        return environment
+
 
 def configured_application(settings: Settings) -> Flask:
     """Return an application that has its configuration but no routes yet."""
@@ -47,7 +53,6 @@ def configured_application(settings: Settings) -> Flask:
     if settings.trusted_proxies:
         hops = settings.trusted_proxies
         app.wsgi_app = ProxyFix(app.wsgi_app, x_for=hops, x_proto=hops, x_host=hops)  # type: ignore[method-assign]
-    app.jinja_env.undefined = undefined_class()
     app.jinja_env.trim_blocks = app.jinja_env.lstrip_blocks = True
     app.jinja_env.add_extension(TrimIndentation)
     app.jinja_env.filters["attributes"] = html_attributes
