@@ -24,6 +24,7 @@ from werkzeug.wrappers import Response as AnyResponse
 from saanphaen.engine import SYSTEM, UnitOfWork
 from saanphaen.web.core.composition import composition, reading, transact
 from saanphaen.web.core.encryption import current_cipher
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.http.extensions import csrf
 from saanphaen.web.core.outbound.http_client import AddressForbidden, check_url
 from saanphaen.web.core.permissions import expect
@@ -167,8 +168,8 @@ def remove() -> AnyResponse:
     """Remove one of the person's addresses."""
     address_id = AddressRemoval().address
     person = current_user.person_id
-    if is_valid_id(address_id) and transact(lambda uow: remove_address(uow.session, person, address_id)):
-        flash(_("Removed. Nothing more will be sent there."), "done")
+    is_removed = is_valid_id(address_id) and transact(lambda uow: remove_address(uow.session, person, address_id))
+    confirm_outcome(is_removed, _("Removed. Nothing more will be sent there."))
     return redirect(url_for("notification_settings.show"), code=303)
 
 

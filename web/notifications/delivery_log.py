@@ -127,21 +127,32 @@ def again() -> Response:
     """Resend the selected deliveries, skipping those that are still queued."""
     selected_ids = list(filter(is_valid_id, dict.fromkeys(LogAction().deliveries)))
 
-    def resend_selected(uow: UnitOfWork) -> int:
-        count = 0
+    def resend_selected(uow: UnitOfWork) -> tuple[int, int]:
+        """Return how many were resent, and how many were skipped because they held an account's link."""
+        count = link_count = 0
         for delivery in selected_ids[:PAGE_SIZE]:
             try:
                 resend_delivery(uow.session, delivery, actor=uow.actor, now=uow.now)
                 count += 1
-            except (DeliveryNotFound, LinkNotStored, DeliveryStillQueued):
+            except LinkNotStored:
+                link_count += 1
+            except (DeliveryNotFound, DeliveryStillQueued):
                 continue
-        return count
+        return count, link_count
 
-    count = transact(resend_selected)
+    count, link_count = transact(resend_selected)
     if count:
         flash(ngettext("Resending %(num)d message.", "Resending %(num)d messages.", count), "done")
-    else:
+        if skipped_count := len(selected_ids) - count - link_count:
+            flash(_("Messages skipped, because they are queued or deleted: %(count)s.", count=skipped_count), "due")
+    elif not link_count:
         flash(_("Nothing was sent. Select messages that are not already queued."), "due")
+    if link_count:
+        message = _(
+            "Messages skipped, because their links are not stored: %(count)s. Send new links from “Accounts”.",
+            count=link_count,
+        )
+        flash(message, "due")
     return redirect(url_for("deliveries.index", **LogCriteria().link_arguments), code=303)
 
 

@@ -16,6 +16,7 @@ from werkzeug.wrappers import Response
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading, composition, reading, transact
 from saanphaen.web.core.display.qr_codes import qr_code_svg
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.http.preferences import set_session_language
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -141,8 +142,8 @@ def add_mute() -> Response | tuple[str, int]:
 def end_mute() -> Response:
     """Unmute a plan or cycle."""
     key = MuteSubject().about
-    transact(lambda uow: unmute(uow.session, current_user.person_id, key))
-    flash(_("The plan is no longer muted."), "done")
+    was_muted = transact(lambda uow: unmute(uow.session, current_user.person_id, key))
+    confirm_outcome(was_muted, _("The plan is no longer muted."))
     return redirect(url_for("notification_settings.show"), code=303)
 
 

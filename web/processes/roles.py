@@ -18,6 +18,7 @@ from werkzeug.wrappers import Response
 
 from saanphaen.engine import DraftState, Process, UnitOfWork
 from saanphaen.web.core.composition import Reading, directory, reading
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.inputs import Code, Query
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -187,11 +188,14 @@ def name_role(role: str) -> Response | tuple[str, int]:
     with reading() as read:
         form = RenameRoleForm(read, role)
 
-    def rename(uow: UnitOfWork) -> None:
+    def rename(uow: UnitOfWork) -> bool:
+        if form.names() == _current_role_names(uow, role):
+            return False
         rename_role(uow.session, role, form.names(), reason=form.reason, actor=uow.actor, now=uow.now)
+        return True
 
-    if form.submit(rename):
-        flash(_("Renamed. Everything that uses the role shows the new name."), "done")
+    if saved := form.submit(rename):
+        confirm_edit(saved.result, _("Renamed. Everything that uses the role shows the new name."))
         return redirect(url_for("processes.role", role=role), code=303)
     with reading() as read:
         return _render_role(read, role, form), form.status

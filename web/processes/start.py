@@ -123,12 +123,25 @@ def _start_and_open(case: NewCase) -> Response:
     instance_id = transact(start_and_claim)
     with reading() as read:
         user_tasks = read.tasks.find(TaskFilter(instance_id=instance_id, actor=current_user.actor), limit=1)
+        progress = _describe_start(read, instance_id)
     number = _("case %(id)s", id=instance_id)
     if user_tasks:
         flash(f"{_('Started. Its first task is yours.')} ({number})", "done")
         return redirect(url_for("tasks.show", task_id=user_tasks[0].id), code=303)
-    flash(f"{_('Started. Its first task has gone to whoever is responsible.')} ({number})", "done")
+    flash(f"{progress} ({number})", "done")
     return redirect(url_for("processes.new_matter"), code=303)
+
+
+def _describe_start(read: Reading, instance_id: str) -> str:
+    """Say what has become of a new case whose first task is not the user's."""
+    instance = read.instances.get(instance_id)
+    if read.tasks.find(TaskFilter(root_id=instance_id), limit=1):
+        return str(_("Started. Its first task has gone to whoever is responsible."))
+    if instance.ended_at is not None:
+        return str(_("Started. The case needed nobody's work, and has already ended."))
+    if instance.has_incident:
+        return str(_("Started, but the case has stopped at an error. It waits for an administrator."))
+    return str(_("Started. Nobody has a task in it yet."))
 
 
 def find_startable_process(read: Reading, definition: ProcessDefinition) -> StartableProcess | None:

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from typing import Any, Final
 
-from flask import flash, redirect, render_template, request, url_for
+from flask import redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
@@ -15,6 +15,7 @@ from werkzeug.wrappers import Response
 from saanphaen.engine import Draft, UnitOfWork
 from saanphaen.web.core.composition import Reading, directory, reading, transact
 from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.inputs import Parameter, Query
 from saanphaen.web.core.pagination import CursorPage, int_cursor
 from saanphaen.web.core.permissions import expect
@@ -109,7 +110,7 @@ def save_translations() -> Response | tuple[str, int]:
         rows = [replace(row, before=conflicts.get(row.source, row.before)) for row in submitted]
         with reading() as read:
             return _render_page(read, scope, rows, errors), 409
-    flash(_("Translations saved: %(count)s.", count=len(texts)), "done")
+    confirm_edit(texts, _("Translations saved: %(count)s.", count=len(texts)))
     return redirect(_url(), code=303)
 
 

@@ -102,9 +102,10 @@ def mute(session: Session, person: str, business_key: str, *, reason: str, until
     cancel_muted_deliveries(session, person, business_key, now=now)
 
 
-def unmute(session: Session, person: str, business_key: str) -> None:
-    """Resume a person's notifications about a plan or cycle."""
-    session.execute(delete(Mute).where(Mute.person_id == person, Mute.business_key == business_key))
+def unmute(session: Session, person: str, business_key: str) -> bool:
+    """Resume a person's notifications about a plan or cycle. Return whether it was muted."""
+    removal = delete(Mute).where(Mute.person_id == person, Mute.business_key == business_key)
+    return session.scalar(removal.returning(Mute.business_key)) is not None
 
 
 def addresses_of(session: Session, person: str) -> Sequence[Address]:

@@ -22,7 +22,9 @@ from saanphaen.web.notifications.delivery.web_push import public_key
 from saanphaen.web.organization.accounts.owner_notifications import set_closed
 from saanphaen.web.organization.accounts.service import any_account
 from saanphaen.workflows.notifications.channels import Channel
-from saanphaen.workflows.notifications.preference_commands import addresses_of
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import Notice, notify
+from saanphaen.workflows.notifications.preference_commands import addresses_of, remove_address
 from tests.support.notifications.deliveries import LOOPBACK, Reaching
 from tests.support.notifications.sending import SITE
 from tests.support.servers.fake_dns import refusing_port
@@ -252,3 +254,18 @@ def _claims(authorization: str, key: str) -> dict[str, Any]:
 
 def _bytes(text: str) -> bytes:
     return base64.urlsafe_b64decode(text + "=" * (-len(text) % 4))
+
+
+def test_nothing_more_is_sent_to_a_removed_address(webhook: Reaching, other: Receiver) -> None:
+    webhook.connect(f"{other.url}/hook", new_webhook_secret())
+    with webhook.office.engine.unit_of_work(SYSTEM) as uow:
+        notice = Notice(
+            person_id="somchai", kind=MessageKind.OVERDUE, key="queued", facts={"name": "ยกร่างแผน"}, urgent=True
+        )
+        notify(uow.session, [notice], now=uow.now)
+        (address,) = addresses_of(uow.session, "somchai")
+        remove_address(uow.session, "somchai", address.id)
+
+    webhook.deliver("ยกร่างแผน")
+
+    assert other.requests() == []

@@ -15,6 +15,7 @@ from saanphaen.workflows.organization.positions.appointments import appoint, end
 from saanphaen.workflows.organization.positions.capacities import capacities_of, holders_of
 from saanphaen.workflows.organization.positions.departures import orders_ending_with, settle_dependent_terms
 from saanphaen.workflows.organization.positions.successions import appoint_successor
+from saanphaen.workflows.organization.structure.offices import close_office
 from tests.integration.organization.conftest import CLERK, NOW
 from tests.support.clock import ManualClock
 from tests.support.organization.appointments import STRATEGY, a_planner, a_task_of
@@ -248,3 +249,14 @@ def test_whoever_governs_the_leading_province_heads_the_cluster_from_the_same_da
     assert [one.person for one in holders_of(session, "cluster_head@NU1", later)] == [second]
     appoint(session, second, "governor@TH-52", start=later, actor=CLERK, now=NOW)
     assert holders_of(session, "cluster_head@NU2", later) == []
+
+
+def test_the_tasks_of_a_closed_office_go_back_to_its_position(staffed_engine: ProcessEngine) -> None:
+    position = "agency@TH-52-AGRI"
+    task = a_task_of(staffed_engine, position, in_office(staffed_engine, position))
+    with staffed_engine.unit_of_work(CLERK) as uow:
+        close_office(uow.session, "TH-52-AGRI", reason="ยุบรวม", actor=CLERK, now=uow.now)
+
+    staffed_engine.run_due()
+
+    assert staffed_engine.task(task).assignee is None

@@ -24,6 +24,7 @@ from tests.support.api.client import Api, api, credentials
 from tests.support.command import Command
 from tests.support.engine import camunda_modeler
 from tests.support.imports.import_cases import ADMIN, SECOND
+from tests.support.pages.two_windows import assert_confirms_once
 from tests.support.product import Product
 from tests.support.servers.request_scheduling import house
 
@@ -131,6 +132,8 @@ def test_the_page_needs_two_people_and_only_the_requester_gets_the_token(api):
     assert first.post(f"/service-accounts/{number}/token").status_code == 303
     with pytest.raises(NotAuthorized), api.engine.unit_of_work(Actor(f"service:{number}")) as uow:
         revoke(uow, number)
+    first.get("/service-accounts")
+    assert_confirms_once(first, "/service-accounts", "/revoke")
 
 
 def test_bad_and_large_bodies_are_problems(api):

@@ -161,6 +161,7 @@ def test_a_day_off_is_withdrawn_with_a_reason(drafting: Product) -> None:
     done = browser.post(address, {"act": "confirm", "seen": seen(look), "v:note": "ยกเลิกตามมติ"})
 
     assert (silent.status_code, done.status_code) == (422, 303)
+    assert "ออกจากปฏิทินแล้ว" in browser.get(done.location).text
     assert address not in browser.get("/holidays?year=2570").text
     assert "ยกเลิกตามมติ" in browser.get("/holidays/changes").text
 
@@ -189,7 +190,7 @@ def test_a_correction_of_a_holiday_that_a_colleague_replaced_keeps_what_was_type
     browser = switched_browser(drafting, ADMIN)
     address = re.findall(r"(/holidays/\d+)/withdraw", browser.get("/holidays?year=2570").text)[0]
     preview = OpenForm(browser, browser.post(address, a_day(drafting)), "v:note")
-    assert preview.send({"act": "confirm"}).status_code == 303
+    assert "แก้ไขรายการเป็น" in browser.get(preview.send({"act": "confirm"}).location).text
 
     late = preview.send({"act": "confirm", "v:name": "วันหยุดของฉัน"})
 

@@ -81,6 +81,7 @@ def test_what_did_not_arrive_is_found_and_sent_once_more(product: Product, admin
     assert "ปลายทางไม่รู้จักหรือไม่รับที่อยู่นี้" in found
     assert "แผนพัฒนาจังหวัดลำปาง" in found
     assert "กำลังส่งข้อความ 1 รายการอีกครั้ง" in again
+    assert "ระบบไม่ได้ส่งซ้ำ 1 ข้อความ เพราะรอส่งอยู่แล้วหรือลบไปแล้ว" in again
     assert "ส่งซ้ำแล้ว" in again
     assert "ยังไม่ได้ส่ง" in nothing
     assert "ควรส่งตั้งแต่" not in again

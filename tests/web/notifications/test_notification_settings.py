@@ -15,6 +15,7 @@ from saanphaen.workflows.notifications.messages import Notice, notify
 from saanphaen.workflows.notifications.preference_commands import get_preferences, mutes_of, save_language
 from saanphaen.workflows.notifications.preferences import NewTaskTiming, QuietHours
 from saanphaen.workflows.organization.models import Person
+from tests.support.pages.two_windows import assert_confirms_once
 from tests.support.product import Product
 from tests.support.web import Browser
 
@@ -96,7 +97,7 @@ def test_a_plan_is_muted_with_a_reason_and_heard_of_again(prepared: Product, per
     muted = browser.post(f"{PAGE}/mute", {"about": key, "reason": "รอมติ ก.บ.จ.", "days": "30"}, follow_redirects=True)
     with prepared.engine.reading() as read:
         (mute,) = mutes_of(read.session, person, read.now)
-    browser.post(f"{PAGE}/unmute", {"about": key})
+    assert_confirms_once(browser, PAGE, "/unmute", {"about": key})
 
     assert (silent.status_code, foreign.status_code) == (422, 422)
     assert 'value="30" selected' in silent.text

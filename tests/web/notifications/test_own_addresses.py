@@ -27,6 +27,7 @@ from saanphaen.workflows.notifications.preference_commands import (
     get_preferences,
 )
 from saanphaen.workflows.organization.structure.calendar_areas import areas_of
+from tests.support.pages.two_windows import assert_confirms_once
 from tests.support.product import Product
 from tests.support.security.addresses import ADDRESSES
 from tests.support.security.side_effect_monitor import CONNECTS, monitor_side_effects
@@ -120,7 +121,7 @@ def test_a_new_secret_address_ends_the_one_before(prepared: Product, person: str
     with prepared.engine.reading() as read:
         (entry,) = [one for one in addresses_of(read.session, person) if one.channel == "calendar"]
     assert entry.lookup not in new  # whoever reads the database cannot fetch it
-    browser.post(f"{PAGE}/remove", {"address": str(entry.id)})
+    assert_confirms_once(browser, PAGE, "/remove", {"address": str(entry.id)})
     assert outside.get(new).status_code == 404
 
 

@@ -204,7 +204,7 @@ def test_the_log_of_messages_does_not_send_a_link_once_more(staffed: StaffedInst
     log = admin.get("/deliveries").text
     assert "คำเชิญให้เข้าสู่ระบบครั้งแรก" in log
     assert 'name="delivery"' not in log
-    admin.post("/deliveries/again", {"delivery": "1"})
+    assert "ไม่ได้เก็บลิงก์" in admin.post("/deliveries/again", {"delivery": "1"}, follow_redirects=True).text
     assert staffed.courier.deliver(Channel.EMAIL) == 0
 
 

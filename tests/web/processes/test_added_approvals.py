@@ -23,7 +23,7 @@ from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.messages import list_notifications
 from saanphaen.workflows.notifications.new_tasks.unsignable import find_unsignable_tasks
 from saanphaen.workflows.organization.authority import OwnRequest, SecondAnswer
-from saanphaen.workflows.organization.custom_cases import NewCase, start_case
+from saanphaen.workflows.organization.custom_cases import NewCase, start_case, withdraw_case
 from saanphaen.workflows.organization.directory.position_holders import CachedPositions, OrganizationPositions
 from saanphaen.workflows.organization.directory.vacancies import units_with_too_few_people
 from saanphaen.workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
@@ -570,3 +570,14 @@ def test_one_holder_is_too_few_for_two_answers(product):
     with product.engine.reading() as read:
         assert "TH-52" in units_with_too_few_people(read.session, "province_office_head", 2, read.now)
         assert "TH-52" not in units_with_too_few_people(read.session, "province_office_head", 1, read.now)
+
+
+def test_an_approver_is_told_that_the_case_was_withdrawn_after_their_work(product):
+    first, _second = request(product, "given_up", PLANNER, [HEAD, GOVERNOR])
+    answer(product, first)
+
+    with product.engine.unit_of_work(product.holder(PLANNER).actor) as uow:
+        withdraw_case(uow, first.instance_id, "ไม่เดินทางแล้ว")
+    product.engine.run_due()
+
+    assert changes_told(product, HEAD, first) == ["case_withdrawn"]

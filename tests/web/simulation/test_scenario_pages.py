@@ -12,6 +12,7 @@ from werkzeug.test import TestResponse
 from saanphaen.web.processes.test_runs.scenario_labels import difference_sentences
 from saanphaen.workflows.simulation.test_runs.outcomes import DifferenceKind, OutcomeDifference
 from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.two_windows import NOT_DONE, button, open_form, tones
 from tests.support.processes.drafts import BEGINNING, Trial
 from tests.support.web import Browser, Office
 
@@ -254,3 +255,12 @@ def test_only_the_result_that_the_page_showed_is_accepted(admin: Browser, office
     assert "scenarios/accept" in admin.get(draft).text
     OpenForm(admin, draft, "scenario", containing="accept").send(chosen)
     assert "scenarios/accept" not in admin.get(draft).text
+
+
+def test_a_scenario_that_a_colleague_has_removed_is_reported(admin: Browser, office: Office) -> None:
+    draft = _kept(admin, office)
+    first, second = (open_form(admin, draft, "/scenarios/remove") for _window in range(2))
+
+    scenario = button(admin, draft, "scenario")
+
+    assert [tones(first, scenario), tones(second, scenario)] == [[], [NOT_DONE]]

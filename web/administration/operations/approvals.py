@@ -44,6 +44,7 @@ from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.approvals import may_approve_repair, waiting_proposals, waiting_repairs
 from saanphaen.web.core.permissions.route_guards import opens, requires_admin_or_auditor, signed_in
 from saanphaen.web.core.record_forms import Form, LongText
+from saanphaen.web.core.task_forms import told
 from saanphaen.workflows.core.database.ids import is_valid_id
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
@@ -214,8 +215,7 @@ def answer_act(number: int, answer: str) -> str | Response | tuple[str, int]:
             return _close_outdated(number, outdated_reason)
         transact(lambda uow: close(uow, number, state, note=form.note))
     except RequestAnswered:
-        flash(_("Someone else has already acted on this. Check the current status."), "due")
-        return redirect(url_for("operations.asked_act", number=number), code=303)
+        return _report_earlier_answer(number, form)
     flash(
         _("Rejected. The requester has been notified.") if state is RequestState.REFUSED else _("Request withdrawn."),
         "done",
@@ -271,6 +271,17 @@ def _render_list(text: str) -> str:
             ),
             action_of=request_action_label,
         )
+
+
+def _report_earlier_answer(number: int, form: AnswerForm) -> Response | tuple[str, int]:
+    """Say that the request was already answered, and show a typed reason that could not be stored."""
+    problem = _("Someone else has already acted on this. Check the current status.")
+    with reading() as read:
+        stored_note = _readable_request(read, number)[0].note
+    if form.note not in {"", stored_note}:
+        return _render_request(number, form=form, problem=problem), 409
+    flash(problem, "due")
+    return redirect(url_for("operations.asked_act", number=number), code=303)
 
 
 def _approve(change_request: ChangeRequest) -> str | Response | tuple[str, int]:
@@ -338,5 +349,6 @@ def _render_request(number: int, *, form: AnswerForm | None = None, problem: str
             if change_request.is_waiting and _is_own_as_head(change_request)
             else "",
             form=form or AnswerForm(),
+            unsaved_answers=told(form.bound) if form and not change_request.is_waiting else (),
             problem=problem,
         )

@@ -19,6 +19,7 @@ from saanphaen.web.administration.service_accounts import labels
 from saanphaen.web.administration.service_accounts.labels import FIELDS, SCOPES, scope_label
 from saanphaen.web.core.composition import Reading, composition, reading, transact
 from saanphaen.web.core.forms.change_commands import register_change_command, register_value_kind
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.forms.date_ranges import limit_years_from_today
 from saanphaen.web.core.forms.page_forms import OFFICES
 from saanphaen.web.core.pagination import cursor_page, int_cursor
@@ -175,8 +176,9 @@ def token(service_id: int) -> ResponseReturnValue:
 @describe_route(_l("Cancel a service account"), expect.RECORD_ADMINS)
 def revoke(service_id: int) -> ResponseReturnValue:
     """Revoke an account immediately."""
-    transact(lambda uow: commands.revoke(uow, service_id))
-    return _redirect_to_list(_("The service account is cancelled. Its token no longer works."), "done")
+    is_revoked = transact(lambda uow: commands.revoke(uow, service_id))
+    confirm_outcome(is_revoked, _("The service account is cancelled. Its token no longer works."))
+    return redirect(url_for("service_accounts.index"), code=303)
 
 
 def _redirect_to_list(message: str, tone: str) -> ResponseReturnValue:

@@ -153,8 +153,9 @@ def disable(login: str, reason: str) -> None:
 
     demo = read_settings().demo
     with open_installation() as engine, engine.unit_of_work() as uow:
-        set_closed(uow, _require_account(uow.session, login), closed=True, by=uow.actor.id, reason=reason, demo=demo)
-    print_line(f"{login} may no longer sign in.")
+        account = _require_account(uow.session, login)
+        is_changed = set_closed(uow, account, closed=True, by=uow.actor.id, reason=reason, demo=demo)
+    print_line(f"{login} may no longer sign in." if is_changed else f"Nothing to do: {login} is already disabled.")
 
 
 @command.command()
@@ -167,12 +168,12 @@ def enable(login: str, reason: str) -> None:
 
     with open_installation() as engine, engine.unit_of_work() as uow:
         account = _require_account(uow.session, login)
-        set_closed(uow, account, closed=False, by=uow.actor.id, reason=reason)
+        is_changed = set_closed(uow, account, closed=False, by=uow.actor.id, reason=reason)
         if not account.is_open(uow.now):
             raise click.ClickException(
                 f"Expected somebody who is in office, but the person of {login!r} has left: appoint them again first."
             )
-    print_line(f"{login} may sign in.")
+    print_line(f"{login} may sign in." if is_changed else f"Nothing to do: {login} is already enabled.")
 
 
 @command.command("make-administrator")
@@ -193,15 +194,18 @@ def make_administrator(login: str, reason: str) -> None:
 
     with open_installation() as engine, engine.unit_of_work() as uow:
         account = _require_account(uow.session, login)
-        if account.person_id not in {holder.person for holder in holders_of(uow.session, ADMIN, uow.now)}:
+        is_new = account.person_id not in {holder.person for holder in holders_of(uow.session, ADMIN, uow.now)}
+        if is_new:
             start = earliest_start_today(uow.session, ADMIN, account.person_id, uow.now)
             appoint(uow.session, account.person_id, ADMIN, start=start, actor=uow.actor, now=uow.now)
             log_account_action(
                 uow, [account.person_id], AccountActionKind.ADMINISTRATOR, by=uow.actor.id, reason=reason
             )
-        set_closed(uow, account, closed=False, by=uow.actor.id, reason=reason)
+        is_reopened = set_closed(uow, account, closed=False, by=uow.actor.id, reason=reason)
         can_sign_in = account.has_begun
-    print_line(f"{login} is an administrator.")
+    print_line(f"{login} is an administrator." if is_new else f"{login} is already an administrator.")
+    if is_reopened:
+        print_line("The account was disabled, and is now enabled.")
     if not can_sign_in:
         print_line(f"There is no password yet: saanphaen users set-password {login}")
 

@@ -102,7 +102,14 @@ def withdraw_submit(holiday_id: int) -> str | tuple[str, int] | Response:
     if revision is None:
         with reading() as read:
             return _render_withdrawal_page(existing, form, preview_moved_due_dates(read, change), changed=True), 409
-    flash(_("“%(name)s” on %(day)s is a working day again.", name=existing.name, day=short_date(existing.date)), "done")
+    flash(
+        _(
+            "“%(name)s” on %(day)s has been removed from the calendar.",
+            name=existing.name,
+            day=short_date(existing.date),
+        ),
+        "done",
+    )
     return redirect(url_for("holidays.change", revision=revision), code=303)
 
 
@@ -124,10 +131,11 @@ def _submit(holiday_id: int | None) -> str | tuple[str, int] | Response:
     if revision is None:
         with reading() as read:
             return _render_edit_page(form, existing, preview_moved_due_dates(read, change), changed=True), 409
-    flash(
-        _("“%(name)s” on %(day)s has been added to the calendar.", name=holiday.name, day=short_date(holiday.date)),
-        "done",
-    )
+    facts = {"name": holiday.name, "day": short_date(holiday.date)}
+    if existing is None:
+        flash(_("“%(name)s” on %(day)s has been added to the calendar.", **facts), "done")
+    else:
+        flash(_("The entry is corrected to “%(name)s” on %(day)s.", **facts), "done")
     return redirect(url_for("holidays.change", revision=revision), code=303)
 
 

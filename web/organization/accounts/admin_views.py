@@ -25,6 +25,7 @@ from werkzeug.wrappers import Response
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading, composition, directory, reading, transact
 from saanphaen.web.core.forms.change_commands import submit_change
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.inputs import Action, Code, Parameter, Query, SearchText
 from saanphaen.web.core.pagination import cursor_page
 from saanphaen.web.core.permissions import expect
@@ -209,7 +210,8 @@ def end_sessions(account_id: int) -> Response:
 
     count = transact(end_and_log)
     log_security_event("sessions_ended_by_administrator", account=account_id, by=current_user.account_id, count=count)
-    flash(ngettext("%(num)d device is signed out.", "%(num)d devices are signed out.", count), "done")
+    signed_out = ngettext("%(num)d device is signed out.", "%(num)d devices are signed out.", count)
+    confirm_outcome(count, signed_out, otherwise=_("There were no sessions to end."))
     return _redirect_to_account(account_id)
 
 
@@ -238,9 +240,9 @@ def set_closed(account_id: int) -> str | Response | tuple[str, int]:
     def command() -> SetAccountClosed:
         return SetAccountClosed(account_id, form.closes, form.reason)
 
-    if not form.submit_change(command):
+    if not (saved := form.submit_change(command)):
         return _render_account(account_id, form), form.status
-    report_account_change(command(), None)
+    report_account_change(command(), saved.result)
     return _redirect_to_account(account_id)
 
 
@@ -295,9 +297,9 @@ def send_link(account_id: int) -> str | Response | tuple[str, int]:
 @describe_route(_l("Unblock an account"), expect.RECORD_ADMINS)
 def clear_waiting(account_id: int) -> Response:
     """Unblock an account that is locked out after too many failed attempts."""
-    transact(lambda uow: lockout.clear(uow.session, account_id=_account_or_404(uow, account_id).id))
+    count = transact(lambda uow: lockout.clear(uow.session, account_id=_account_or_404(uow, account_id).id))
     log_security_event("waiting_cleared", account=account_id, by=current_user.account_id)
-    flash(_("The account is unblocked."), "done")
+    confirm_outcome(count, _("The account is unblocked."), otherwise=_("There was no block to remove."))
     return _redirect_to_account(account_id)
 
 
@@ -307,9 +309,9 @@ def clear_waiting(account_id: int) -> Response:
 def clear_bucket() -> Response:
     """Unblock one IP address or sign-in name."""
     key = AccountAction().lockout_key
-    transact(lambda uow: lockout.clear(uow.session, key=key))
+    count = transact(lambda uow: lockout.clear(uow.session, key=key))
     log_security_event("waiting_cleared", by=current_user.account_id)
-    flash(_("The block has been removed."), "done")
+    confirm_outcome(count, _("The block has been removed."), otherwise=_("There was no block to remove."))
     return redirect(url_for("users.index"), code=303)
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from typing import Any, Final
 
 from flask import flash
@@ -23,7 +23,7 @@ from saanphaen.web.organization.accounts.commands import (
     SetAccountClosed,
     UnlinkIdentity,
 )
-from saanphaen.web.organization.accounts.invitation_commands import InvitePeople
+from saanphaen.web.organization.accounts.invitation_commands import InvitePeople, SentInvitations
 from saanphaen.web.organization.accounts.invites.invitations import IssuedLink
 from saanphaen.web.organization.accounts.invites.views import slips_page
 from saanphaen.web.organization.accounts.security_log import log_security_event
@@ -66,14 +66,16 @@ def account_error_message(error: DomainError) -> str:
     return str(messages.get(str(error.facts["why"]), "")) if isinstance(error, AccountChangeRefused) else ""
 
 
-def report_account_change(command: AccountCommand[Any], result: IssuedLink | None) -> str | None:
+def report_account_change(command: AccountCommand[Any], result: object) -> str | None:
     """Log an applied command and confirm it to the user. For a sign-in slip, return the page that shows it."""
     account = command.account
     by = current_user.account_id
-    if result is not None:
+    if isinstance(result, IssuedLink):
         log_security_event("link_given", account=account, by=by, way="paper")
         return slips_page([result])
     match command:
+        case SetAccountClosed() if not result:
+            flash(_("Nothing has changed, because this was already done."), "due")
         case SetAccountClosed(closed=True):
             log_security_event("account_closed", account=account, by=by)
             flash(_("The account is closed, and all devices are signed out."), "done")
@@ -89,13 +91,14 @@ def report_account_change(command: AccountCommand[Any], result: IssuedLink | Non
     return None
 
 
-def report_invitations(command: InvitePeople, slips: Sequence[IssuedLink]) -> str | None:
+def report_invitations(command: InvitePeople, sent: SentInvitations) -> str | None:
     """Confirm invitations to the user. If some are on paper, return the page that shows their slips."""
-    log_security_event("invited_on_request", by=current_user.account_id, count=len(command.people))
-    if slips:
-        return slips_page(slips)
-    flash(ngettext("Sending %(num)d invitation.", "Sending %(num)d invitations.", len(command.people)), "done")
-    return None
+    log_security_event("invited_on_request", by=current_user.account_id, count=sent.count)
+    if sent.email_count:
+        flash(ngettext("Sending %(num)d invitation.", "Sending %(num)d invitations.", sent.email_count), "done")
+    if skipped_count := len(command.people) - sent.count:
+        flash(_("People skipped, because they no longer need an invitation: %(count)s.", count=skipped_count), "due")
+    return slips_page(sent.slips) if sent.slips else None
 
 
 def _invitation_title(read: Reading, command: InvitePeople) -> str:

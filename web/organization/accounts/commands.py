@@ -71,8 +71,11 @@ class AccountCommand(ChangeCommand[Result]):
 
 
 @dataclass(frozen=True)
-class SetAccountClosed(AccountCommand[None]):
-    """Close an account and end its sessions, or open it again. Nobody closes their own."""
+class SetAccountClosed(AccountCommand[bool]):
+    """Close an account and end its sessions, or open it again. Nobody closes their own.
+
+    The result is false if the account was in that state already.
+    """
 
     kind: ClassVar[str] = "set_account_closed"
     covers: ClassVar[tuple[str, ...]] = ("dismiss", "account_access")
@@ -102,9 +105,9 @@ class SetAccountClosed(AccountCommand[None]):
         )
 
     @override
-    def apply(self, uow: UnitOfWork, /) -> None:
+    def apply(self, uow: UnitOfWork, /) -> bool:
         demo = account_settings(uow.session).demo
-        owner_notifications.set_closed(
+        return owner_notifications.set_closed(
             uow, self.row(uow.session), closed=self.closed, by=uow.actor.id, reason=self.reason, demo=demo
         )
 

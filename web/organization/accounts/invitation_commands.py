@@ -45,8 +45,21 @@ from saanphaen.workflows.organization.safeguards.two_person_rule import enforce_
 from saanphaen.workflows.organization.staffing.rules import StaffingRules
 
 
+@dataclass(frozen=True, slots=True)
+class SentInvitations:
+    """The invitations that a command has issued."""
+
+    email_count: int
+    slips: Sequence[IssuedLink]
+
+    @property
+    def count(self) -> int:
+        """The number of people who were invited in either way."""
+        return self.email_count + len(self.slips)
+
+
 @dataclass(frozen=True)
-class InvitePeople(ChangeCommand[Sequence[IssuedLink]]):
+class InvitePeople(ChangeCommand[SentInvitations]):
     """Invite people of the requester's unit who have never used an account. The result is the slips to print.
 
     People who have signed in or left the unit by the time of the approval are skipped.
@@ -101,7 +114,7 @@ class InvitePeople(ChangeCommand[Sequence[IssuedLink]]):
         ]
 
     @override
-    def apply(self, uow: UnitOfWork, /) -> Sequence[IssuedLink]:
+    def apply(self, uow: UnitOfWork, /) -> SentInvitations:
         enforce_two_person_rule(uow.session, uow.actor, *self.actions(uow))
         invitees = self._invitees(uow)
         by_email = _emailable(uow.session, invitees)
@@ -110,7 +123,7 @@ class InvitePeople(ChangeCommand[Sequence[IssuedLink]]):
         log_account_action(
             uow, [invitee.person_id for invitee in on_paper], AccountActionKind.INVITED_BY_SLIP, by=uow.actor.id
         )
-        return _issue(uow, on_paper)
+        return SentInvitations(len(by_email), _issue(uow, on_paper))
 
     def _invitees(self, uow: UnitOfWork) -> list[Invitee]:
         return uninvited_or_unused(uow, StaffingRules(uow).own_staff(self.people))

@@ -57,12 +57,12 @@ def report_email_changes(uow: UnitOfWork, persons: Collection[str], *, by: str) 
     log_account_action(uow, set(persons) - owners, AccountActionKind.READDRESSED, by=by)
 
 
-def set_closed(uow: UnitOfWork, account: Account, *, closed: bool, by: str, reason: str, demo: bool = False) -> None:
-    """Close an account and end its sessions, or reopen it. Nothing is logged if it is already in that state."""
+def set_closed(uow: UnitOfWork, account: Account, *, closed: bool, by: str, reason: str, demo: bool = False) -> bool:
+    """Close an account and end its sessions, or reopen it. Return false if it is already in that state."""
     enforce_two_person_rule(uow.session, uow.actor, "dismiss" if closed else "account_access")
     uow.session.refresh(account, ["disabled_at"], with_for_update=True)
     if closed == (account.disabled_at is not None):
-        return
+        return False
     report_account_action(
         uow, account, AccountChangeKind.CLOSED if closed else AccountChangeKind.OPENED, by=by, reason=reason
     )
@@ -71,3 +71,4 @@ def set_closed(uow: UnitOfWork, account: Account, *, closed: bool, by: str, reas
         notify_of_unattended_tasks(uow, account.person_id, demo=demo)
     else:
         service.enable_account(account)
+    return True

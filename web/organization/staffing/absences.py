@@ -244,21 +244,26 @@ def go() -> str | tuple[str, int] | Response:
 def back(absence_id: int) -> Response:
     """End an absence early, or cancel it."""
 
-    def record_return(uow: UnitOfWork) -> bool:
+    def record_return(uow: UnitOfWork) -> tuple[bool, bool]:
+        """Return whether the absence had begun, and whether other orders let somebody act for the user."""
         session = uow.session
         now = uow.now
         person_id = current_user.person_id
-        for absence in absences_ended_by_return(session, person_id, absence_id, now):
+        absences = absences_ended_by_return(session, person_id, absence_id, now)
+        had_begun = absences[0].valid_from <= now
+        for absence in absences:
             _end_and_notify(uow, absence, now, str(_("came back")))
-        return bool(orders_without_absence(session, positions_held_by(session, person_id, now), now))
+        return had_begun, bool(orders_without_absence(session, positions_held_by(session, person_id, now), now))
 
     try:
-        has_other_orders = transact(record_return)
+        had_begun, has_other_orders = transact(record_return)
     except UnknownRecord:
         abort(404)
     except PeriodRefused:
         abort(409)
-    if has_other_orders:
+    if not had_begun:
+        flash(_("The planned absence is cancelled."), "done")
+    elif has_other_orders:
         flash(_("Your absence is over, but orders still let others act for you: see below, and end them there."), "due")
     else:
         flash(_("Welcome back: your work is yours again."), "done")

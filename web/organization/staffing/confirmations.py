@@ -15,6 +15,7 @@ from flask_login import current_user
 
 from saanphaen.web.core.composition import Reading, directory, reading
 from saanphaen.web.core.forms.change_commands import presentation_of, submit_change
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.organization.accounts.invites.requests import uninvited_or_unused, waiting_invitations
 from saanphaen.web.organization.accounts.invites.views import invitations_of
@@ -155,9 +156,9 @@ def term_ended(command: EndTerm, had_begun: object) -> None:
         flash(_("%(who)s no longer holds this position. Open tasks go back to it.", who=name), "done")
 
 
-def term_corrected(_command: CorrectTerm, _result: None) -> None:
+def term_corrected(_command: CorrectTerm, is_changed: object) -> None:
     """Flash a message that the term is corrected, and where its previous values are."""
-    flash(_("Corrected. The previous value is kept in the correction history on the person's page."), "done")
+    confirm_edit(is_changed, _("Corrected. The previous value is kept in the correction history on the person's page."))
 
 
 def end_undone(command: UndoEnd, _result: None) -> None:

@@ -86,10 +86,10 @@ class EditOfficeForm(OfficeFields, _OfficeEditForm):
         super().__init__(office)
         self.omit("kind")
 
-    def correct(self, uow: UnitOfWork) -> None:
-        """Save the corrections to the office."""
+    def correct(self, uow: UnitOfWork) -> bool:
+        """Save the corrections to the office. Return whether anything changed."""
         require_head(uow, self.record.code)
-        correct_office(
+        is_changed = correct_office(
             uow.session,
             self.record.code,
             name_th=self.name_th,
@@ -101,6 +101,7 @@ class EditOfficeForm(OfficeFields, _OfficeEditForm):
             now=uow.now,
         )
         announce_offices(uow, self.record.code)
+        return is_changed
 
     @override
     def values_of(self, office: Unit, /) -> Mapping[str, object]:

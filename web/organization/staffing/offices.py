@@ -20,6 +20,7 @@ from saanphaen.web.core.forms.change_commands import (
     would_need_approval,
 )
 from saanphaen.web.core.forms.confirm_effects import Question, transact_shown
+from saanphaen.web.core.forms.confirmations import confirm_edit, confirm_outcome
 from saanphaen.web.core.forms.people_picker import manages_all_units
 from saanphaen.web.core.inputs import Button, Code, Parameter, Query
 from saanphaen.web.core.permissions import expect
@@ -83,7 +84,9 @@ def change_office(unit: str) -> str | tuple[str, int] | Response:
         form = EditOfficeForm(office_record) if StaffingAction().act == "correct" else ClosingForm(office_record)
     if StaffingAction().act == "districts":
         added = transact(lambda uow: _add_districts(uow, unit))
-        flash(ngettext("%(num)d district office was added.", "%(num)d district offices were added.", added), "done")
+        confirm_outcome(
+            added, ngettext("%(num)d district office was added.", "%(num)d district offices were added.", added)
+        )
     elif not _save(form):
         with reading() as read:
             return _render_office(read, get_headed_unit(read, unit), form), form.status
@@ -123,15 +126,13 @@ def _add_districts(uow: UnitOfWork, province: str) -> int:
 
 def _save(form: EditOfficeForm | ClosingForm) -> bool:
     if isinstance(form, EditOfficeForm):
-        saved = form.submit(form.correct)
-        message = _("Corrected. Every page shows it from now on.")
-    elif form.record.closed_at is None:
+        if corrected := form.submit(form.correct):
+            confirm_edit(corrected.result, _("Corrected. Every page shows it from now on."))
+        return corrected is not None
+    if form.record.closed_at is None:
         return form.attempt(lambda: _close_office(form)) is not None
-    else:
-        saved = form.submit(form.reopen)
-        message = _("The office is open again. Appoint its staff.")
-    if saved:
-        flash(message, "done")
+    if saved := form.submit(form.reopen):
+        flash(_("The office is open again. Appoint its staff."), "done")
     return saved is not None
 
 

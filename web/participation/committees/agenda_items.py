@@ -14,6 +14,7 @@ from werkzeug.wrappers import Response
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.budget.evaluation.page import scope_url
 from saanphaen.web.core.composition import Reading, directory, present_user, reading
+from saanphaen.web.core.http.post_redirect_get import keep_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
@@ -59,13 +60,19 @@ def item(meeting_id: int, item_id: int) -> str | tuple[str, int] | Response:
         if request.method != "POST":
             return _render_item(read, meeting, notes, pending_item, form)
         writable_frame(meeting.unit)
+        has_entries = form is not None and form.keep_entries()
         answers = form.submit() if form and notes.resolves else None
     is_valid = notes.validate() and not (form and form.bound.errors)
     if is_valid and (submission := notes.submit(lambda uow: _save(uow, notes, pending_item, answers))):
         if submission.result:
             return redirect_after_save(meeting_id, _("The resolution is recorded."))
         no_quorum = _("The recusals are saved. Without a quorum, nothing is resolved.")
-        flash(no_quorum if notes.resolves else _("The meeting is saved."), "done")
+        if notes.resolves:
+            flash(no_quorum, "due")
+        if form and (has_entries or notes.votes()):
+            return _render_unresolved(notes, pending_item, form)
+        if not notes.resolves:
+            flash(_("The meeting is saved."), "done")
         return redirect(url_for("committees.item", meeting_id=meeting_id, item_id=item_id), 303)
     with reading() as read:
         page = _render_item(read, read.session.get_one(Meeting, meeting_id), notes, pending_item, form)
@@ -101,12 +108,25 @@ def _save(
     return notes.resolves
 
 
+def _render_unresolved(sent: ItemForm, pending_item: PendingItem | None, form: ResolutionForm) -> str:
+    """Show the saved item with the vote and remarks that were typed, because only a resolution stores them."""
+    flash(_("The discussion is saved. The vote and remarks below are not saved until you record a resolution."), "due")
+    keep_page()
+    with reading() as read:
+        meeting = read.session.get_one(Meeting, sent.record.id)
+        notes = ItemForm(meeting, sent.item_id)
+        notes.initial |= sent.vote_entries()
+        return _render_item(read, meeting, notes, pending_item, form, keeps_entries=True)
+
+
 def _render_item(
     read: Reading,
     meeting: Meeting,
     notes: ItemForm,
     pending_item: PendingItem | None,
     form: ResolutionForm | None,
+    *,
+    keeps_entries: bool = False,
 ) -> str:
     agenda_item = get_agenda_item(meeting, notes.item_id)
     task = pending_item.task if pending_item else None
@@ -126,6 +146,7 @@ def _render_item(
         notes=notes,
         may_record=attendance_refusal(read, meeting, waiting) is None,
         form=form,
+        keeps_entries=keeps_entries,
         # the editions that were presented to the committee
         shown=presented_editions,
         is_open=meeting.stage in OPEN_STAGES,

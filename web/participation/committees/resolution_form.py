@@ -58,6 +58,12 @@ class ResolutionForm:
             raise OpenQuestions(self.bound, questions)
         return None if self.bound.errors else {"outcome": request.form.get("v:outcome"), **self.bound.values}
 
+    def keep_entries(self) -> bool:
+        """Show the submitted entries again without checking them, and return whether the user typed any."""
+        shown = [control.value() for control in self.controls()]
+        self.bound = self._form.open(self._form.without_decision(self._variables), request.form.to_dict(flat=False))
+        return any(control.value() not in {"", before} for control, before in zip(self.controls(), shown, strict=False))
+
     def controls(self, within: Sequence[Control] | None = None) -> Iterator[Control]:
         """Yield the controls that the secretary fills in."""
         for control in self.bound.controls if within is None else within:

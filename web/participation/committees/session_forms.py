@@ -126,6 +126,10 @@ class ItemForm(EditForm[Meeting]):
         """Return the item's notes for the minutes."""
         return Notes(self.discussion, self.dissent, self.recused, self.chair)
 
+    def vote_entries(self) -> dict[str, object]:
+        """Return the vote's fields as they were filled in."""
+        return {key: self.values[key] for key in (*_TOTALS, "casting")}
+
     def votes(self) -> Votes | None:
         """Return the vote totals, or None if nothing was entered."""
         if not self.casting and all(self.values[key] is None for key in _TOTALS):

@@ -8,13 +8,14 @@ from __future__ import annotations
 
 import datetime as dt
 
-from flask import Blueprint, abort
+from flask import Blueprint, abort, flash, redirect, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import current_access, present_user, reading, unit_of_work
+from saanphaen.web.core.forms.confirmations import confirm_count
 from saanphaen.web.core.inputs import Action, Button, Code, Parameter, Query, RecordId
 from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
@@ -175,7 +176,9 @@ def change(meeting_id: int) -> tuple[str, int] | Response:
         writable_meeting(uow, meeting_id, *OPEN_STAGES)
         match action.act:
             case "up":
-                agenda.move_up(uow, meeting_id, item_id)
+                if not agenda.move_up(uow, meeting_id, item_id):
+                    flash(_("Nothing has changed, because this item is already the first under its heading."), "due")
+                    return redirect(url_for("committees.show", meeting_id=meeting_id), 303)
             case "remove":
                 agenda.remove_item(uow, meeting_id, item_id, seen=action.seen)
             case "pack":
@@ -220,13 +223,18 @@ def attendance(meeting_id: int) -> tuple[str, int] | Response:
 def _add_items(meeting: Meeting) -> tuple[str, int] | Response:
     form = forms.AgendaForm()
 
-    def add(uow: UnitOfWork) -> None:
-        agenda.add_pending_items(uow, meeting.id, form.matters)
-        if form.title or form.summary or not form.matters:
-            agenda.add_free_item(uow, meeting.id, form.title, form.summary, form.section)
+    def add(uow: UnitOfWork) -> tuple[int, int]:
+        """Return how many items were added, and how many were chosen."""
+        added = agenda.add_pending_items(uow, meeting.id, form.matters)
+        has_free_item = bool(form.title or form.summary or not form.matters)
+        if has_free_item:
+            added += agenda.add_free_item(uow, meeting.id, form.title, form.summary, form.section)
+        return added, len(set(form.matters)) + has_free_item
 
-    if form.submit(add):
-        return redirect_after_save(meeting.id)
+    if saved := form.submit(add):
+        added, chosen = saved.result
+        confirm_count(added, chosen, _("Items added to the agenda: %(count)s.", count=added))
+        return redirect(url_for("committees.show", meeting_id=meeting.id), 303)
     return _meeting_page(meeting.id, agenda_form=form), form.status
 
 

@@ -14,6 +14,7 @@ from flask_babel import lazy_gettext as _l
 from werkzeug import Response
 
 from saanphaen.web.core.composition import Reading, composition, reading, transact
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.http.security_headers import HEADERS
 from saanphaen.web.core.inputs import Action, Code, Parameter, RecordId
 from saanphaen.web.core.pagination import offset_page
@@ -94,10 +95,13 @@ def walk_in(unit: str, round_id: int) -> ResponseReturnValue:
     with reading() as read:
         meeting = load_meeting_page(read, unit, round_id)
     if walk_in_id := form.remove:
-        transact(lambda uow: check_in.remove_walk_in(uow, meeting.round_in(uow), walk_in_id))
-        flash(_("Check-in undone"), "done")
-    elif form.submit(lambda uow: check_in.add_walk_in(uow, meeting.round_in(uow), form.name, form.sector)):
-        flash(_("Checked in"), "done")
+        is_removed = transact(lambda uow: check_in.remove_walk_in(uow, meeting.round_in(uow), walk_in_id))
+        confirm_outcome(is_removed, _("Check-in undone"))
+    elif saved := form.submit(lambda uow: check_in.add_walk_in(uow, meeting.round_in(uow), form.name, form.sector)):
+        repeated = _(
+            "“%(name)s” is already checked in. If this is somebody else, add the office to the name.", name=form.name
+        )
+        confirm_outcome(saved.result, _("Checked in"), otherwise=repeated)
     else:
         with reading() as read:
             return _render_desk(read, meeting, form=form), form.status

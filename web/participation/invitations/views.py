@@ -11,6 +11,7 @@ from flask_babel import lazy_gettext as _l
 from werkzeug import Response
 
 from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.inputs import Code, OneOf, Query
 from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
@@ -122,8 +123,9 @@ def change(unit: str, round_id: int, invitation_id: int, action: str) -> Respons
         issuing.send_link(uow, meeting.round_in(uow), invitation_id, email_form.email)
 
     if action == "revoke":
-        transact(lambda uow: issuing.revoke_link(uow, meeting.round_in(uow), invitation_id))
-        return _flash_and_redirect(invitee_url, _("The link and its QR code no longer work."))
+        is_revoked = transact(lambda uow: issuing.revoke_link(uow, meeting.round_in(uow), invitation_id))
+        confirm_outcome(is_revoked, _("The link and its QR code no longer work."))
+        return redirect(invitee_url, 303)
     if action == "reissue":
         transact(lambda uow: issuing.reissue_link(uow, meeting.round_in(uow), invitation_id))
         return _flash_and_redirect(

@@ -5,7 +5,7 @@ It has the round's public link, its poster and the unit's notes on the forum, wh
 
 from __future__ import annotations
 
-from flask import flash, redirect
+from flask import redirect
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -13,6 +13,7 @@ from flask_login import current_user
 
 from saanphaen.web.core.composition import Reading, reading
 from saanphaen.web.core.display.qr_codes import qr_code_svg
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
@@ -41,8 +42,8 @@ def save_forum(cycle: str, unit: str, number: int) -> ResponseReturnValue:
     with reading() as read:
         round_page = load_round_for_editing(read, cycle, unit, number)
         form = ForumForm(round_page, forums.forum_notes_of(read.session, round_page.round))
-    if form.submit(lambda uow: forums.save_notes(uow, round_page.round_in(uow), form.values)):
-        flash(_("The notes on the forum are saved."), "done")
+    if saved := form.submit(lambda uow: forums.save_notes(uow, round_page.round_in(uow), form.values)):
+        confirm_edit(saved.result, _("The notes on the forum are saved."))
         return redirect(round_page.url("announce"), code=303)
     with reading() as read:
         return _render_announcement(read, load_round_page(read, cycle, unit, number), form), form.status

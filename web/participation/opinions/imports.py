@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, Final, Self
 
-from flask import flash, redirect, url_for
+from flask import redirect, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
@@ -19,6 +19,7 @@ from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading, reading, transact
 from saanphaen.web.core.error_pages.error_handlers import http_status_for_error
 from saanphaen.web.core.error_pages.field_errors import specific_error_message
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.http.request_limits import takes_files
 from saanphaen.web.core.inputs import Action, Code, Parameter, Query
 from saanphaen.web.core.pagination import offset_page
@@ -165,7 +166,7 @@ def list_undo(cycle: str, unit: str, number: int) -> tuple[str, int] | Response:
     except ImportInUse as error:
         page = pages.upload_page(_importer(cycle, unit, number), [specific_error_message(error)])
         return page, http_status_for_error(error)
-    flash(_("Withheld as entered by mistake: %(count)s opinions.", count=f"{count:,}"), "done")
+    confirm_outcome(count, _("Withheld as entered by mistake: %(count)s opinions.", count=f"{count:,}"))
     return redirect(round_page.url("bring"), code=303)
 
 

@@ -22,6 +22,7 @@ from werkzeug.wrappers import Response
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading, composition, reading, transact
 from saanphaen.web.core.display.qr_codes import qr_code_svg
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.inputs import Button, Code, Query, QueryOrAction
 from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
@@ -131,10 +132,10 @@ def correct_keyed(cycle: str, unit: str, number: int, opinion_id: int) -> Respon
         form = CorrectOpinionForm(
             round_page, manual_entry.get_staff_entered(read.session, round_page.round, opinion_id)
         )
-    if form.submit(
+    if saved := form.submit(
         lambda uow: manual_entry.correct(uow, round_page.round_in(uow), opinion_id, form.to_received_opinion())
     ):
-        flash(_("The opinion is corrected; its receipt stays the same."), "done")
+        confirm_edit(saved.result, _("The opinion is corrected; its receipt stays the same."))
         return redirect(round_page.url("key", further=1), code=303)
     with reading() as read:
         return _render_entry_form(

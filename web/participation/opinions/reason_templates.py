@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from flask import flash, redirect
+from flask import redirect
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.inputs import Parameter
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -51,11 +52,13 @@ def change_reasons(cycle: str, unit: str, number: int) -> Response | tuple[str, 
         round_page = load_round_for_editing(read, cycle, unit, number, allow_ended=True)
     form = TemplateForm()
     if (removed := form.remove) is not None:
-        transact(lambda uow: remove_template(uow, round_page.round_in(uow), removed))
-    elif not form.submit(lambda uow: add_template(uow, round_page.round_in(uow), form.text)):
+        is_changed = transact(lambda uow: remove_template(uow, round_page.round_in(uow), removed))
+    elif saved := form.submit(lambda uow: add_template(uow, round_page.round_in(uow), form.text)):
+        is_changed = saved.result
+    else:
         with reading() as read:
             return _render_templates(read, round_page, form), form.status
-    flash(_("The templates are saved."), "done")
+    confirm_outcome(is_changed, _("The templates are saved."))
     return redirect(round_page.url("reasons"), 303)
 
 

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from flask import flash, make_response, redirect
+from flask import make_response, redirect
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from werkzeug import Response
 
 from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -76,6 +77,6 @@ def publish(cycle: str, unit: str, number: int) -> Response:
     """Publish a round that ended without being published."""
     with reading() as read:
         round_page = load_round_for_editing(read, cycle, unit, number, allow_ended=True)
-    transact(lambda uow: publish_later(uow, round_page.round_in(uow)))
-    flash(_("The answers are published."), "done")
+    is_published = transact(lambda uow: publish_later(uow, round_page.round_in(uow)))
+    confirm_outcome(is_published, _("The answers are published."))
     return redirect(round_page.url("report"), 303)

@@ -19,6 +19,7 @@ from sqlalchemy.orm import selectinload
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading, current_access, directory, present_user, reading, transact
 from saanphaen.web.core.error_pages.refusals import redirect_if_refused
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.http.request_limits import takes_files
 from saanphaen.web.core.inputs import Flag, Many, Parameter, Query, QueryOrAction, RecordId
 from saanphaen.web.core.pagination import PAGE_SIZE, CursorPage, cursor_page, int_cursor
@@ -312,8 +313,8 @@ def offer_list(unit: str) -> ResponseReturnValue:
     _require_planner(unit)
     inputs = OfferInputs()
     if request.method == "POST":
-        transact(lambda uow: offers.decline_held(uow, unit, inputs.up_to))
-        flash(_("The record is saved."), "done")
+        count = transact(lambda uow: offers.decline_held(uow, unit, inputs.up_to))
+        confirm_outcome(count, _("Offers declined: %(count)s.", count=f"{count:,}"))
         return redirect(url_for(".offer_list", unit=unit), code=303)
     with reading() as read:
         condition = Offer.decided_at.is_not(None) if inputs.decided else Offer.decided_at.is_(None)

@@ -60,7 +60,8 @@ def save_question(survey_id: int, key: int) -> ResponseReturnValue:
         survey, frame = load_survey(read, survey_id, write=True)
         form = QuestionForm(survey, key)
     if form.remove and form.is_removed:
-        return _redirect_after_save(survey_id)
+        flash(_("This item no longer exists. Check the current status."), "due")
+        return redirect_to_survey("questions", survey_id)
 
     def save(uow: UnitOfWork) -> None:
         commands.save_question(

@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from dataclasses import asdict
 from typing import Final
 
+from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
@@ -100,6 +101,12 @@ class QuestionForm(SurveyForm):
             return {**asdict(SurveyQuestion(0, "", QuestionKind.SINGLE)), "position": None}
         question = get_question(survey, self.key)
         return {**asdict(question), "position": survey.questions.index(question) + 1}
+
+    @override
+    def check(self, _read: Reading, /) -> None:
+        # Options that the question had before are dropped with its type, but newly typed ones must not vanish.
+        if self.kind == QuestionKind.TEXT and not set(self.options) <= set(self._stored["options"]):
+            self.add_error("options", _("A written answer has no options. Remove them, or choose another type."))
 
     @override
     def prepare(self, uow: UnitOfWork) -> None:

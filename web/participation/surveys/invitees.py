@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections import Counter
 from typing import Final
 
-from flask import flash, render_template, url_for
+from flask import render_template, url_for
 from flask_babel import force_locale
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -18,6 +18,7 @@ from sqlalchemy import select
 from werkzeug.wrappers import Response
 
 from saanphaen.web.core.composition import composition, reading, transact
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.http.downloads import download, download_sheet
 from saanphaen.web.core.inputs import Action, Many, RecordId
 from saanphaen.web.core.pagination import offset_page, page_number
@@ -85,11 +86,12 @@ def change_invitees(survey_id: int) -> Response:
     """Invite sectors, or revoke or replace one link."""
     action = InviteeAction()
     if invitee_id := action.revoke or action.reissue:
-        transact(lambda uow: change_link(uow, survey_id, invitee_id, revoke=bool(action.revoke)))
-        flash(_("The previous link no longer works."), "done")
+        is_changed = transact(lambda uow: change_link(uow, survey_id, invitee_id, revoke=bool(action.revoke)))
+        confirm_outcome(is_changed, _("The previous link no longer works."))
     else:
         count = transact(lambda uow: invite(uow, survey_id, action.sectors))
-        flash(_("Personal links created: %(count)s.", count=count), "done")
+        nobody = _("No link was created. Tick a sector in which an organisation of the register has no link yet.")
+        confirm_outcome(count, _("Personal links created: %(count)s.", count=count), otherwise=nobody)
     return redirect_to_survey("invitees", survey_id)
 
 

@@ -14,6 +14,7 @@ from werkzeug.wrappers import Response
 
 from saanphaen.web.core.composition import Reading, reading, transact
 from saanphaen.web.core.error_pages.field_errors import specific_error_message
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.inputs import Action, Button, Code, Parameter, Query, RecordId
 from saanphaen.web.core.pagination import int_cursor, offset_page
 from saanphaen.web.core.permissions import expect
@@ -35,6 +36,7 @@ from saanphaen.workflows.participation.surveys import commands, queries
 from saanphaen.workflows.participation.surveys.errors import HeldRepliesChanged
 from saanphaen.workflows.participation.surveys.models import Survey
 from saanphaen.workflows.participation.surveys.plan_input import (
+    AdoptedNeed,
     add_need,
     adopt_written_answer,
     plan_for_needs,
@@ -101,7 +103,7 @@ def set_period(survey_id: int) -> Response | tuple[str, int]:
     with reading() as read:
         form = PeriodForm(read, load_survey(read, survey_id, write=True)[0])
     if form.close:
-        transact(lambda uow: commands.open_until(uow, survey_id, None))
+        confirm_outcome(transact(lambda uow: commands.open_until(uow, survey_id, None)), _("The survey is closed."))
     elif not form.submit(lambda uow: commands.open_until(uow, survey_id, form.last_day)):
         with reading() as read:
             return _overview(read, survey_id, form), form.status
@@ -115,11 +117,19 @@ def review(survey_id: int) -> Response | tuple[str, int]:
     """Accept or delete a batch of held replies."""
     action = ReviewAction()
     try:
-        transact(lambda uow: review_held(uow, survey_id, action.batch, accept=not action.delete, shown=action.shown))
+        count = transact(
+            lambda uow: review_held(uow, survey_id, action.batch, accept=not action.delete, shown=action.shown)
+        )
     except HeldRepliesChanged as error:
         flash(specific_error_message(error), "due")
         with reading() as read:
             return _overview(read, survey_id), 409
+    done = (
+        _("Replies deleted: %(count)s.", count=f"{count:,}")
+        if action.delete
+        else _("Replies that count now: %(count)s.", count=f"{count:,}")
+    )
+    confirm_outcome(count, done, otherwise=_("Someone else has already acted on this. Check the current status."))
     return redirect_to_survey("show", survey_id)
 
 
@@ -174,7 +184,7 @@ def make_need(survey_id: int, key: int) -> Response | tuple[str, int]:
     form = NeedForm()
     if answer := form.answer:
         invited = form.invited
-        transact(lambda uow: adopt_written_answer(uow, survey_id, key, answer, invited=invited))
+        _confirm_need(transact(lambda uow: adopt_written_answer(uow, survey_id, key, answer, invited=invited)))
         page = int_cursor("page")
         back = url_for(".result", survey_id=survey_id, key=key, invited=int(invited), page=page, _anchor=answer)
         return redirect(back, code=303)
@@ -187,10 +197,14 @@ def make_need(survey_id: int, key: int) -> Response | tuple[str, int]:
     )
     if not saved:
         return _result_page(survey_id, key, form.option, invited=form.invited, form=form), form.status
-    plan_key, uid = saved.result
-    flash(_("The need is in the plan, with the survey as its source."), "done")
-    place = plan_url_arguments(plan_key)
-    return redirect(url_for("writing.part", uid=uid, cycle=place["cycle"], unit=place["unit"]), code=303)
+    need = saved.result
+    _confirm_need(need)
+    place = plan_url_arguments(need.plan_key)
+    return redirect(url_for("writing.part", uid=need.uid, cycle=place["cycle"], unit=place["unit"]), code=303)
+
+
+def _confirm_need(need: AdoptedNeed) -> None:
+    confirm_outcome(need.is_new, _("The need is in the plan, with the survey as its source."))
 
 
 def _overview(read: Reading, survey_id: int, form: PeriodForm | None = None) -> str:

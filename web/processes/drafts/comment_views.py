@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from flask import flash, redirect, render_template, url_for
+from flask import redirect, render_template, url_for
 from flask_babel import force_locale
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -12,6 +12,7 @@ from werkzeug.wrappers import Response
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import reading
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.inputs import Action, Code, Parameter
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -54,19 +55,18 @@ def comment_on_draft(draft_id: int) -> Response | str | tuple[str, int]:
         comments.new_form() if target.comment is None else ReplyForm(instance=target.comment)
     )
 
-    def save(uow: UnitOfWork) -> None:
+    def save(uow: UnitOfWork) -> bool:
         if target.comment is not None:
-            answer_comment(uow, draft_id, target.comment, form.text)
-            return
+            return answer_comment(uow, draft_id, target.comment, form.text)
         with force_locale("th"):  # The step's name is stored.
             _file, step_name = steps_by_file(uow.drafts.files(draft_id)).get(target.step, ("", target.step))
-        add_comment(uow, draft_id, form.text, step=target.step, step_name=step_name)
+        return add_comment(uow, draft_id, form.text, step=target.step, step_name=step_name)
 
-    if form.submit(save) is None:
+    if (saved := form.submit(save)) is None:
         return _render_comments(draft_id, target.step, form, form.errors[0].message), form.status
     if is_background_request():
         return _render_comments(draft_id, target.step)
-    flash(_("Saved."), "done")
+    confirm_outcome(saved.result, _("Saved."))
     return redirect(url_for("processes.draft", draft_id=draft_id, _anchor="comments"), code=303)
 
 

@@ -14,7 +14,7 @@ from typing import Any, Final
 from flask import Response, make_response, request
 from flask_babel import gettext as _
 
-from saanphaen.engine import ChangeRefused, DeploymentRejected, DiagramSteps, Draft, DraftChanged, UnitOfWork
+from saanphaen.engine import ChangeRefused, DeploymentRejected, DiagramSteps, DraftChanged, UnitOfWork
 from saanphaen.web.core.composition import transact
 from saanphaen.web.core.inputs import Action, Button, Code, Parameter, Query, QueryOrAction
 from saanphaen.web.core.record_forms import Form
@@ -140,8 +140,10 @@ def save_file_changes(
     joins_previous_undo: bool = False,
     form: Form | None = None,
     revision: int | None = None,
-) -> Draft:
+) -> bool:
     """Apply an undoable change to a draft's current files, preserving concurrent edits.
+
+    Return whether any file changed.
 
     Args:
         draft_id: The ID of the draft.
@@ -154,16 +156,17 @@ def save_file_changes(
         DraftChanged: The draft is no longer at `revision`.
     """
 
-    def save(uow: UnitOfWork) -> Draft:
+    def save(uow: UnitOfWork) -> bool:
         draft = uow.drafts.get(draft_id)
         files = uow.drafts.files(draft_id)
         if form is not None:
             form.prepare(uow)
         changes = change(files)
         if not changes:
-            return draft
+            return False
         expected = draft.revision if revision is None else revision
-        return uow.drafts.save(draft_id, changes, revision=expected, undoable=True, goes_on=joins_previous_undo)
+        uow.drafts.save(draft_id, changes, revision=expected, undoable=True, goes_on=joins_previous_undo)
+        return any(files.get(name) != content for name, content in changes.items())
 
     for _attempt in range(_SAVE_ATTEMPTS - 1):
         with suppress(DraftChanged):  # Someone else saved at the same moment, so retry with their files.

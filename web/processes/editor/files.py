@@ -4,19 +4,21 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from flask import flash, redirect, render_template, url_for
+from flask import redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from saanphaen.engine import DeploymentRejected, InvalidArgument, LimitExceeded
-from saanphaen.web.core.composition import composition, reading, transact
+from saanphaen.web.core.composition import composition, reading
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.http.request_limits import takes_files
 from saanphaen.web.core.inputs import Parameter
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import requires_role
 from saanphaen.web.processes.blueprint import blueprint
+from saanphaen.web.processes.drafts.file_pages import save_file_changes
 from saanphaen.web.processes.drafts.uploads import diagrams_for_editor, read_upload
 from saanphaen.web.processes.editor.quick_fixes import is_of_a_file
 from saanphaen.web.processes.inputs import RevisionAction
@@ -58,13 +60,13 @@ def change_draft_files(draft_id: int) -> Response | tuple[str, int]:
         except DeploymentRejected as error:
             return _render_files_page(draft_id, describe_problems(error.problems)[0].message_with_line), 422
     try:
-        transact(lambda uow: uow.drafts.save(draft_id, changes, revision=action.revision, undoable=True))
+        is_changed = save_file_changes(draft_id, lambda _files: changes, revision=action.revision)
     except (InvalidArgument, LimitExceeded):
         return _render_files_page(
             draft_id,
             _("A draft needs a diagram or a decision, and can have at most 200 files, each within the size limit."),
         ), 422
-    flash(_("The files are changed, and checked again."), "done")
+    confirm_edit(is_changed, _("The files are changed, and checked again."))
     return redirect(url_for("processes.draft_files", draft_id=draft_id), code=303)
 
 

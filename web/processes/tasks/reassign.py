@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 import structlog
-from flask import flash, redirect, render_template, request, url_for
+from flask import redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -13,6 +13,7 @@ from werkzeug.wrappers import Response
 
 from saanphaen.engine import Task
 from saanphaen.web.core.composition import Reading, reading, unit_of_work
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
@@ -61,14 +62,14 @@ def hand_over(task_id: str) -> str | tuple[str, int] | Response:
                 return _render_page(task, lookup, form), 422
         name = lookup.chosen.label
         with unit_of_work() as uow:
-            reassign_task(uow, task_id, lookup.chosen.code, form.reason)
+            is_reassigned = reassign_task(uow, task_id, lookup.chosen.code, form.reason)
     except CannotDoTask:
         message = _("%(name)s may not do this task. Choose another colleague.", name=name)
         with reading() as read:
             return _render_page(
                 task, replace(_look_up_colleague(read, task, form), chosen=None, wrong=message), form
             ), 422
-    flash(_("Reassigned to %(name)s.", name=name), "done")
+    confirm_outcome(is_reassigned, _("Reassigned to %(name)s.", name=name))
     return redirect(url_for("tasks.inbox"), code=303)
 
 

@@ -118,7 +118,9 @@ def act_on_scenarios(draft_id: int, act: str) -> Response:
         )
     if act == "play":
         _replay_and_report(draft_id)
-    elif chosen is not None and act == "accept":
+    elif chosen is None:
+        flash(_("This item no longer exists. Check the current status."), "due")
+    elif act == "accept":
         seen_version = ScenarioAction().seen
         if not transact(
             lambda uow: accept_outcome(
@@ -126,9 +128,9 @@ def act_on_scenarios(draft_id: int, act: str) -> Response:
             )
         ):
             flash(_("Somebody has changed some of this in the meantime. Review it again, then save."), "late")
-    elif chosen is not None and act == "remove":
+    elif act == "remove":
         transact(lambda uow: remove_scenario(uow.session, draft_id, scenario_id))
-    elif chosen is not None:
+    else:
         script = chosen.script
         revision = draft.revision
         transact(lambda uow: begin_trial(uow.session, draft_id, person, script, revision=revision, now=uow.now))

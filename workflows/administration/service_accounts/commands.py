@@ -137,12 +137,17 @@ def issue_token(uow: UnitOfWork, account_id: int) -> str:
     return token
 
 
-def revoke(uow: UnitOfWork, account_id: int, *, operator: str = "") -> None:
-    """Revoke an account at once. This needs no two-person approval, because a leaked token is urgent."""
+def revoke(uow: UnitOfWork, account_id: int, *, operator: str = "") -> bool:
+    """Revoke an account at once. This needs no two-person approval, because a leaked token is urgent.
+
+    Return false if it was revoked before.
+    """
     account = _lock_account(uow, account_id)
-    if account.revoked_at is None:
-        account.revoked_at = uow.now
-        account.revoked_by = OPERATOR_PREFIX + operator if uow.actor is SYSTEM else uow.actor.id
+    if account.revoked_at is not None:
+        return False
+    account.revoked_at = uow.now
+    account.revoked_by = OPERATOR_PREFIX + operator if uow.actor is SYSTEM else uow.actor.id
+    return True
 
 
 def _lock_account(uow: UnitOfWork, account_id: int) -> ServiceAccount:

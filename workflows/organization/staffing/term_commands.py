@@ -214,8 +214,8 @@ class TransferPerson(AppointmentCommand[AppointmentResult]):
 
 
 @dataclass(frozen=True, slots=True)
-class CorrectTerm(AppointmentCommand[None]):
-    """Correct the dates and the job title of an appointment."""
+class CorrectTerm(AppointmentCommand[bool]):
+    """Correct the dates and the job title of an appointment. The result is false if they stay as they were."""
 
     kind: ClassVar[str] = "correct_term"
 
@@ -241,8 +241,10 @@ class CorrectTerm(AppointmentCommand[None]):
         )
 
     @override
-    def apply(self, uow: UnitOfWork, /) -> None:
-        start, end, title = self._new_values(uow.session, self.row(uow.session))
+    def apply(self, uow: UnitOfWork, /) -> bool:
+        appointment = self.row(uow.session)
+        before = term_fields(appointment)
+        start, end, title = self._new_values(uow.session, appointment)
         correct_appointment(
             uow.session,
             self.holding,
@@ -253,6 +255,7 @@ class CorrectTerm(AppointmentCommand[None]):
             actor=uow.actor,
             now=uow.now,
         )
+        return term_fields(appointment) != before
 
     def _new_values(
         self, session: Session, appointment: PositionAppointment

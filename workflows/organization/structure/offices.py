@@ -170,8 +170,10 @@ def correct_office(
     reason: str = "",
     actor: Actor,
     now: dt.datetime,
-) -> Unit:
+) -> bool:
     """Correct an office's names, its sector in consultations, and whether it is asked for data.
+
+    Return whether anything changed.
 
     Raises:
         UnknownUnit: There is no office with this code.
@@ -190,9 +192,10 @@ def correct_office(
             )
     names = {"name_th": tidy(name_th), "name_en": tidy(name_en or name_th)}
     values = {**names, "sector": sector, "owes_data": owes_data}
-    if not names.keys().isdisjoint(apply_corrections(session, office, values, reason=reason, actor=actor, now=now)):
+    changed = apply_corrections(session, office, values, reason=reason, actor=actor, now=now)
+    if not names.keys().isdisjoint(changed):
         invalidate_name_caches(session)
-    return office
+    return bool(changed)
 
 
 def close_office(session: Session, code: str, *, reason: str, actor: Actor, now: dt.datetime) -> Unit:

@@ -66,29 +66,32 @@ def validate_text(text: str, field: str, max_length: int = MAX_TEXT, *, required
     return text
 
 
-def add_pending_items(uow: UnitOfWork, meeting_id: int, keys: Collection[str]) -> None:
-    """Put pending items on the agenda in their current versions."""
+def add_pending_items(uow: UnitOfWork, meeting_id: int, keys: Collection[str]) -> int:
+    """Put pending items on the agenda in their current versions. Return how many were not on it yet."""
     meeting = writable_meeting(uow, meeting_id, *OPEN_STAGES)
     pending_items = {pending_item.key: pending_item for pending_item in list_pending_items(uow, meeting.unit)}
-    for key in keys:
-        if key not in {item.source for item in meeting.items}:
-            if key not in pending_items:
-                raise NotWaiting
-            _append_item(uow, meeting, pending_items[key])
+    on_agenda = {item.source for item in meeting.items}
+    new_keys = [key for key in dict.fromkeys(keys) if key not in on_agenda]
+    for key in new_keys:
+        if key not in pending_items:
+            raise NotWaiting
+        _append_item(uow, meeting, pending_items[key])
+    return len(new_keys)
 
 
 def add_free_item(
     uow: UnitOfWork, meeting_id: int, title: str, summary: str = "", section: int = AgendaSection.DECISION
-) -> None:
-    """Add an item that has no task. Adding the same item twice has no effect."""
+) -> bool:
+    """Add an item that has no task. Return false if the agenda has the same item under the same heading."""
     meeting = writable_meeting(uow, meeting_id, *OPEN_STAGES)
     texts = validate_text(title, "title", MAX_LINE_LENGTH, required=True), validate_text(summary, "summary")
     if section not in tuple(AgendaSection):
         raise InvalidEntry(field="section")
-    if texts not in {(item.title, item.summary) for item in meeting.items}:
-        _append_item(
-            uow, meeting, PendingItem(FREE_ITEM_PREFIX + digest(meeting.id, texts), *texts, section=int(section))
-        )
+    if texts in {(item.title, item.summary) for item in meeting.items_in(section)}:
+        return False
+    key = FREE_ITEM_PREFIX + digest(meeting.id, texts, int(section))
+    _append_item(uow, meeting, PendingItem(key, *texts, section=int(section)))
+    return True
 
 
 def remove_item(uow: UnitOfWork, meeting_id: int, item_id: int, *, seen: str | None = None) -> None:
@@ -105,13 +108,14 @@ def remove_item(uow: UnitOfWork, meeting_id: int, item_id: int, *, seen: str | N
     meeting.items.remove(item)
 
 
-def move_up(uow: UnitOfWork, meeting_id: int, item_id: int) -> None:
-    """Swap an item with the one before it under the same heading."""
+def move_up(uow: UnitOfWork, meeting_id: int, item_id: int) -> bool:
+    """Swap an item with the one before it under the same heading. Return false if it is the first."""
     meeting = writable_meeting(uow, meeting_id, *OPEN_STAGES)
     item = get_agenda_item(meeting, item_id)
     items = meeting.items_in(item.section)
     previous_item = items[max(items.index(item) - 1, 0)]
     item.position, previous_item.position = previous_item.position, item.position
+    return previous_item is not item
 
 
 def refresh_item_versions(uow: UnitOfWork, meeting_id: int, item_id: int | None = None) -> None:

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from sqlalchemy import delete
 
 from saanphaen.workflows.core.thai import canonical
-from saanphaen.workflows.participation.invitations.errors import InvalidNumbers
+from saanphaen.workflows.participation.invitations.errors import AlreadyCheckedIn, InvalidNumbers
 from saanphaen.workflows.participation.invitations.models import InvitationReply, WalkIn
 from saanphaen.workflows.participation.invitations.queries import (
     InviteeRecords,
@@ -106,20 +106,30 @@ def set_presences(
     return conflicts
 
 
-def add_walk_in(uow: UnitOfWork, round_: Round, name: str, sector: str) -> None:
-    """Record somebody without an invitation. The same name counts once."""
+def add_walk_in(uow: UnitOfWork, round_: Round, name: str, sector: str) -> bool:
+    """Record somebody without an invitation. Return false if they are checked in already.
+
+    Raises:
+        AlreadyCheckedIn: Somebody of this name was checked in for another sector.
+    """
     lock_meeting_for_staff(uow, round_)
     name = validate_uninvited_name(uow.session, round_, name)
     sector = validate_choice(sector, ("", *Sector), "sector")
-    if name_key(name) not in {name_key(walk_in.name) for walk_in in list_walk_ins(uow.session, round_.id)}:
-        uow.session.add(WalkIn(consultation_id=round_.id, name=name, sector=sector, arrived_at=uow.now))
-        uow.session.flush()
+    for walk_in in list_walk_ins(uow.session, round_.id):
+        if name_key(walk_in.name) == name_key(name):
+            if sector not in {"", walk_in.sector}:
+                raise AlreadyCheckedIn(field="name")
+            return False
+    uow.session.add(WalkIn(consultation_id=round_.id, name=name, sector=sector, arrived_at=uow.now))
+    uow.session.flush()
+    return True
 
 
-def remove_walk_in(uow: UnitOfWork, round_: Round, walk_in_id: int) -> None:
-    """Undo the arrival of somebody without an invitation."""
+def remove_walk_in(uow: UnitOfWork, round_: Round, walk_in_id: int) -> bool:
+    """Undo the arrival of somebody without an invitation. Return whether it was still recorded."""
     lock_meeting_for_staff(uow, round_, shared=True)
-    uow.session.execute(delete(WalkIn).filter_by(consultation_id=round_.id, id=walk_in_id))
+    removal = delete(WalkIn).filter_by(consultation_id=round_.id, id=walk_in_id)
+    return uow.session.scalar(removal.returning(WalkIn.id)) is not None
 
 
 def _parse_number_ranges(text: str, last: int) -> set[int]:

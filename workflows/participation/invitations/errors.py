@@ -31,6 +31,16 @@ class InvalidEmail(DomainError):
     user_message = N_("Enter an email address such as office@example.go.th, or several with commas.")
 
 
+class AlreadyCheckedIn(DomainError):
+    """Somebody without an invitation was checked in under this name, for another sector."""
+
+    code = "walk_in_exists"
+    user_message = N_(
+        "This name is already checked in, with another sector. "
+        "Undo that check-in first, or add the office to the name if this is somebody else."
+    )
+
+
 class AlreadyInvited(DomainError):
     """An invitee has this name."""
 

@@ -112,10 +112,13 @@ def send_link(uow: UnitOfWork, round_: Round, invitation_id: int, email: str) ->
     contact.send_at = uow.now
 
 
-def revoke_link(uow: UnitOfWork, round_: Round, invitation_id: int) -> None:
-    """Stop a link from working, even after the meeting. The invitation itself stays."""
+def revoke_link(uow: UnitOfWork, round_: Round, invitation_id: int) -> bool:
+    """Stop a link from working, even after the meeting. The invitation itself stays.
+
+    Return false if it was revoked before.
+    """
     access_of(uow).require_write(round_.document.unit)
-    links.revoke(get_invitee(uow.session, round_.id, invitation_id).link, uow.now)
+    return links.revoke(get_invitee(uow.session, round_.id, invitation_id).link, uow.now)
 
 
 def reissue_link(uow: UnitOfWork, round_: Round, invitation_id: int) -> None:

@@ -55,9 +55,12 @@ def scanned_code(typed: str) -> str | None:
     return min(filter(_CODE.fullmatch, readings), default=None)
 
 
-def revoke(link: PersonalLink, now: dt.datetime) -> None:
-    """Stop a link from working."""
-    link.revoked_at = link.revoked_at or now
+def revoke(link: PersonalLink, now: dt.datetime) -> bool:
+    """Stop a link from working. Return false if it was revoked before."""
+    if link.revoked_at:
+        return False
+    link.revoked_at = now
+    return True
 
 
 def reissue(link: PersonalLink) -> None:

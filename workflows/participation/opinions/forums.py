@@ -31,11 +31,15 @@ def forum_notes_revision(session: Session, round_: Round) -> int:
     return row.revision if row else 0
 
 
-def save_notes(uow: UnitOfWork, round_: Round, notes: Mapping[str, str]) -> None:
-    """Replace the notes of a round. The errors of `lock_round_for_editing` can also be raised."""
+def save_notes(uow: UnitOfWork, round_: Round, notes: Mapping[str, str]) -> bool:
+    """Replace the notes of a round, and return whether they changed.
+
+    The errors of `lock_round_for_editing` can also be raised.
+    """
     lock_round_for_editing(uow, round_)
     if forum_notes_of(uow.session, round_) == {name: text for name, text in notes.items() if text}:
-        return
+        return False
     revision = forum_notes_revision(uow.session, round_) + 1
     texts = {name: notes.get(name, "") for name in FIELDS}
     uow.session.merge(ForumNotes(consultation_id=round_.id, revision=revision, saved_by=uow.actor.id, **texts))
+    return True

@@ -23,8 +23,8 @@ from saanphaen.workflows.participation.partnerships.command_support import (
     record_event,
     store_proof,
 )
-from saanphaen.workflows.participation.partnerships.errors import HasDeliveries, PartnershipChanged
-from saanphaen.workflows.participation.partnerships.models import Partnership
+from saanphaen.workflows.participation.partnerships.errors import AgreementExists, HasDeliveries, PartnershipChanged
+from saanphaen.workflows.participation.partnerships.models import Offer, Partnership, ProofFile
 from saanphaen.workflows.participation.partnerships.permissions import access_of
 from saanphaen.workflows.participation.partnerships.process import AGREEMENT, CLOSE, REVISE, SETTLE, SIGN
 from saanphaen.workflows.participation.partnerships.queries import day_text, describe_terms
@@ -40,13 +40,18 @@ def create(
 ) -> Partnership:
     """Record a signed agreement, or propose an unsigned one to the committee.
 
-    If the same terms are submitted again, return the existing agreement.
+    If the same agreement is submitted again, return the existing one.
+
+    Raises:
+        AgreementExists: An agreement has these terms and this date, but another proof or offer.
     """
     session = uow.session
     access_of(uow).require_write(unit)
     session.get_one(Unit, unit, with_for_update={"key_share": True})
     duplicates = select(Partnership).filter_by(unit=unit, sha256=terms.sha256, signed_on=signature and signature.day)
     if existing := session.scalar(duplicates.where(Partnership.state.in_((*UNSIGNED_STATES, *SIGNED_STATES)))):
+        if not _is_same_entry(uow, existing, signature, offer_id):
+            raise AgreementExists(field="title")
         return existing
     offer = offers.undecided_offer(uow, unit, offer_id) if offer_id else None
     partnership = Partnership(unit=unit, state=State.ACTIVE if signature else State.PROPOSED)
@@ -170,6 +175,18 @@ def withdraw(uow: UnitOfWork, partnership_id: int, reason: str) -> None:
     note_withdrawal(uow, AGREEMENT_ENTRY, partnership.id, reason)
     AGREEMENT.withdraw(uow, partnership, reason)
     tasks.update_tasks(uow, partnership)
+
+
+def _is_same_entry(uow: UnitOfWork, existing: Partnership, signature: Proof | None, offer_id: int | None) -> bool:
+    """Return whether an agreement already has the proof and the offer that come with its terms."""
+    session = uow.session
+    if offer_id and not session.scalar(select(Offer.id).filter_by(id=offer_id, partnership_id=existing.id)):
+        return False
+    if signature is None:
+        return True
+    files = session.scalars(select(ProofFile.sha256).filter_by(partnership_id=existing.id, is_agreement=True))
+    has_file = signature.file is None or signature.file.stored.sha256 in files
+    return has_file and checked_text(signature.reference, "reference") == existing.reference
 
 
 def _lock_for_editing(uow: UnitOfWork, partnership_id: int, *states: State) -> Partnership:

@@ -14,6 +14,16 @@ class PartnershipNotFound(DomainError):
     status = HTTPStatus.NOT_FOUND
 
 
+class AgreementExists(DomainError):
+    """An agreement with the same terms is recorded with another proof or for another offer."""
+
+    code = "agreement_exists"
+    user_message = N_(
+        "An agreement with these terms is already recorded. "
+        "Edit it from the list of partnerships, or change the title if this is another agreement."
+    )
+
+
 class PartnershipChanged(DomainError):
     """The record has changed, or is at another step."""
 

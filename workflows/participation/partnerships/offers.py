@@ -97,13 +97,14 @@ def accept(uow: UnitOfWork, offer: Offer, partnership_id: int) -> None:
     OFFER.complete(uow, offer, REVIEW, {"comment": "รับข้อเสนอและจัดทำข้อตกลงแล้ว"}, for_anyone=True)
 
 
-def decline_held(uow: UnitOfWork, unit: str, up_to: int) -> None:
-    """Decline the held offers, except those that arrived after the one with the id `up_to`."""
+def decline_held(uow: UnitOfWork, unit: str, up_to: int) -> int:
+    """Decline the held offers, except those that arrived after the one with the id `up_to`. Return their number."""
     access_of(uow).require_write(unit)
     held_offers = (
         update(Offer).filter_by(unit=unit, state=OfferState.HELD).where(Offer.id <= max(0, min(up_to, MAX_ID)))
     )
-    uow.session.execute(held_offers.values(state=OfferState.DECLINED, decided_at=uow.now))
+    declined = held_offers.values(state=OfferState.DECLINED, decided_at=uow.now).returning(Offer.id)
+    return len(uow.session.scalars(declined).all())
 
 
 def expired_offers(before: dt.datetime) -> ColumnElement[bool]:

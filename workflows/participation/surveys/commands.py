@@ -145,13 +145,18 @@ def remove_question(uow: UnitOfWork, survey_id: int, key: int) -> None:
     survey.revision = max(survey.revision, key)  # keeps `next_key` above the removed key
 
 
-def open_until(uow: UnitOfWork, survey_id: int, last_day: dt.date | None) -> None:
-    """Open a survey until the end of a day, or close it now if none is given. Its personal links expire with it."""
+def open_until(uow: UnitOfWork, survey_id: int, last_day: dt.date | None) -> bool:
+    """Open a survey until the end of a day, or close it now if none is given. Its personal links expire with it.
+
+    Return false if a survey that is not open is to be closed.
+    """
     survey = lock_survey(uow, survey_id)
     if last_day is not None and last_day < day_of(uow.now):
         raise LastDayPassed(field="last_day")
-    if last_day or survey.is_open(uow.now):
-        set_closing_time(uow.session, survey, end_of(last_day) if last_day else uow.now)
+    if not (last_day or survey.is_open(uow.now)):
+        return False
+    set_closing_time(uow.session, survey, end_of(last_day) if last_day else uow.now)
+    return True
 
 
 def set_closing_time(session: Session, survey: Survey, closes_at: dt.datetime) -> None:

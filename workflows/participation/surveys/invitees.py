@@ -41,15 +41,15 @@ def invite(uow: UnitOfWork, survey_id: int, sectors: Collection[str]) -> int:
     return len(new_invitees)
 
 
-def change_link(uow: UnitOfWork, survey_id: int, invitee_id: int, *, revoke: bool) -> None:
-    """Revoke an invitee's link, or replace it with a new one."""
+def change_link(uow: UnitOfWork, survey_id: int, invitee_id: int, *, revoke: bool) -> bool:
+    """Revoke an invitee's link, or replace it with a new one. Return false if it was revoked before."""
     invitee = uow.session.scalar(invitees_of(lock_survey(uow, survey_id)).where(SurveyInvitee.id == invitee_id))
     if invitee is None:
         raise SurveyNotFound
     if revoke:
-        links.revoke(invitee.link, uow.now)
-    else:
-        links.reissue(invitee.link)
+        return links.revoke(invitee.link, uow.now)
+    links.reissue(invitee.link)
+    return True
 
 
 def invitees_of(survey: Survey) -> Select[SurveyInvitee]:

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Sequence
-from typing import Final
+from typing import Final, NamedTuple
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -37,6 +37,14 @@ _AUDIENCES: Final = {False: "ผู้ตอบทั่วไป", True: "ผ�
 _SUMMARY_QUESTIONS: Final = 36  # with shortened labels, they fit the task's field
 
 
+class AdoptedNeed(NamedTuple):
+    """A need that a survey's result has become. It is not new if the plan had it before."""
+
+    plan_key: str
+    uid: str
+    is_new: bool
+
+
 def plan_for_needs(session: Session, unit: str) -> Document | None:
     """Return the unit's newest development plan that has started and has not ended."""
     query = (
@@ -47,8 +55,8 @@ def plan_for_needs(session: Session, unit: str) -> Document | None:
 
 def add_need(
     uow: UnitOfWork, survey_id: int, key: int, option: int | None, *, invited: bool, district: str = "", name: str = ""
-) -> tuple[str, str]:
-    """Add a visible result to the plan as a need, unless it exists. Return the plan's key and the need's UID.
+) -> AdoptedNeed:
+    """Add a visible result to the plan as a need, unless it exists.
 
     Without `option`, the result is a rating's average or the written answers.
     """
@@ -73,10 +81,7 @@ def add_need(
         source=NeedSource.SURVEY,
     )
     uid = derive_uid("survey", survey.id, key, option, invited, district, tidy(name))
-    with edit_working_copy(uow, plan.plan_key) as copy:
-        if copy.find(uid) is None:
-            copy.add(Item(uid=uid, body=need))
-    return plan.plan_key, uid
+    return _add_to_plan(uow, plan.plan_key, uid, need)
 
 
 def written_need_uid(survey: Survey, text: str) -> str:
@@ -84,7 +89,7 @@ def written_need_uid(survey: Survey, text: str) -> str:
     return derive_uid("survey answer", survey.id, digest(text))
 
 
-def adopt_written_answer(uow: UnitOfWork, survey_id: int, key: int, uid: str, *, invited: bool) -> None:
+def adopt_written_answer(uow: UnitOfWork, survey_id: int, key: int, uid: str, *, invited: bool) -> AdoptedNeed:
     """Add a visible written answer to the plan as a need, unless it exists.
 
     The need gets no district, because that could identify the writer.
@@ -100,9 +105,14 @@ def adopt_written_answer(uow: UnitOfWork, survey_id: int, key: int, uid: str, *,
     text, count = answer
     source = f"{survey.title} ข้อ “{shortened(question.text, 120)}” {_AUDIENCES[invited]} {count:,} คน"
     need = Need(name=f"{tidy(PUBLIC.mask(text))} (ที่มา: {source})", source=NeedSource.SURVEY)
-    with edit_working_copy(uow, plan.plan_key) as copy:
-        if copy.find(uid) is None:
+    return _add_to_plan(uow, plan.plan_key, uid, need)
+
+
+def _add_to_plan(uow: UnitOfWork, plan_key: str, uid: str, need: Need) -> AdoptedNeed:
+    with edit_working_copy(uow, plan_key) as copy:
+        if is_new := copy.find(uid) is None:
             copy.add(Item(uid=uid, body=need))
+    return AdoptedNeed(plan_key, uid, is_new)
 
 
 def answered_results(session: Session, surveys: Sequence[Survey]) -> list[tuple[str, SurveyResults]]:

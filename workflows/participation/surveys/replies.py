@@ -93,19 +93,24 @@ def send_reply(
     store_replies(uow, survey, [reply], held=verdict.label if verdict.doubt else "")
 
 
-def review_held(uow: UnitOfWork, survey_id: int, label: str, *, accept: bool, shown: int | None = None) -> None:
-    """Accept or delete the replies of a suspected flood, unless their number differs from the one `shown`."""
+def review_held(uow: UnitOfWork, survey_id: int, label: str, *, accept: bool, shown: int | None = None) -> int:
+    """Accept or delete the replies of a suspected flood, unless their number differs from the one `shown`.
+
+    Return their number, which is 0 if somebody has already decided on them.
+    """
     batch = (
         (SurveyReply.survey_id == lock_survey(uow, survey_id).id)
         & (SurveyReply.held == label)
         & (SurveyReply.held != "")
     )
-    if shown is not None and uow.session.scalar(select(func.count()).where(batch)) not in {0, shown}:
+    count = uow.session.execute(select(func.count()).where(batch)).scalar_one()
+    if shown is not None and count not in {0, shown}:
         raise HeldRepliesChanged
     if accept:
         uow.session.execute(update(SurveyReply).where(batch).values(held=""))
     else:
         delete_replies(uow, batch)
+    return count
 
 
 def delete_replies(uow: UnitOfWork, condition: ColumnElement[bool]) -> None:

@@ -69,8 +69,8 @@ def copy_comments(uow: UnitOfWork, draft_id: int, copy_id: int) -> None:
         uow.session.add(DraftComment(draft_id=copy_id, **{name: getattr(row, name) for name in names}))
 
 
-def add_comment(uow: UnitOfWork, draft_id: int, text: str, *, step: str, step_name: str) -> None:
-    """Pin a comment to a step, and tell the draft's authors. A comment that is sent twice is stored once.
+def add_comment(uow: UnitOfWork, draft_id: int, text: str, *, step: str, step_name: str) -> bool:
+    """Pin a comment to a step, and tell the draft's authors. Return false if the same comment is open already.
 
     Raises:
         DraftClosedToComments: The draft has been decided.
@@ -78,7 +78,7 @@ def add_comment(uow: UnitOfWork, draft_id: int, text: str, *, step: str, step_na
     """
     comments = comments_of(uow, draft_id)
     if any((row.element_id, row.text, row.asked_by, row.answer) == (step, text, uow.actor.id, "") for row in comments):
-        return
+        return False
     if len(comments) >= MAX_COMMENTS:
         raise TooManyDraftComments(number=MAX_COMMENTS)
     comment = DraftComment(
@@ -95,10 +95,11 @@ def add_comment(uow: UnitOfWork, draft_id: int, text: str, *, step: str, step_na
     draft = uow.drafts.get(draft_id)
     ensure_possible(why_not_comment(draft))
     _notify_about_comment(uow, comment, {draft.created_by, *uow.drafts.authors(draft_id)}, "asked", text)
+    return True
 
 
-def answer_comment(uow: UnitOfWork, draft_id: int, comment_id: str, text: str) -> None:
-    """Answer a comment, and tell its author. Only the first answer counts, and repeating it has no effect.
+def answer_comment(uow: UnitOfWork, draft_id: int, comment_id: str, text: str) -> bool:
+    """Answer a comment, and tell its author. Only the first answer counts, and repeating it returns false.
 
     Raises:
         DraftClosedToComments: The draft has been decided.
@@ -108,7 +109,7 @@ def answer_comment(uow: UnitOfWork, draft_id: int, comment_id: str, text: str) -
     if comment is None:
         raise DraftCommentAnswered
     if (comment.answer, comment.answered_by) == (text, uow.actor.id):
-        return
+        return False
     unanswered = update(DraftComment).filter_by(id=comment.id, answered_at=None).returning(DraftComment.id)
     if not uow.session.scalar(unanswered.values(answer=text, answered_by=uow.actor.id, answered_at=uow.now)):
         raise DraftCommentAnswered
@@ -118,6 +119,7 @@ def answer_comment(uow: UnitOfWork, draft_id: int, comment_id: str, text: str) -
     key_prefix = _notification_key(comment)
     settle_proposal(uow.session, administrators, key_prefix=key_prefix, now=uow.now, kind=MessageKind.DRAFT_COMMENT)
     _notify_about_comment(uow, comment, {comment.asked_by}, "answered", text)
+    return True
 
 
 def _notify_about_comment(uow: UnitOfWork, comment: DraftComment, people: set[str], event: str, text: str) -> None:

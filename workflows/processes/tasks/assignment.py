@@ -50,8 +50,10 @@ def why_not_reassign(read: UnitOfWork, task: Task, actor: Actor) -> EngineError 
     return read.tasks.refusal("release", task, actor) or _why_paused(task)
 
 
-def reassign_task(uow: UnitOfWork, task_id: str, assignee: str, reason: str) -> None:
+def reassign_task(uow: UnitOfWork, task_id: str, assignee: str, reason: str) -> bool:
     """Give the actor's or a subordinate's task to another person, unless that person already has it.
+
+    Return false if that person has the task already.
 
     Raises:
         NotAuthorized: The actor may not reassign the task.
@@ -62,8 +64,10 @@ def reassign_task(uow: UnitOfWork, task_id: str, assignee: str, reason: str) -> 
         # The policy names either the person whom it rejects, or the present assignee who is in the actor's way.
         is_about_assignee = refusal.facts.get("assignee") == assignee != task.assignee
         raise CannotDoTask if is_about_assignee else refusal
-    if task.assignee != assignee:
-        uow.tasks.assign(task_id, assignee, reason=reason)
+    if task.assignee == assignee:
+        return False
+    uow.tasks.assign(task_id, assignee, reason=reason)
+    return True
 
 
 def _why_paused(task: Task) -> InstanceNotActive | None:

@@ -24,8 +24,9 @@ from saanphaen.workflows.plans.models import Observation, Opinion
 from saanphaen.workflows.plans.states import DocumentState, EditionState
 from tests.support.budget.promises import set_budget
 from tests.support.files.pdf_text import bare, bare_text_of
+from tests.support.pages.two_windows import assert_confirms_once
 from tests.support.participation.answers import REPORT, to_amending, write_chapter
-from tests.support.participation.opinion_pages import OpinionRegisterClient
+from tests.support.participation.opinion_pages import DESK, OpinionRegisterClient
 from tests.support.participation.opinions import (
     CHAPTER,
     ROAD,
@@ -154,8 +155,9 @@ def test_a_round_that_ended_unpublished_is_published_through_the_same_gate(heari
     desk.send(desk.open("/report"), "/report", 422)
     assert hearing.app.test_client().get(REPORT).status_code == 404
     desk.send(desk.open(f"/topics/{group}/effects"), "/effects", 422, project=f"{uid_of(hearing, WEIR)} 2028")
-    desk.send(desk.open(f"/topics/{group}/effects"), "/effects", observation="ชลประทานจะสำรวจ")
-    desk.send(desk.open("/report"), "/report")
+    observation = {"observation": "ชลประทานจะสำรวจ"}
+    assert_confirms_once(desk.browser, f"{DESK}/topics/{group}/effects", changes=observation, name="observation")
+    assert_confirms_once(desk.browser, f"{DESK}/report", "/report")
 
     assert "ชลประทานจะสำรวจ" in public_page_text(hearing, f"{REPORT}/{group}")
 

@@ -62,8 +62,11 @@ def test_a_person_gets_an_account_a_password_and_loses_both(staffed: Command) ->
     assert staffed("users", "disable", "somsri").exit_code == 0
     assert account(staffed, "somsri").disabled_at is not None
     assert "disabled" in staffed("users", "list").stdout
+    assert staffed("users", "disable", "somsri").stdout == "Nothing to do: somsri is already disabled.\n"
     assert staffed("users", "enable", "somsri").exit_code == 0
     assert account(staffed, "somsri").disabled_at is None
+    assert staffed("users", "enable", "somsri").stdout == "Nothing to do: somsri is already enabled.\n"
+    assert [staffed("users", "make-administrator", "somsri").stdout for _run in range(2)][1].count("already") == 1
 
 
 def test_who_has_left_is_listed_so_and_is_given_no_account(staffed: Command) -> None:

@@ -10,10 +10,12 @@ import pytest
 from lxml import html
 
 from saanphaen.engine import SYSTEM
+from saanphaen.web.organization.accounts.models import Throttle
 from saanphaen.workflows.core.calendar import day_of, moment_of
 from saanphaen.workflows.organization.positions.appointments import appoint, register_person
 from tests.support.organization.staffed_installation import PLANNERS, StaffedInstallation, code_in, set_password
 from tests.support.organization.staffing_forms import staffing_inputs
+from tests.support.pages.two_windows import DONE, NOT_DONE, assert_confirms_once, confirmations, open_form, tones
 from tests.support.servers.smtp_process import SmtpProcess
 from tests.support.web import PASSWORD
 
@@ -131,3 +133,33 @@ def test_a_slip_names_what_goes_on_working_and_a_changed_address_what_works_now(
 
     assert f"เข้าสู่ระบบด้วยชื่อ {login}" in page
     assert staffed.visitor().post("/sign-in", {"login": login, "password": PASSWORD}).status_code == 303
+
+
+def test_the_account_page_confirms_only_what_it_still_had_to_do(staffed: StaffedInstallation) -> None:
+    admin = staffed.admin()
+    admin.post("/users/invite", {"person": "kanda", "way": "mail"})
+    set_password(staffed.visitor(), code_in(staffed.deliver()[0]))
+    account_id = staffed.account("kanda").id
+    page = f"/users/{account_id}"
+    admin.get(page)
+    assert_confirms_once(admin, page, "/sessions/end")
+
+    for blocked_account, blocks_page in ((account_id, page), (None, "/users")):
+        with staffed.engine.unit_of_work() as uow:
+            times = {"at": uow.now, "free_at": uow.now + dt.timedelta(minutes=5)}
+            uow.session.add(Throttle(key="address:x", account_id=blocked_account, address="x", attempts=9, **times))
+        assert_confirms_once(admin, blocks_page, "/waiting/clear", {"key": "address:x"})
+
+    reason = {name: "ย้ายหน่วยงาน" for name in open_form(admin, page, "/closed").values if name.endswith("reason")}
+    assert_confirms_once(admin, page, "/closed", reason)
+
+
+def test_somebody_whom_a_colleague_has_just_invited_is_reported_as_skipped(staffed: StaffedInstallation) -> None:
+    staffed.employ("wipa", "นางวิภา คำปัน", email="wipa@lampang.go.th")
+    admin = staffed.admin()
+    first, second = (open_form(admin, "/users/invite?area=TH-52", name="who") for _window in range(2))
+
+    assert tones(first, {"person": "kanda", "way": "mail"}) == [DONE]
+    assert confirmations(second, {"person": ["kanda", "wipa"], "way": "mail"})[1:] == [
+        (NOT_DONE, "ระบบข้ามไป 1 คน เพราะไม่ต้องรับคำเชิญแล้ว")
+    ]

@@ -18,6 +18,7 @@ from saanphaen.web.organization.accounts.invites.invitees import count_invitees
 from saanphaen.workflows.organization.models import Person
 from tests.support.organization.single_sign_on import EMAIL, Site, at_provider, come, prepared, site
 from tests.support.organization.staffed_installation import SITE
+from tests.support.pages.two_windows import assert_confirms_once, button
 from tests.support.web import PASSWORD, Browser
 
 __all__ = ["prepared", "site"]
@@ -315,3 +316,12 @@ def test_who_is_told_names_alone_hears_how_to_reach_them(site: Site) -> None:
     after = site.visitor().get("/forgotten").text
 
     assert ["หากไม่ทราบช่องทางติดต่อ" in page for page in (before, after)] == [True, False]
+
+
+def test_unlinking_an_account_twice_does_not_claim_that_other_devices_are_signed_out(site: Site) -> None:
+    site.tie(site.open_account())
+    browser = site.visitor()
+    come(browser)
+
+    page = "/account/office-accounts"
+    assert_confirms_once(browser, page, "/take-off", button(browser, page, "identity"))

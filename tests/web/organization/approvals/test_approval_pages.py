@@ -22,6 +22,7 @@ from tests.support.organization.staff_list_pages import (
 )
 from tests.support.pages.edit_forms import send_edit_form
 from tests.support.pages.page_text import words
+from tests.support.pages.two_windows import open_form
 
 
 def texts(response, path):
@@ -133,3 +134,13 @@ def test_the_pages_of_an_office_list_each_imported_person_once(first, second):
         names = [name for page in pages for name in texts(page, "//tbody//th")]
         assert sorted(names) == sorted(row[1] for row in officers(111))
         assert [len(texts(page, "//nav[@class='pager']/*")) for page in pages] == [1, 2, 1]
+
+
+def test_a_reason_for_rejecting_a_request_that_was_just_withdrawn_stays_on_the_page(first, second):
+    asked = send_edit_form(first, "/ladders/default", {**LEVEL, "v:title": "ก"}).location
+    rejection = open_form(second, asked, "/refused")
+    open_form(first, asked, "/withdrawn").send()
+
+    refused = rejection.send({name: "ยังไม่ได้หารือ" for name in rejection.values if name.endswith("note")})
+
+    assert (refused.status_code, "ยังไม่ได้หารือ" in refused.text) == (409, True)

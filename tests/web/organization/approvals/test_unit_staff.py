@@ -15,6 +15,7 @@ from saanphaen.engine import SYSTEM, Actor, NotAuthorized
 from saanphaen.web.organization.accounts.commands import AccountChangeRefused, IssueSignInSlip
 from saanphaen.web.organization.accounts.invitation_commands import InvitePeople
 from saanphaen.web.organization.accounts.models import AccountAction, OneTimeLink, SecondFactor
+from saanphaen.workflows.core.database.running_command import applying_command
 from saanphaen.workflows.notifications.models import Notification
 from saanphaen.workflows.organization.approvals import changes
 from saanphaen.workflows.organization.approvals.authors import lacks_independent_check
@@ -443,3 +444,13 @@ def test_two_approvals_at_once_appoint_and_invite_once(database_url, tmp_path, m
 
         assert {type(answer.exception()) for answer in answers} == {type(None), RequestAnswered}
         assert len(lampang.rows(select(OneTimeLink.id))) == 1
+
+
+def test_an_approved_invitation_counts_only_those_who_still_needed_one(lampang) -> None:
+    lampang.employ("waiting", "นายรอ คำเชิญ", email="waiting@example.go.th")
+    command = InvitePeople(("waiting", "planner"))
+
+    with lampang.engine.unit_of_work(lampang.actor("head")) as uow, applying_command(command.covers, None):
+        sent = command.apply(uow)
+
+    assert (sent.email_count, sent.slips) == (1, [])

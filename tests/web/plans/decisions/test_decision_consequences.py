@@ -5,7 +5,10 @@ from __future__ import annotations
 import datetime as dt
 import re
 
+from sqlalchemy import select
+
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.notifications.models import Notification
 from saanphaen.workflows.plans.review import agendas
 from tests.acceptance.story import LETTER
 from tests.support.pages.page_text import text_of
@@ -105,6 +108,11 @@ def test_a_rejection_is_called_so_everywhere_and_its_end_is_asked_about(bodies: 
     assert "แผนจะยุติในรอบนี้" in text_of(asked.text, "//*[@class='preview']")
     assert bodies.post(task, "/complete", fields_of(asked)).status_code == 303
 
+    with bodies.engine.reading() as read:
+        told = set(
+            read.session.scalars(select(Notification.person_id).where(Notification.key.startswith("result:ended:")))
+        )
+    assert {bodies.product.holder(position).actor.id for position in (NESDC, "province_office_head@TH-52")} <= told
     plan = unit.get(f"/plans/{bodies.key('TH-52')}").text
     assert "ไม่เห็นชอบ คณะรัฐมนตรี" in text_of(plan, "//*[@id='stage-review']")
     assert text_of(plan, "//p[@class='answer is-late']").endswith("เหตุผล: ขัดกับแผนชาติ")

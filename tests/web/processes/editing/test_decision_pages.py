@@ -11,6 +11,7 @@ import pytest
 
 from saanphaen.engine import DecisionGrids, DiagramSteps, Grid
 from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.two_windows import NOT_DONE, open_form, tones
 from tests.support.web import Browser, Office
 from tests.unit.engine.decisions.models import decision, dmn, literal
 
@@ -132,7 +133,9 @@ def test_rules_and_columns_are_moved_and_taken_out(admin: Browser, office: Offic
     admin.post(table, _sent(admin, table) | {"act": f"right:{_grid(office).inputs[0].id}"})
     admin.post(table, _sent(admin, table) | {"act": "rule"})
     admin.post(table, _sent(admin, table) | {"act": f"take:{first}"})
-    admin.post(table, _sent(admin, table) | {"act": f"take:{_grid(office).outputs[0].id}"})  # the last one stays
+    admin.get(table)
+    last_output = {"act": f"take:{_grid(office).outputs[0].id}"}
+    assert tones(open_form(admin, table, name="draft_version"), last_output) == [NOT_DONE]
 
     grid = _grid(office)
     assert [column.text for column in grid.inputs] == ["title", "budget"]

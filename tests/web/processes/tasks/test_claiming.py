@@ -8,6 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from saanphaen.workflows.processes.tasks.drafts import find_draft
+from tests.support.pages.two_windows import open_form
 from tests.support.plans.reviewing_bodies import fields_of
 from tests.support.web import PLANNERS, Office
 
@@ -72,3 +73,12 @@ def test_of_two_simultaneous_edits_exactly_one_claims(office, way):
         assert (won.status_code, lost.status_code) == ((200, 403) if way == "autosave" else (422, 409))
         assert draft == [f"Text of {winner}"]
         assert NAMES[winner] in lost.text
+
+
+def test_a_released_task_keeps_its_draft(office):
+    task = office.start()
+    opened(office, task, "first")("draft", {})
+
+    assert open_form(office.browser("first"), f"/tasks/{task.id}", "/release").send().status_code == 303
+
+    assert holder_and_draft(office, task) == (None, ["Text of first"])

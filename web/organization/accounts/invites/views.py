@@ -227,25 +227,33 @@ def send() -> str | Response:
             )
         return issued_links, len(invitees) - len(reachable)
 
-    issued_links, skipped_count = transact(create_invitations) if not by_mail or has_mail(settings) else ([], 0)
+    back = redirect(url_for("inviting.show", **criteria.link_arguments), code=303)
+    if by_mail and not has_mail(settings):
+        flash(_("Email cannot be sent. Print a sign-in slip instead."), "due")
+        return back
+    issued_links, skipped_count = transact(create_invitations)
     for link in issued_links:
         log_security_event(
             "invited", account=link.account_id, by=current_user.account_id, way="mail" if by_mail else "paper"
         )
-    if issued_links and not by_mail:
-        return slips_page(issued_links)
-    if issued_links:
+    if issued_links and by_mail:
         flash(ngettext("Sending %(num)d invitation.", "Sending %(num)d invitations.", len(issued_links)), "done")
-    if skipped_count:
+    _report_uninvited(len(issued_links), skipped_count, len(ticked or ()))
+    return slips_page(issued_links) if issued_links and not by_mail else back
+
+
+def _report_uninvited(invited_count: int, unreachable_count: int, ticked_count: int) -> None:
+    if unreachable_count:
         message = ngettext(
             "%(num)d person cannot be emailed (see the list). Print a sign-in slip instead.",
             "%(num)d people cannot be emailed (see the list). Print sign-in slips instead.",
-            skipped_count,
+            unreachable_count,
         )
         flash(message, "due")
-    elif not issued_links:
+    if (outdated_count := ticked_count - invited_count - unreachable_count) > 0:
+        flash(_("People skipped, because they no longer need an invitation: %(count)s.", count=outdated_count), "due")
+    if not (invited_count or unreachable_count or ticked_count):
         flash(_("Nobody was invited: tick some people first."), "due")
-    return redirect(url_for("inviting.show", **criteria.link_arguments), code=303)
 
 
 def confirm_local_links() -> str | None:

@@ -13,6 +13,7 @@ from werkzeug.wrappers import Response
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import composition, reading, transact
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.inputs import Action, Parameter
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -79,7 +80,8 @@ def take_off() -> Response:
     session_id = current_user.session_id
     settings = composition().settings
 
-    def unlink(uow: UnitOfWork) -> str | None:
+    def unlink(uow: UnitOfWork) -> tuple[bool, str | None]:
+        """Return whether the user has another way to sign in, and the new session token if the link was removed."""
         account = service.get_account(uow.session, account_id)
         assert account is not None, "the session's account"
         configured_issuers = {provider.issuer for provider in settings.sign_in_providers}
@@ -88,17 +90,18 @@ def take_off() -> Response:
         ]
         has_password = bool(account.password_hash) and identities.may_use_password(account.login, settings)
         if not has_password and not any(identity.issuer in configured_issuers for identity in others):
-            return None
-        identities.unlink_identity(uow.session, account_id, identity_id, now=uow.now, keeping=session_id)
-        return sessions.renew(uow.session, session_id, now=uow.now)
+            return False, None
+        is_unlinked = identities.unlink_identity(uow.session, account_id, identity_id, now=uow.now, keeping=session_id)
+        return True, sessions.renew(uow.session, session_id, now=uow.now) if is_unlinked else None
 
-    token = transact(unlink)
-    if token is None:
-        flash(_("You would no longer be able to sign in. Set a password or link another account first."), "due")
-    else:
+    has_other_way, token = transact(unlink)
+    if token is not None:
         browser_session.store_renewed_token(token)
         log_security_warning("identity_removed", account=account_id)
-        flash(_("The account is unlinked. All other devices are signed out."), "done")
+    if not has_other_way:
+        flash(_("You would no longer be able to sign in. Set a password or link another account first."), "due")
+    else:
+        confirm_outcome(token, _("The account is unlinked. All other devices are signed out."))
     return redirect(url_for("own_identities.show"), code=303)
 
 

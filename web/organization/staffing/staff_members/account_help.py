@@ -91,11 +91,11 @@ def _require_own_staff(read: Reading, person_id: str) -> None:
 def _submit(command: ChangeCommand[Any], person_id: str) -> Response:
     page = url_for("staffing.person", person_id=person_id)
     try:
-        slips = submit_change(command, back=page)
+        sent = submit_change(command, back=page)
     except AccountChangeRefused as error:
         flash(account_error_message(error), "due")
     else:
         # A head's reset always waits for a second person, so only an invitation gets here.
         assert isinstance(command, InvitePeople)
-        report_invitations(command, slips)
+        report_invitations(command, sent)
     return redirect(page, code=303)

@@ -17,6 +17,7 @@ from werkzeug.wrappers import Response
 from saanphaen.web.core.composition import Reading, directory, reading
 from saanphaen.web.core.display.change_authors import describe_authors
 from saanphaen.web.core.forms.change_commands import submit_change
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
@@ -127,8 +128,11 @@ def _leave_at_once(person_id: str) -> Response:
     except DomainError as error:
         flash(staffing_field_error(error)[1], "due")
     else:
-        if has_left:
-            flash(_("%(who)s has left. The account can no longer be used.", who=name), "done")
+        confirm_outcome(
+            has_left,
+            _("%(who)s has left. The account can no longer be used.", who=name),
+            otherwise=_("Someone else has already acted on this. Check the current status."),
+        )
     return redirect(url_for("staffing.person", person_id=person_id), code=303)
 
 

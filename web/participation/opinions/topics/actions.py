@@ -13,6 +13,7 @@ from werkzeug.wrappers import Response
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.forms.confirmations import confirm_edit, confirm_outcome
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
@@ -44,7 +45,7 @@ def rename(cycle: str, unit: str, number: int, group_id: int) -> Response:
     form = AnswerForm.from_request()
     name = UnfinishedAnswer().topic
     try:
-        transact(
+        is_changed = transact(
             lambda uow: group_commands.rename_group(uow, round_page.round_in(uow), group_id, name, seen=form.seen_name)
         )
     except group_commands.TopicRenamed as conflict:
@@ -55,7 +56,7 @@ def rename(cycle: str, unit: str, number: int, group_id: int) -> Response:
         form.show_refusal(error)
         with reading() as read:
             return make_response(group_page(read, round_page, group_id, form), 422)
-    flash(_("The topic has been renamed."), "done")
+    confirm_edit(is_changed, _("The topic has been renamed."))
     return return_with_unsaved_answer(round_page, group_id, is_renamed=True)
 
 
@@ -129,14 +130,14 @@ def give(cycle: str, unit: str, number: int, group_id: int) -> Response:
         round_page = load_round_for_editing(read, cycle, unit, number)
         form = AssignmentForm(read, round_page, groups.get_group(read.session, round_page.round, group_id))
 
-    def assign(uow: UnitOfWork) -> None:
-        agency_tasks.assign_group(
+    def assign(uow: UnitOfWork) -> bool:
+        return agency_tasks.assign_group(
             uow, round_page.round_in(uow), group_id, position=form.position, due=form.due, request=form.note
         )
 
-    if not form.submit(assign):
+    if not (saved := form.submit(assign)):
         return _show_refused(round_page, group_id, "giving", form)
-    flash(_("The office has this topic in its task now."), "done")
+    confirm_outcome(saved.result, _("The office has this topic in its task now."))
     return _redirect_to_group(round_page, group_id)
 
 
@@ -146,12 +147,12 @@ def give(cycle: str, unit: str, number: int, group_id: int) -> Response:
 def take_back(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Withdraw a topic's assignment to an office."""
     round_page = _load_editable_round(cycle, unit, number)
-    transact(
+    is_taken_back = transact(
         lambda uow: agency_tasks.unassign_group(
             uow, round_page.round_in(uow), group_id, position=TopicAction().position
         )
     )
-    flash(_("The topic is with the plan's writers again."), "done")
+    confirm_outcome(is_taken_back, _("The topic is with the plan's writers again."))
     return _redirect_to_group(round_page, group_id)
 
 
@@ -163,11 +164,12 @@ def reply(cycle: str, unit: str, number: int, group_id: int) -> Response:
     round_page = _load_editable_round(cycle, unit, number, or_ended=True)
     form = OfficeReplyForm()
     revision = TopicAction().revision
-    if not form.submit(
+    saved = form.submit(
         lambda uow: group_commands.record_reply(uow, round_page.round_in(uow), group_id, form.reply, revision=revision)
-    ):
+    )
+    if not saved:
         return _show_refused(round_page, group_id, "reply_form", form)
-    flash(_("The office's reply is saved."), "done")
+    confirm_edit(saved.result, _("The office's reply is saved."))
     return _redirect_to_group(round_page, group_id)
 
 

@@ -150,7 +150,8 @@ def answer_single(cycle: str, unit: str, number: int, opinion_id: int) -> Respon
         opinion = _admitted_opinion(read, round_page, opinion_id)
         if opinion.group_id is None:
             return make_response(_single_page(read, round_page, opinion, form), status)
-        is_repeated = (opinion.disposition, opinion.reason) == (form.initial["disposition"], form.initial["reason"])
+        group = groups.get_group(read.session, round_page.round, opinion.group_id)
+        is_repeated = all(getattr(group, key) == form.initial[key] for key in form.answer_keys())
         if status and not is_repeated:
             return make_response(group_page(read, round_page, opinion.group_id, form), status)
         if form.stay:

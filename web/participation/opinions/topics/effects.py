@@ -16,6 +16,7 @@ from werkzeug import Response
 
 from saanphaen.engine import TaskFilter, UnitOfWork, fold, sought_words
 from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.inputs import Button, Code, QueryOrAction, RecordId
 from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
@@ -120,10 +121,10 @@ def change_effects(cycle: str, unit: str, number: int, group_id: int) -> Respons
     if dropped := form.drop:
         transact(lambda uow: drop_effect(uow, round_page.round_in(uow), group_id, dropped))
         return redirect(round_page.url("effect", group_id=group_id), 303)
-    if not form.submit(lambda uow: add_effect(uow, round_page.round_in(uow), form.effect(group_id))):
+    if not (saved := form.submit(lambda uow: add_effect(uow, round_page.round_in(uow), form.effect(group_id)))):
         with reading() as read:
             return make_response(_effect_page(read, round_page, group_id, form), form.status)
-    flash(_("The effect is saved."), "done")
+    confirm_outcome(saved.result, _("The effect is saved."))
     with reading() as read:
         session = read.session
         round_ = round_page.round

@@ -116,6 +116,11 @@ class AnswerForm(Form):
         self.seen_name = None
         self.add_error("topic", conflict_message(name))
 
+    def answer_keys(self) -> tuple[str, ...]:
+        """Return the fields that are stored with the chosen answer."""
+        is_passed_on = self.initial.get("disposition") == Disposition.PASSED_ON
+        return ("topic", "disposition", "reason", *(["passed_to"] if is_passed_on else []))
+
     def answer(self) -> GroupAnswer:
         """Return the answer of a valid form."""
         return GroupAnswer(Disposition(self.disposition), self.reason, self.passed_to)
@@ -169,7 +174,8 @@ def flash_moved_opinions(moved: int, topic: str | None, *, is_answered: bool = F
         flash(_("Opinions that are without topic and answer again: %(count)s.", count=f"{moved:,}"), "done")
         return
     message = _("Opinions put into “%(topic)s”: %(count)s.", topic=topic, count=f"{moved:,}")
-    flash(f"{message} {_('They now share the answer to this topic.')}" if is_answered else message, "done")
+    is_shared = is_answered and moved
+    flash(f"{message} {_('They now share the answer to this topic.')}" if is_shared else message, "done")
 
 
 class AssignmentForm(EditForm[OpinionGroup]):

@@ -31,6 +31,7 @@ from saanphaen.engine import (
     read_decisions,
 )
 from saanphaen.web.core.composition import Reading, composition, reading
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.http.request_limits import takes_files
 from saanphaen.web.core.inputs import Action, Code, Query
 from saanphaen.web.core.permissions import expect
@@ -160,10 +161,11 @@ def save_decision(draft_id: int) -> ViewResult:
         variables = {value.name: value for value in known_values_of_draft(read, draft_id).before_decision(decision_key)}
 
     warning = ""
+    has_acted = False
     merged: MergedInputs | None = None
 
     def change(files: Files) -> Changes:
-        nonlocal warning, merged
+        nonlocal warning, merged, has_acted
         table = find_table(files, decision_key)
         if table is None:
             raise ChangedMeanwhile
@@ -178,7 +180,8 @@ def save_decision(draft_id: int) -> ViewResult:
             raise ChangedMeanwhile
         params = ActionParams(target, form_data, variables)
         warning = paste_warning(edited, params) if action == "paste" else ""
-        edited = TABLE_ACTIONS[action].do(edited, params)
+        typed, edited = edited, TABLE_ACTIONS[action].do(edited, params)
+        has_acted = edited != typed
         if edited == grid:
             return {}
         grids.write(edited)
@@ -197,7 +200,8 @@ def save_decision(draft_id: int) -> ViewResult:
         # The category "due" displays the message as a warning.
         flash(warning, "due")
     elif TABLE_ACTIONS[action].success_message:
-        flash(str(TABLE_ACTIONS[action].success_message), "done")
+        # A plain save often finds everything stored by autosave, and is confirmed all the same.
+        confirm_edit(has_acted or not action, str(TABLE_ACTIONS[action].success_message))
     anchor = _ANCHORS.get(action, f"{action}-{target}" if target else None)
     url = url_for(
         "processes.draft_decision", draft_id=draft_id, decision=decision_key, **read_origin_params(), _anchor=anchor
@@ -260,8 +264,8 @@ def import_decisions(draft_id: int) -> ViewResult:
         upload_error = upload.errors[0].message if upload.errors else ""
         message = upload_error or _("Not a decision (DMN) file: %(names)s", names=", ".join(invalid_names))
         return _render_list(draft_id, error_message=message), 422
-    save_file_changes(draft_id, lambda _files: upload.files, revision=FileAction().revision)
-    flash(_("Imported. This can be undone."), "done")
+    is_changed = save_file_changes(draft_id, lambda _files: upload.files, revision=FileAction().revision)
+    confirm_edit(is_changed, _("Imported. This can be undone."))
     return _redirect_to_list(draft_id)
 
 

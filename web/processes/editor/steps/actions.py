@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Final
 
-from flask import flash, redirect, request, url_for
+from flask import redirect, request, url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -28,6 +28,7 @@ from saanphaen.engine import (
     UnitOfWork,
 )
 from saanphaen.web.core.composition import reading, transact
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.task_forms import BoundForm
 from saanphaen.web.core.text.typed_text import TooMuchText, clean_text, too_long_message, validate_text_length
 from saanphaen.web.processes.editor.building_blocks import BUILDING_BLOCKS, EVENTS
@@ -161,7 +162,8 @@ def save_step_change(
     revision = form_data.get("revision", "")
     file = form_data.get("file", "")
 
-    def change(uow: UnitOfWork) -> str:
+    def change(uow: UnitOfWork) -> tuple[bool, str]:
+        """Return whether the diagram changed, and the step to open next."""
         draft = uow.drafts.get(draft_id)
         files = uow.drafts.files(draft_id)
         name = requested_diagram_name(files, file)
@@ -172,15 +174,17 @@ def save_step_change(
         if action.do is None:
             changes = remove_step(files, name, form_data.get("step", "")).changes
             uow.drafts.save(draft_id, changes, revision=draft.revision, undoable=True)
-            return ""
+            return True, ""
+        before = steps.written()
         next_step = action.do(steps, form_data)
         forms = BUILDING_BLOCKS[form_data["piece"]].forms if action is STEP_ACTIONS["add"] else {}
         new_forms = {form: content for form, content in forms.items() if form not in files}
-        uow.drafts.save(draft_id, {name: steps.written(), **new_forms}, revision=draft.revision, undoable=True)
-        return next_step
+        after = steps.written()
+        uow.drafts.save(draft_id, {name: after, **new_forms}, revision=draft.revision, undoable=True)
+        return after != before, next_step
 
     try:
-        next_step = transact(change)
+        is_changed, next_step = transact(change)
     except (DraftChanged, DraftNotEditable):
         error_message = ""
         status = 409
@@ -194,7 +198,7 @@ def save_step_change(
         error_message = str(_("This cannot be saved: the file is too large or contains no diagram."))
         status = 422
     else:
-        flash(str(action.success_message), "done")
+        confirm_edit(is_changed, str(action.success_message))
         if next_step:
             condition = form_data.get("condition") if action.next_endpoint == "processes.draft_condition" else None
             url = url_for(action.next_endpoint, draft_id=draft_id, file=file, step=next_step, condition=condition)

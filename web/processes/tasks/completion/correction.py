@@ -19,6 +19,7 @@ from werkzeug.wrappers import Response
 
 from saanphaen.engine import RepairRefused, Task, TaskList
 from saanphaen.web.core.composition import Reading, reading, unit_of_work
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.forms.form_dates import task_reference_dates
 from saanphaen.web.core.inputs import Code, Query
 from saanphaen.web.core.permissions import expect
@@ -104,7 +105,7 @@ def _save_correction(task: Task, correction: DecisionCorrectionView) -> Response
     answers = {**form.bound.values, "outcome": outcome, "word": correction.outcome_labels[outcome]}
     with unit_of_work() as uow:
         is_changed = correct(uow, task, correction.current_decision.id, answers, why=form.reason)
-    flash(_("Corrected. The earlier version stays on record.") if is_changed else _("Nothing was changed."), "done")
+    confirm_edit(is_changed, _("Corrected. The earlier version stays on record."))
     return redirect(url_for("tasks.show", task_id=task.id), code=303)
 
 

@@ -102,8 +102,10 @@ def assigned_offices(read: UnitOfWork, round_: Round) -> dict[str, AssignedOffic
 
 def assign_group(
     uow: UnitOfWork, round_: Round, group_id: int, *, position: str, due: dt.date, request: str = ""
-) -> None:
+) -> bool:
     """Assign a group to an office. The due date applies to all of that office's groups.
+
+    Return whether anything changed.
 
     The errors of `lock_round_for_editing` can also be raised.
 
@@ -118,7 +120,8 @@ def assign_group(
         raise GivingRefused(field="position")
     if due < as_day(uow.now):
         raise GivingRefused(field="due")
-    if group.owner != position:
+    is_new_owner = group.owner != position
+    if is_new_owner:
         group.owner = position
         record_action(uow, round_, "given", count=0, text=_office_name(session, position), group_id=group.id)
         end_idle_tasks(uow, round_)
@@ -126,19 +129,21 @@ def assign_group(
     current_variables = uow.tasks.get(task.id).variables if task else {}
     earlier_notes = str(current_variables.get("request", ""))
     new_note = f"{STAFF.mask(group.topic)}: {request}" if request else ""
-    notes = earlier_notes if new_note in earlier_notes else f"{earlier_notes}\n{new_note}".strip()
+    is_noted = f"\n{new_note}\n" in f"\n{earlier_notes}\n"
+    notes = earlier_notes if is_noted else f"{earlier_notes}\n{new_note}".strip()
     request_variables = {"position": position, "due": due.isoformat(), "request": notes}
     if request_variables.items() <= current_variables.items():
-        return
+        return is_new_owner
     if old_assignment := session.get(OpinionAssignment, (round_.id, position)):
         _end_assignment(uow, old_assignment, _REASSIGNED_REASON)
     assignment = OpinionAssignment(consultation_id=round_.id, position=position)
     variables = {"plan": document.plan_key, "round": round_.key, **request_variables}
     OFFICE_ANSWERS.start(uow, assignment, document.unit, _SUBJECT, variables)
+    return True
 
 
-def unassign_group(uow: UnitOfWork, round_: Round, group_id: int, *, position: str | None = None) -> None:
-    """Return a group to the drafters, with any answer that the office has written.
+def unassign_group(uow: UnitOfWork, round_: Round, group_id: int, *, position: str | None = None) -> bool:
+    """Return a group to the drafters, with any answer that the office has written. Return false if no office has it.
 
     The errors of `lock_round_for_editing` can also be raised.
 
@@ -147,14 +152,14 @@ def unassign_group(uow: UnitOfWork, round_: Round, group_id: int, *, position: s
     """
     lock_round_for_editing(uow, round_)
     group = get_group(uow.session, round_, group_id)
-    if group.owner:
-        if position and position != group.owner:
-            raise GroupChanged
-        record_action(
-            uow, round_, "taken_back", count=0, text=_office_name(uow.session, group.owner), group_id=group.id
-        )
-        group.owner = ""
-        end_idle_tasks(uow, round_)
+    if not group.owner:
+        return False
+    if position and position != group.owner:
+        raise GroupChanged
+    record_action(uow, round_, "taken_back", count=0, text=_office_name(uow.session, group.owner), group_id=group.id)
+    group.owner = ""
+    end_idle_tasks(uow, round_)
+    return True
 
 
 def end_idle_tasks(uow: UnitOfWork, round_: Round) -> None:

@@ -162,8 +162,8 @@ def effects_of(session: Session, round_: Round, *conditions: ColumnElement[bool]
     return session.scalars(query.order_by(Effect.id)).all()
 
 
-def add_effect(uow: UnitOfWork, round_: Round, effect: Effect) -> None:
-    """Add an effect to its group. A duplicate is ignored.
+def add_effect(uow: UnitOfWork, round_: Round, effect: Effect) -> bool:
+    """Add an effect to its group. Return false if the group has it already.
 
     Raises:
         NotAuthorized: The actor is not a drafter.
@@ -181,7 +181,7 @@ def add_effect(uow: UnitOfWork, round_: Round, effect: Effect) -> None:
         for existing in effects_of(session, round_, OpinionGroup.id == group.id)
     }
     if (effect.kind, effect.uid, effect.year, effect.text) in existing_keys:
-        return
+        return False
     if proof is None and (effect.uid or (effect.kind == EffectKind.BOOK and not diff.has_new_upload)):
         raise EffectOutdated
     if (
@@ -194,6 +194,7 @@ def add_effect(uow: UnitOfWork, round_: Round, effect: Effect) -> None:
     session.add(effect)
     record_action(uow, round_, "effect_named", count=0, text=proof.name, group_id=group.id)
     session.flush()
+    return True
 
 
 def drop_effect(uow: UnitOfWork, round_: Round, group_id: int, effect_id: int) -> None:

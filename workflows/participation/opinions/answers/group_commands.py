@@ -125,19 +125,21 @@ def name_version(group: OpinionGroup) -> str:
     return hashlib.sha256(group.topic.encode()).hexdigest()[:12]
 
 
-def rename_group(uow: UnitOfWork, round_: Round, group_id: int, topic: str, *, seen: str | None = None) -> None:
-    """Rename a group.
+def rename_group(uow: UnitOfWork, round_: Round, group_id: int, topic: str, *, seen: str | None = None) -> bool:
+    """Rename a group. Return false if it has this name already.
 
     Raise `TopicRenamed` if `seen` is not the current `name_version`. The errors of `get_or_create_group` can also be
     raised.
     """
     lock_round_for_editing(uow, round_)
     group = get_group(uow.session, round_, group_id)
-    if (name := validate_topic(topic)) != group.topic:
-        if seen not in {None, name_version(group)}:
-            raise TopicRenamed(group.topic)
-        group.topic = name
-        record_action(uow, round_, "renamed", count=0, text=name, group_id=group.id)
+    if (name := validate_topic(topic)) == group.topic:
+        return False
+    if seen not in {None, name_version(group)}:
+        raise TopicRenamed(group.topic)
+    group.topic = name
+    record_action(uow, round_, "renamed", count=0, text=name, group_id=group.id)
+    return True
 
 
 def dissolve_group(uow: UnitOfWork, round_: Round, group_id: int, *, into: int | None, revision: int) -> int:
@@ -165,8 +167,10 @@ def dissolve_group(uow: UnitOfWork, round_: Round, group_id: int, *, into: int |
     return moved
 
 
-def record_reply(uow: UnitOfWork, round_: Round, group_id: int, reply: str, *, revision: int) -> None:
+def record_reply(uow: UnitOfWork, round_: Round, group_id: int, reply: str, *, revision: int) -> bool:
     """Store the reply of the office to which a group was forwarded, even after the round has ended.
+
+    Return whether the reply changed.
 
     Raises:
         NotAuthorized: The actor is not a drafter.
@@ -179,9 +183,10 @@ def record_reply(uow: UnitOfWork, round_: Round, group_id: int, reply: str, *, r
     if len(reply := reply.strip()) > MAX_OPINION_LENGTH:
         raise AnswerRefused(field="reply")
     if reply == group.reply:
-        return
+        return False
     if group.disposition != Disposition.PASSED_ON or group.revision != revision:
         raise GroupChanged
     group.reply = reply
     group.revision = revision + 1
     record_action(uow, round_, "replied", count=0, text=reply, group_id=group.id)
+    return True

@@ -61,8 +61,8 @@ def unit_templates(session: Session, round_: Round) -> list[str]:
     return list(session.scalars(query.order_by(ReasonTemplate.id)))
 
 
-def add_template(uow: UnitOfWork, round_: Round, text: str) -> None:
-    """Store a template for the unit. A duplicate is ignored, and the actor must be a drafter.
+def add_template(uow: UnitOfWork, round_: Round, text: str) -> bool:
+    """Store a template for the unit. Return false if it exists already. The actor must be a drafter.
 
     Raises:
         TemplateRefused: The text has no letters or is too long, or the unit has the maximum number of templates.
@@ -71,16 +71,21 @@ def add_template(uow: UnitOfWork, round_: Round, text: str) -> None:
     text = tidy(text)
     templates = unit_templates(uow.session, round_)
     if text in templates or text in BUILT_IN_TEMPLATES:
-        return
+        return False
     if not any(map(str.isalpha, text)) or len(text) > MAX_TEMPLATE_LENGTH or len(templates) >= MAX_TEMPLATES:
         raise TemplateRefused(field="text")
     uow.session.add(ReasonTemplate(unit=round_.document.unit, text=text))
+    return True
 
 
-def remove_template(uow: UnitOfWork, round_: Round, text: str) -> None:
-    """Delete a unit's template, without changing the reasons that use it. The actor must be a drafter."""
+def remove_template(uow: UnitOfWork, round_: Round, text: str) -> bool:
+    """Delete a unit's template, without changing the reasons that use it. The actor must be a drafter.
+
+    Return whether the template still existed.
+    """
     check_drafter(uow, round_)
-    uow.session.execute(delete(ReasonTemplate).filter_by(unit=round_.document.unit, text=text))
+    removal = delete(ReasonTemplate).filter_by(unit=round_.document.unit, text=text)
+    return uow.session.scalar(removal.returning(ReasonTemplate.text)) is not None
 
 
 def ensure_specific_reason(session: Session, round_: Round, reason: str) -> None:

@@ -171,15 +171,17 @@ def get_staff_entered(session: Session, round_: Round, opinion_id: int) -> Opini
     return opinion
 
 
-def correct(uow: UnitOfWork, round_: Round, opinion_id: int, entry: EnteredOpinion) -> None:
+def correct(uow: UnitOfWork, round_: Round, opinion_id: int, entry: EnteredOpinion) -> bool:
     """Correct an entry. If the text changes, the opinion loses its group, its answer and its public text.
+
+    Return whether anything changed.
 
     The errors of `enter_manually` can also be raised.
     """
     lock_round_for_entry(uow, round_)
     opinion = get_staff_entered(uow.session, round_, opinion_id)
     if entry == (before := EnteredOpinion.of(opinion)):
-        return
+        return False
     corrected = _validate_entry(uow, round_, entry, before)
     if corrected.text != opinion.text:
         regroup(uow.session, round_, None, Opinion.id == opinion.id)
@@ -197,6 +199,7 @@ def correct(uow: UnitOfWork, round_: Round, opinion_id: int, entry: EnteredOpini
     opinion.on_what = corrected.on_what
     opinion.about = corrected.about
     record_action(uow, round_, "corrected", count=1, text=str(opinion.id))
+    return True
 
 
 def issue_paper_receipts(uow: UnitOfWork, round_: Round, opinions: Sequence[Opinion], secret: str) -> None:

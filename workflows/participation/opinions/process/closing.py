@@ -84,8 +84,8 @@ def publish_answers(session: Session, round_: Round, edition: int | None, *, act
         notify_opinions_answered(session, round_.consultation, round_.document, now=now)
 
 
-def publish_later(uow: UnitOfWork, round_: Round) -> None:
-    """Publish a round that ended without being published.
+def publish_later(uow: UnitOfWork, round_: Round) -> bool:
+    """Publish a round that ended without being published. Return false if it is published already.
 
     The errors of `close_answers` and `ensure_effects` can also be raised.
 
@@ -98,11 +98,13 @@ def publish_later(uow: UnitOfWork, round_: Round) -> None:
     consultation = round_.consultation
     if not round_.is_final:
         raise RoundStillActive
-    if consultation.published_at is None:
-        edition = consultation.amended_number or consultation.edition_number
-        close_answers(uow.session, round_, uow.now)
-        ensure_effects(uow.session, round_, edition)
-        publish(uow.session, round_, edition=edition, actor=uow.actor, now=uow.now)
+    if consultation.published_at is not None:
+        return False
+    edition = consultation.amended_number or consultation.edition_number
+    close_answers(uow.session, round_, uow.now)
+    ensure_effects(uow.session, round_, edition)
+    publish(uow.session, round_, edition=edition, actor=uow.actor, now=uow.now)
+    return True
 
 
 def open_rounds(session: Session, plan_key: str) -> list[Round]:
