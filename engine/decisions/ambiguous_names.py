@@ -12,6 +12,7 @@ from functools import cache, lru_cache, reduce
 from typing import Any, Final
 
 from saanphaen.engine.feel.calls import Build
+from saanphaen.engine.feel.checked.faults import is_null
 from saanphaen.engine.feel.environment import Closure, Scope
 from saanphaen.engine.feel.errors import FeelSyntaxError
 from saanphaen.engine.feel.free_names import SPECIAL_FORMS
@@ -78,7 +79,7 @@ def with_path_and_calculation_fallbacks(node: Node, text: str, vocabulary: Vocab
                 return as_parsed
 
         def evaluate(scope: Scope) -> Value:
-            missing = frozenset(name for name in used if not _is_in_scope(scope, name) and paths[name](scope) is None)
+            missing = frozenset(name for name in used if not _is_in_scope(scope, name) and is_null(paths[name](scope)))
             return (compile_without(missing) if missing else as_parsed)(scope)
 
         return evaluate
@@ -135,7 +136,7 @@ def _member_or_path(base: Node, name: str) -> Node:
                 return [read(item, scope) for item in value]
             inner = scope.inner({_BASE.name: value})
             member_value = member(inner)
-            return path(inner) if member_value is None else member_value
+            return path(inner) if is_null(member_value) else member_value
 
         return lambda scope: read(owner(scope), scope)
 

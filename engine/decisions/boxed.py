@@ -28,6 +28,7 @@ from saanphaen.engine.decisions.vocabulary import (
     text_of,
 )
 from saanphaen.engine.feel import tree
+from saanphaen.engine.feel.checked.faults import first_fault
 from saanphaen.engine.feel.environment import Closure, Scope
 from saanphaen.engine.feel.expression import vocabulary_of
 from saanphaen.engine.feel.signatures import coerce_to_type
@@ -231,6 +232,8 @@ def _make_coercion(
 
         def evaluate_and_coerce(scope: Scope) -> Value:
             result = evaluate(scope)
+            if first_fault(scope, result):
+                return result
             fits, coerced = coerce_to_type(result, kind)
             if not fits:
                 message = f"Expected {kind.name} from an expression of {place}, but got {shown(result)}."

@@ -15,6 +15,8 @@ from saanphaen.engine.decisions.inputs import convert_to_declared_type
 from saanphaen.engine.decisions.model import Decision, DecisionFile, Element, InputData, Knowledge, Service
 from saanphaen.engine.decisions.trace import DecisionEvaluationState, Failure, TableRecord, shown
 from saanphaen.engine.feel.builtins import BUILTINS
+from saanphaen.engine.feel.checked.faults import first_fault
+from saanphaen.engine.feel.checked.loops import missing_variable
 from saanphaen.engine.feel.environment import Evaluation, HostFunctions, Scope
 from saanphaen.engine.feel.errors import LimitReached
 from saanphaen.engine.feel.expression import check_size
@@ -55,9 +57,40 @@ def decide(
     Raises:
         FeelError: An expression exceeds a limit, or an `assert` fails.
     """
+    return _decide(element, inputs, DecisionEvaluationState(_undeclared(inputs, files), now, zone, functions))
+
+
+def decide_checked(
+    element: Decision | Service, files: Iterable[DecisionFile], inputs: Mapping[str, Value], checked: Evaluation
+) -> tuple[Outcome, Value]:
+    """Evaluate a decision for a process, and return FEEL's outcome and the checked value, which may hold faults.
+
+    `checked` has the time, the optional names, and the inputs with a fault for each that an error has produced.
+
+    Raises:
+        FeelError: An expression exceeds a limit, or an `assert` fails.
+    """
+    files = list(files)
+    evaluation = DecisionEvaluationState(
+        _undeclared(checked.names, files), checked.now, checked.zone, checked.functions
+    )
+    evaluation.is_checked = True
+    evaluation.optional = checked.optional
+    evaluation.has_faults = checked.has_faults
+    outcome = _decide(element, checked.names, evaluation)
+    if not evaluation.has_faults:
+        return outcome, outcome.value
+    checked.has_faults = True
+    plain = decide(element, files, inputs, now=checked.now, zone=checked.zone, functions=checked.functions)
+    return plain, outcome.value
+
+
+def _undeclared(inputs: Mapping[str, Value], files: Iterable[DecisionFile]) -> dict[str, Value]:
     defined = {part.variable for file in files for part in file.elements}
-    undeclared_inputs = {name: value for name, value in inputs.items() if name not in defined}
-    evaluation = DecisionEvaluationState(undeclared_inputs, now, zone, functions)
+    return {name: value for name, value in inputs.items() if name not in defined}
+
+
+def _decide(element: Decision | Service, inputs: Mapping[str, Value], evaluation: DecisionEvaluationState) -> Outcome:
     try:
         if isinstance(element, Service):
             arguments = {id(part): _read_input(part, inputs, evaluation) for part in element.parameters}
@@ -104,15 +137,16 @@ class _Frame:
             return _as_function(element)
         names = self._requirement_values(element)
         scope = Scope(names, self._evaluation if isinstance(element, Decision) else None, self._evaluation)
+        assert isinstance(element, Decision | Knowledge)
+        if element.logic is None:
+            return None
+        logic = element.logic.checked if self._evaluation.is_checked else element.logic.plain
         if isinstance(element, Knowledge):
-            function = None if element.logic is None else _typed_function(element.logic(scope), element)
+            function = _typed_function(logic(scope), element)
             # A knowledge model may call itself without declaring a requirement.
             names.setdefault(element.variable, function)
             return function
-        assert isinstance(element, Decision)
-        if element.logic is None:
-            return None
-        return _coerce_result(element.logic(_with_column_inputs(element, scope)), element, self._evaluation)
+        return _coerce_result(logic(_with_column_inputs(element, scope, self._evaluation)), element, self._evaluation)
 
     def _requirement_values(self, element: Element) -> dict[str, Value]:
         names: dict[str, Value] = {}
@@ -134,7 +168,7 @@ class _Frame:
         return value[alias] if isinstance(value, dict) and alias in value else value
 
 
-def _with_column_inputs(decision: Decision, scope: Scope) -> Scope:
+def _with_column_inputs(decision: Decision, scope: Scope, evaluation: DecisionEvaluationState) -> Scope:
     """Return a scope in which string inputs are converted to the types of the table columns that read them.
 
     These inputs have no input data element that could declare a type. A missing input is null, even if a built-in
@@ -145,7 +179,7 @@ def _with_column_inputs(decision: Decision, scope: Scope) -> Scope:
     converted = {name: convert_to_declared_type(inputs[name], kind) for name, kind in decision.texts if name in inputs}
     for name, _ in decision.texts:
         if name in BUILTINS and name not in inputs and name not in scope.names:
-            converted[name] = None
+            converted[name] = _missing_input(name, evaluation)
     return scope.inner(converted) if converted else scope
 
 
@@ -153,44 +187,52 @@ def _read_input(
     element: InputData | Decision, inputs: Mapping[str, Value], evaluation: DecisionEvaluationState
 ) -> Value:
     """Return an input converted to its declared type. If it is invalid, record a failure and return null."""
-    value = _find_input(element, inputs)
+    value = _find_input(element, inputs, evaluation)
     converted = convert_to_declared_type(value, element.type.feel)
     return _coerce_and_validate(
-        converted, element, evaluation, code="input", place=f"for input {element.name!r}", actual=shown(value)
+        converted, element, evaluation, code="input", place=f"for input {element.name!r}", given=value
     )
 
 
-def _find_input(element: Element, inputs: Mapping[str, Value]) -> Value:
+def _find_input(element: Element, inputs: Mapping[str, Value], evaluation: DecisionEvaluationState) -> Value:
     for name in (element.variable, element.name):
         if name in inputs:
             return inputs[name]
     for inner in inputs.values():  # The input may be nested under the name of an import.
         if isinstance(inner, Mapping) and element.variable in inner:
             return inner[element.variable]
-    return None
+    return _missing_input(element.variable, evaluation)
+
+
+def _missing_input(name: str, evaluation: DecisionEvaluationState) -> Value:
+    return missing_variable(evaluation, name) if evaluation.is_checked else None
 
 
 def _coerce_result(value: Value, element: Element, evaluation: DecisionEvaluationState) -> Value:
     """Return a result coerced to the element's type. If it is invalid, record a failure and return null."""
-    return _coerce_and_validate(
-        value, element, evaluation, code="result", place=f"from {element.name!r}", actual=shown(value)
-    )
+    return _coerce_and_validate(value, element, evaluation, code="result", place=f"from {element.name!r}", given=value)
 
 
 def _coerce_and_validate(
-    value: Value, element: Element, evaluation: DecisionEvaluationState, *, code: str, place: str, actual: str
+    value: Value, element: Element, evaluation: DecisionEvaluationState, *, code: str, place: str, given: Value
 ) -> Value:
     """Coerce a value to the element's type and check its allowed values, or record a failure.
 
-    The result is null after a failure. `code` is the prefix of the failure's code, and `place` and `actual` are parts
+    The result is null after a failure. `code` is the prefix of the failure's code, and `place` and `given` are parts
     of its message.
     """
+    if first_fault(evaluation, value):
+        return value
     fits, coerced = coerce_to_type(value, element.type.feel)
     if not fits:
-        evaluation.fail(f"{code}_type", element.id, f"Expected {element.type.feel.name} {place}, but got {actual}.")
+        evaluation.fail(
+            f"{code}_type", element.id, f"Expected {element.type.feel.name} {place}, but got {shown(given)}."
+        )
         return None
     if element.type.holds is not None and not element.type.holds(coerced, evaluation):
-        evaluation.fail(f"{code}_value", element.id, f"Expected one of the allowed values {place}, but got {actual}.")
+        evaluation.fail(
+            f"{code}_value", element.id, f"Expected one of the allowed values {place}, but got {shown(given)}."
+        )
         return None
     return coerced
 
@@ -211,7 +253,7 @@ def _as_function(service: Service) -> Function:
     def call(evaluation: Evaluation, values: list[Value]) -> Value:
         arguments: dict[int, Value] = {}
         for part, value in zip(service.parameters, values, strict=True):
-            fits, coerced = coerce_to_type(value, part.type.feel)
+            fits, coerced = (True, value) if first_fault(evaluation, value) else coerce_to_type(value, part.type.feel)
             if not fits:
                 expected = part.type.feel.name
                 message = f"Expected {expected} for {part.name!r} of {service.name!r}, but got {shown(value)}."

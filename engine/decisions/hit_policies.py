@@ -50,6 +50,11 @@ class Policy:
         """Whether evaluation can stop at the first matching rule."""
         return self.hit_policy is HitPolicy.FIRST
 
+    @property
+    def compares_outputs(self) -> bool:
+        """Whether the result is chosen or calculated from the values of the matching rules' outputs."""
+        return self.hit_policy in RANKED_POLICIES or self.hit_policy is HitPolicy.ANY or self.aggregation is not None
+
     def choose(
         self,
         hits: Sequence[tuple[Value, ...]],

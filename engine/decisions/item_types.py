@@ -159,10 +159,10 @@ class ItemTypes:
             base = self._read_context_type(components)
         else:
             base = ANY
-        base = _add_constraint(base, self._read_constraint(xml, "allowedValues"))
+        base = add_constraint(base, self._read_constraint(xml, "allowedValues"))
         if xml.get("isCollection") in ("true", "1"):
             base = ItemType(FeelType(FeelValueKind.LIST.value, inner=(base.feel,)), _constrain_items(base.holds))
-        return _add_constraint(base, self._read_constraint(xml, "typeConstraint"))
+        return add_constraint(base, self._read_constraint(xml, "typeConstraint"))
 
     def _read_context_type(self, components: list[etree._Element]) -> ItemType:
         members = [(part.get("name", ""), self._read(part)) for part in components]
@@ -201,7 +201,8 @@ def make_constraint(test: Closure) -> Constraint:
     return holds
 
 
-def _add_constraint(base: ItemType, test: Constraint | None) -> ItemType:
+def add_constraint(base: ItemType, test: Constraint | None) -> ItemType:
+    """Return a type whose values must also pass a test."""
     if test is None:
         return base
     base_test = base.holds

@@ -16,6 +16,7 @@ from saanphaen.engine.decisions import rules
 from saanphaen.engine.decisions.boxed import BoxedReader, collect_declared_names
 from saanphaen.engine.decisions.item_types import ItemTypes
 from saanphaen.engine.decisions.model import (
+    CompiledLogic,
     Decision,
     DecisionFile,
     Element,
@@ -47,8 +48,6 @@ from saanphaen.engine.decisions.vocabulary import (
     children,
     local_name,
 )
-from saanphaen.engine.feel.compiler import compile_tree
-from saanphaen.engine.feel.environment import Closure
 from saanphaen.engine.feel.errors import FeelSyntaxError
 from saanphaen.engine.feel.tree import FunctionLiteral, Literal, Node
 from saanphaen.engine.feel.values import FeelValueKind
@@ -257,16 +256,16 @@ class Linker:
             return type_shape(element.type.feel)
         return result_shape(self._logic[element]) if element in self._logic else UNKNOWN
 
-    def _compile(self, node: Node, entry: _ElementSource) -> Closure:
+    def _compile(self, node: Node, entry: _ElementSource) -> CompiledLogic:
         try:
-            return compile_tree(node)
+            return CompiledLogic(node)
         except (FeelSyntaxError, RecursionError):
             text = entry.element.name
             reason = "it is nested too deeply"
             entry.place.parse_context.report(
                 rules.DECISION_SYNTAX, entry.xml, place="the boxed expression", text=text, reason=reason
             )
-            return compile_tree(Literal(None))
+            return CompiledLogic(Literal(None))
 
     # Cycles
 

@@ -4,9 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from functools import cached_property
 from typing import Final
 
+from saanphaen.engine.feel.checked.compiler import compile_checked
+from saanphaen.engine.feel.compiler import compile_tree
 from saanphaen.engine.feel.environment import Closure, Evaluation
+from saanphaen.engine.feel.tree import Node
 from saanphaen.engine.feel.types import SIMPLE_TYPES
 from saanphaen.engine.feel.values import FeelType, Value
 
@@ -23,6 +27,19 @@ class ItemType:
 
 
 ANY: Final = ItemType(SIMPLE_TYPES["Any"])
+
+
+class CompiledLogic:
+    """An element's expression, compiled for FEEL's own results and, once a process needs it, for checked ones."""
+
+    def __init__(self, node: Node) -> None:
+        self._node = node
+        self.plain = compile_tree(node)
+
+    @cached_property
+    def checked(self) -> Closure:
+        """The closure that gives a `Fault` where an error affects the value."""
+        return compile_checked(self._node)
 
 
 @dataclass(eq=False, slots=True)
@@ -47,7 +64,7 @@ class InputData(Element):
 class Decision(Element):
     """A DMN decision. `logic` is its compiled expression, or None if it has no expression."""
 
-    logic: Closure | None = None
+    logic: CompiledLogic | None = None
     aliases: tuple[str, ...] = ()  # If the decision declares no variable, its ID and its table's output names.
     # The name and declared type of each variable that a column reads.
     texts: tuple[tuple[str, FeelType], ...] = ()
@@ -57,7 +74,7 @@ class Decision(Element):
 class Knowledge(Element):
     """A business knowledge model. `logic` evaluates to a function, and `type` is that function's result type."""
 
-    logic: Closure | None = None
+    logic: CompiledLogic | None = None
 
 
 @dataclass(eq=False, slots=True)

@@ -51,12 +51,13 @@ class Failure:
 class DecisionEvaluationState(Evaluation):
     """The state of one decision evaluation, including its limits and its trace."""
 
-    __slots__ = ("failures", "tables")
+    __slots__ = ("failures", "is_checked", "tables")
 
     def __init__(
         self, variables: Mapping[str, Value], now: dt.datetime, zone: dt.tzinfo, functions: HostFunctions | None
     ) -> None:
         super().__init__(variables, now, zone, functions)
+        self.is_checked = False  # whether errors give a `Fault` instead of null
         self.tables: list[TableRecord] = []
         self.failures: list[Failure] = []
 

@@ -7,11 +7,12 @@ from typing import Final
 
 from sqlalchemy import select
 
-from saanphaen.engine.bpmn.model import Element, EventKind
+from saanphaen.engine.bpmn.model import Element, EventKind, Expression
 from saanphaen.engine.execution.transaction import Transaction
 from saanphaen.engine.execution.working_days import working_day_functions
+from saanphaen.engine.feel.checked.faults import Cause
 from saanphaen.engine.interpreter.contract import StepContext
-from saanphaen.engine.interpreter.expressions import evaluate
+from saanphaen.engine.interpreter.expressions import evaluate_checked, refusal
 from saanphaen.engine.interpreter.scopes import Scope
 from saanphaen.engine.store import SubscriptionRow
 
@@ -36,6 +37,14 @@ def find_triggered_starts(tx: Transaction, variables: Mapping[str, object]) -> l
         process = tx.models.get(tx.connection, row.definition_id).process
         scope = Scope(process.id, process.id, dict(variables))
         conditions = [event.condition for event in process.elements[row.element_id].events if event.condition]
-        if any(evaluate(condition, scope, context, row.element_id) is True for condition in conditions):
+        if any(_is_met(condition, scope, context, row.element_id) for condition in conditions):
             starts.append((row.definition_id, process.elements[row.element_id]))
     return starts
+
+
+def _is_met(condition: Expression, scope: Scope, context: StepContext, element_id: str) -> bool:
+    """Return whether a condition holds. Every process is asked, so one that reads other variables is not meant."""
+    value, faults = evaluate_checked(condition, scope, context, element_id)
+    if faults and faults[0].cause is not Cause.MISSING:
+        raise refusal(condition, faults[0], element_id)
+    return value is True

@@ -12,13 +12,16 @@ from typing import Any, Final
 from sqlalchemy import bindparam, select
 
 from saanphaen.engine import codec
-from saanphaen.engine.decisions import Failure, Outcome, TableRecord, decide, shown
+from saanphaen.engine.decisions import Failure, Outcome, TableRecord, shown
+from saanphaen.engine.decisions.evaluation import decide_checked
 from saanphaen.engine.execution.decision_cache import Hashes
 from saanphaen.engine.execution.decision_rows import TooManyRows, reshape_result
 from saanphaen.engine.execution.transaction import Transaction
-from saanphaen.engine.execution.working_days import working_day_functions
 from saanphaen.engine.feel import FeelError, as_json
-from saanphaen.engine.interpreter.contract import DecisionCall, StepFailed
+from saanphaen.engine.feel.checked.faults import Cause, faults_in
+from saanphaen.engine.interpreter.contract import DecisionCall, FailedValue, StepFailed
+from saanphaen.engine.interpreter.expressions import explain
+from saanphaen.engine.interpreter.failed_values import failures_in
 from saanphaen.engine.store import BundleFileRow, DecisionRow
 
 _DECISION: Final = DecisionRow.__table__.c
@@ -55,8 +58,8 @@ class DecisionCalls:
         self._tx = tx
         self._definition_id = definition_id
 
-    def call(self, call: DecisionCall) -> tuple[object, Mapping[str, object]]:
-        """Evaluate a decision, and return its result and the details for the audit entry.
+    def call(self, call: DecisionCall) -> tuple[object, list[FailedValue], Mapping[str, object]]:
+        """Evaluate a decision, and return its result, the errors in it and the details for the audit entry.
 
         Raises:
             StepFailed: The decision does not exist or cannot be evaluated.
@@ -67,19 +70,19 @@ class DecisionCalls:
         if element is None:
             raise _not_found_error(call)
         try:
-            outcome = decide(
-                element,
-                files.files.values(),
-                call.variables,
-                now=self._tx.now,
-                zone=self._tx.config.zone,
-                functions=working_day_functions(self._tx.ports, lambda: self._tx.session),
-            )
+            outcome, checked_value = decide_checked(element, files.files.values(), call.variables, call.checked)
         except FeelError as error:
             raise _evaluation_error(call, f"{error}") from error
         if outcome.failures:
             raise _evaluation_error(call, _describe_failures(outcome.failures))
-        return _result(call, element.variable, outcome), _audit_details(call, version, outcome)
+        faults = [fault for _, fault in faults_in(checked_value)] if call.checked.has_faults else []
+        if undecided := next((fault for fault in faults if fault.cause is Cause.TABLE), None):
+            raise _evaluation_error(call, explain(undecided))
+        result = _result(call, element.variable, outcome)
+        if faults and call.result_as:  # The new shape has other places, so the error concerns the whole result.
+            checked_value = faults[0].for_result(result)
+        failures = failures_in(checked_value, call.element_id) if faults else []
+        return result, failures, _audit_details(call, version, outcome)
 
     def _find(self, call: DecisionCall) -> tuple[int | None, str, Hashes]:
         """Return the version, file name and file hashes of the decision that the call's binding selects."""

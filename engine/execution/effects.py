@@ -209,7 +209,7 @@ class EffectWriter:
             if isinstance(effect, contract.EscalationUncaught)
         ]
         if (ended := self._ended) is not None:
-            reports.append({"variables": ended.variables})
+            reports.append({"variables": ended.variables, **({"failed": ended.failed} if ended.failed else {})})
             if ended.kind is contract.EndKind.ERROR:
                 reports[-1] |= {
                     "error": ended.error_code,

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import copy
-from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import bindparam, select
@@ -22,6 +22,8 @@ from saanphaen.engine.views import ProcessDefinition
 if TYPE_CHECKING:
     from sqlalchemy import Connection
 
+    from saanphaen.engine.ports import Ports
+
 _DEFINITION: Final = DefinitionRow.__table__.c
 _BUNDLE_FILE: Final = BundleFileRow.__table__.c
 _RESOURCE: Final = ResourceRow.__table__.c
@@ -30,6 +32,11 @@ _BY_ID: Final = (
     .join(BundleFileRow.__table__, _BUNDLE_FILE.definition_id == _DEFINITION.id)
     .join(ResourceRow.__table__, _RESOURCE.sha256 == _BUNDLE_FILE.sha256)
     .where(_DEFINITION.id == bindparam("key"), _BUNDLE_FILE.kind == "diagram")
+)
+_FORMS: Final = (
+    select(_RESOURCE.content)
+    .join(BundleFileRow.__table__, _RESOURCE.sha256 == _BUNDLE_FILE.sha256)
+    .where(_BUNDLE_FILE.definition_id == bindparam("key"), _BUNDLE_FILE.form_id.is_not(None))
 )
 
 
@@ -50,7 +57,8 @@ class Deployed:
 class ModelCache:
     """A thread-safe cache of the most recently used process versions."""
 
-    def __init__(self, size: int, limits: Limits) -> None:
+    def __init__(self, size: int, limits: Limits, ports: Ports) -> None:
+        self._optional_variables = ports.optional_variables
         self._limits = limits
         self.decisions = DecisionCache(size, limits)
         self._cache: Cache[int, Deployed] = Cache(size)
@@ -69,7 +77,7 @@ class ModelCache:
     def with_draft(self, definition: ProcessDefinition, process: Process) -> ModelCache:
         """Return a copy of this cache in which an undeployed version can also be looked up by its ID."""
         extended = copy.copy(self)
-        extended.drafted = {definition.id: Deployed(definition, process, build(process))}
+        extended.drafted = {definition.id: Deployed(definition, process, self._build(process, ()))}
         return extended
 
     def drop(self, definition_ids: Iterable[int]) -> None:
@@ -84,7 +92,14 @@ class ModelCache:
         definition = definition_view(row)
         definitions = read(row.content, row.file, self._limits)
         process = next(candidate for candidate in definitions.processes if candidate.id == row.key)
-        return Deployed(definition, process, build(process), bytes(row.content), jobs_see_scope=row.jobs_see_scope)
+        forms = connection.scalars(_FORMS, {"key": definition_id}) if self._optional_variables else ()
+        model = self._build(process, [bytes(form) for form in forms])
+        return Deployed(definition, process, model, bytes(row.content), jobs_see_scope=row.jobs_see_scope)
+
+    def _build(self, process: Process, forms: Sequence[bytes]) -> ProcessModel:
+        if self._optional_variables is None:
+            return build(process)
+        return replace(build(process), optional=frozenset(self._optional_variables(process, forms)))
 
 
 def definition_view(row: AnyRow) -> ProcessDefinition:

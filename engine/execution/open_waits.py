@@ -168,6 +168,7 @@ def start_child_payload(instance: LockedInstance, wait: Wait) -> dict[str, objec
         "version": wait.version,
         "variables": wait.variables,
         "business_key": mapped_key if isinstance(mapped_key, str) else instance.business_key,
+        **({"failed": wait.failed} if wait.failed else {}),
     }
 
 

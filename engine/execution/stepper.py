@@ -36,7 +36,7 @@ from saanphaen.engine.execution.jobs import (
 from saanphaen.engine.execution.tenants import handler_refusal, jobs_see_scope
 from saanphaen.engine.execution.transaction import LockedInstance, Transaction
 from saanphaen.engine.execution.working_days import working_day_functions
-from saanphaen.engine.interpreter.contract import ProcessState, StateChange, StepContext, StepFailed
+from saanphaen.engine.interpreter.contract import FailedVariables, ProcessState, StateChange, StepContext, StepFailed
 from saanphaen.engine.interpreter.process import LoadedProcess
 from saanphaen.engine.logs import EventLog
 from saanphaen.engine.store import InstanceRow, StatePartRow, TaskRow
@@ -107,6 +107,7 @@ def begin(
     *,
     start_element_id: str | None = None,
     defer_on_failure: bool = True,
+    failed: FailedVariables | None = None,
 ) -> None:
     """Start a newly inserted instance, and run it to its first wait states.
 
@@ -116,7 +117,7 @@ def begin(
     model = instance.deployed.model
 
     def create_process(context: StepContext, _parts: ProcessState) -> LoadedProcess:
-        return LoadedProcess.start(model, dict(variables), context, start_element_id=start_element_id)
+        return LoadedProcess.start(model, dict(variables), context, start_element_id=start_element_id, failed=failed)
 
     _run_step(_Step(instance, create_process, submitted=variables, is_first=True), defer_on_failure=defer_on_failure)
 

@@ -5,8 +5,7 @@
 **Null or error.** As DMN specifies, an unknown name, a missing member, operands of the wrong type and a division by
 zero all give null. `FeelSyntaxError` means that the text is not valid FEEL, which deployment validation detects. A
 `FeelError` during evaluation means that a limit was exceeded (`engine.feel.limits`) or an `assert` failed. Nothing else
-is raised. Code that needs a non-null value checks for it: a null condition, correlation key or collection stops the
-process with an incident.
+is raised. A running process evaluates expressions with `engine.feel.checked`, so that no error chooses its path.
 
 **Values.** A number is an `int` or a `Decimal`; a `float` is accepted but never produced. Strings, Booleans, lists and
 contexts are `str`, `bool`, `list` and `dict`. Dates and times use the `datetime` module. The two kinds of duration are

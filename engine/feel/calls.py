@@ -82,7 +82,7 @@ def compile_call(node: tree.Call, build: Build) -> Closure:
         # The only special form is `is defined`, which needs its argument unevaluated.
         if node.function.name in SPECIAL_FORMS:
             return _is_defined(node, build)
-        callee = _function_named(node.function.name)
+        callee = function_named(node.function.name)
     else:
         callee = build(node.function)
     arguments = [build(argument) for argument in node.arguments]
@@ -121,7 +121,7 @@ def _call_by_name(callee: Closure, arguments: list[Closure], names: tuple[str, .
     return evaluate
 
 
-def _function_named(function_name: str) -> Closure:
+def function_named(function_name: str) -> Closure:
     """Compile a function lookup that skips other values, so that a form field `count` does not hide `count()`."""
     builtin = BUILTINS.get(function_name)
 

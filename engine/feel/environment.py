@@ -34,7 +34,7 @@ class Scope:
 class Evaluation(Scope):
     """The outermost scope of one evaluation, with its variables, current time and remaining steps."""
 
-    __slots__ = ("functions", "now", "steps_left", "zone")
+    __slots__ = ("functions", "has_faults", "now", "optional", "steps_left", "zone")
 
     def __init__(
         self, variables: Mapping[str, Value], now: dt.datetime, zone: dt.tzinfo, functions: HostFunctions | None
@@ -46,6 +46,9 @@ class Evaluation(Scope):
         self.zone = zone
         self.functions = functions
         self.steps_left = MAX_STEPS
+        # Only a checked evaluation uses these: whether it has met an error, and the names that may be missing.
+        self.has_faults = False
+        self.optional: frozenset[str] = frozenset()
 
     def spend(self, steps: int) -> None:
         """Deduct steps from the evaluation's budget.

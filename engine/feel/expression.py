@@ -12,6 +12,8 @@ from functools import lru_cache
 from typing import Any, Final
 
 from saanphaen.engine.feel.builtins import BUILTINS
+from saanphaen.engine.feel.checked.compiler import compile_checked
+from saanphaen.engine.feel.checked.loops import missing_variable
 from saanphaen.engine.feel.compiler import compile_tree
 from saanphaen.engine.feel.environment import Closure, Evaluation, HostFunctions, Scope
 from saanphaen.engine.feel.errors import FeelSyntaxError, LimitReached
@@ -42,6 +44,7 @@ Parse = Callable[[str, Sequence[Token], Vocabulary], Node]
 
 _VALUE_BUILDING_NODES: Final = (Call, Context, For, ListLiteral)  # these can build values larger than the variables
 _CONTAINER_TYPES: Final = frozenset({list, dict, Range})  # values that can be nested to any depth
+_NO_KNOWN_NAMES: Final[KnownNames] = frozenset()
 _MAX_CACHED_READINGS: Final = 64  # per text, which can parse differently depending on the names in scope
 
 
@@ -51,6 +54,7 @@ class CompiledExpression:
     __slots__ = (
         "_builds_values",
         "_candidates",
+        "_checked_readings",
         "_closure",
         "_parse",
         "_readings",
@@ -73,6 +77,7 @@ class CompiledExpression:
         self._builds_values = any(isinstance(node, _VALUE_BUILDING_NODES) for node in walk_nodes(self.tree))
         self._candidates: list[NameCandidate] = find_candidates(text, self._tokens)
         self._readings: dict[KnownNames, Closure] = {}
+        self._checked_readings: dict[KnownNames, Closure] = {}
         try:
             external_names = free_names(self.tree)
             value_names = read_names(self.tree)
@@ -112,6 +117,32 @@ class CompiledExpression:
         scope: Scope = Evaluation(variables, now, zone, functions)
         if names_are_variables and self.like_functions:
             scope = scope.inner(dict.fromkeys(name for name in self.like_functions if name not in variables))
+        return self._run(closure, scope)
+
+    def evaluate_checked(self, evaluation: Evaluation) -> Any:
+        """Evaluate the expression, with a `Fault` wherever an error affects the value. See `engine.feel.checked`.
+
+        Raises:
+            FeelError: A limit is exceeded, or an `assert` fails.
+        """
+        variables = evaluation.names
+        known_names = resolve_candidates(self._candidates, variables) if self._candidates else _NO_KNOWN_NAMES
+        closure = self._checked_readings.get(known_names)
+        if closure is None:
+            reading = self._parse_and_compile(self._vocabulary.with_names(known_names))[0] if known_names else self.tree
+            try:
+                closure = compile_checked(reading)
+            except RecursionError as error:
+                raise LimitReached("Expected less nesting, but the expression goes too deep") from error
+            if len(self._checked_readings) < _MAX_CACHED_READINGS:
+                self._checked_readings[known_names] = closure
+        scope: Scope = evaluation
+        if self.like_functions:
+            absent = (name for name in self.like_functions if name not in variables)
+            scope = scope.inner({name: missing_variable(scope, name) for name in absent})
+        return self._run(closure, scope)
+
+    def _run(self, closure: Closure, scope: Scope) -> Any:
         try:
             value = closure(scope)
         except RecursionError as error:

@@ -117,7 +117,7 @@ def compile_filter(node: tree.Filter, build: Build) -> Closure:
             if type(item) is dict and not mentions_item:  # fast path, as most lists hold contexts
                 matches = condition(Scope(item, scope, evaluation))
             else:
-                matches = condition(_item_scope(item, scope, mentions_item=mentions_item))
+                matches = condition(item_scope(item, scope, mentions_item=mentions_item))
             if matches is True:
                 selected.append(item)
             elif matches is not False and matches is not None:
@@ -143,7 +143,7 @@ def as_list(value: Value) -> Any:
     return value if kind_of(value) is FeelValueKind.LIST else [value]
 
 
-def _item_scope(item: Value, scope: Scope, *, mentions_item: bool) -> Scope:
+def item_scope(item: Value, scope: Scope, *, mentions_item: bool) -> Scope:
     """Return the scope of a filter's condition, with `item` and the item's own members."""
     inner = scope.inner({_ITEM: item}) if mentions_item else scope
     return inner.inner(item) if kind_of(item) is FeelValueKind.CONTEXT else inner
@@ -219,7 +219,7 @@ def compile_for(node: tree.For, build: Build) -> Closure:
     """
     body = build(node.body)
     cost = step_cost(node.body)
-    iterators = [_compile_iterator(iterator, build) for iterator in node.iterators]
+    iterators = [compile_iterator(iterator, build) for iterator in node.iterators]
     uses_partial = mentions(node.body, PARTIAL)
     min_steps = cost * _static_iteration_count(node)
 
@@ -228,7 +228,7 @@ def compile_for(node: tree.For, build: Build) -> Closure:
             scope.evaluation.spend(min_steps)  # raises now, because the loop is certain to exceed the limit
         results: list[Value] = []
         loop_scope = scope.inner(_Partial(results, scope.evaluation)) if uses_partial else scope
-        for inner in _combinations(iterators, 0, loop_scope, cost):
+        for inner in combinations(iterators, 0, loop_scope, cost):
             if inner is None:
                 return None
             results.append(body(inner))
@@ -261,7 +261,7 @@ def compile_quantified(node: tree.Quantified, build: Build) -> Closure:
     """
     test = build(node.condition)
     cost = step_cost(node.condition)
-    iterators = [_compile_iterator(iterator, build) for iterator in node.iterators]
+    iterators = [compile_iterator(iterator, build) for iterator in node.iterators]
     deciding_value = not node.every
     default_result = node.every
     may_stop = is_boolean_expression(node.condition)
@@ -269,7 +269,7 @@ def compile_quantified(node: tree.Quantified, build: Build) -> Closure:
     def evaluate(scope: Scope) -> Value:
         decided = False
         all_known = True
-        for inner in _combinations(iterators, 0, scope, cost):
+        for inner in combinations(iterators, 0, scope, cost):
             if inner is None:
                 return None
             outcome = test(inner)
@@ -318,7 +318,7 @@ class _Partial(Mapping[str, Value]):
 CompiledIterator = Callable[[Scope], "tuple[str, Any] | None"]
 
 
-def _compile_iterator(node: tree.Iterator, build: Build) -> CompiledIterator:
+def compile_iterator(node: tree.Iterator, build: Build) -> CompiledIterator:
     """Compile `name in source` into a closure that returns the name and its values, or None."""
     name = node.name
     source = build(node.source)
@@ -337,7 +337,7 @@ def _compile_iterator(node: tree.Iterator, build: Build) -> CompiledIterator:
     return evaluate
 
 
-def _combinations(iterators: list[CompiledIterator], level: int, scope: Scope, cost: int) -> Iterator[Scope | None]:
+def combinations(iterators: list[CompiledIterator], level: int, scope: Scope, cost: int) -> Iterator[Scope | None]:
     """Yield a scope for each combination, varying the last iterator fastest.
 
     Yield None if the source of an iterator cannot be iterated.
@@ -353,7 +353,7 @@ def _combinations(iterators: list[CompiledIterator], level: int, scope: Scope, c
         if level + 1 == len(iterators):
             yield inner
         else:
-            yield from _combinations(iterators, level + 1, inner, cost)
+            yield from combinations(iterators, level + 1, inner, cost)
 
 
 def values_between(first: Value, last: Value) -> Any:

@@ -44,7 +44,7 @@ def compile_chain(node: Chain, build: Build) -> Closure:
     The result is null if an operand is null or has a type that its operator does not support.
     """
     first = build(node.first)
-    steps = [(_OPERATIONS[symbol], build(operand)) for symbol, operand in node.rest]
+    steps = [(OPERATIONS[symbol], build(operand)) for symbol, operand in node.rest]
     if len(steps) == 1:
         operation, right = steps[0]
         return lambda scope: operation(first(scope), right(scope), scope)
@@ -212,7 +212,7 @@ def _undefined_operation(_: Value, __: Value) -> None:
     return None
 
 
-_OPERATIONS: Final[dict[str, Callable[[Value, Value, Scope], Value]]] = {
+OPERATIONS: Final[dict[str, Callable[[Value, Value, Scope], Value]]] = {
     "+": _add,
     "-": _subtract,
     "*": _multiply,

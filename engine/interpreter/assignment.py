@@ -7,7 +7,12 @@ from collections.abc import Iterator
 from saanphaen.engine.bpmn.juel import comma_list_to_feel
 from saanphaen.engine.bpmn.model import Expression, UserTaskSettings
 from saanphaen.engine.interpreter.contract import StepContext, StepFailed, Wait
-from saanphaen.engine.interpreter.expressions import EXPRESSION_ERROR, as_whole_number, describe, evaluate
+from saanphaen.engine.interpreter.expressions import (
+    EXPRESSION_ERROR,
+    as_whole_number,
+    describe,
+    evaluate_strictly,
+)
 from saanphaen.engine.interpreter.scopes import Scope
 from saanphaen.engine.search_text import storable
 
@@ -84,7 +89,7 @@ class Assignment:
         return str(number)
 
     def _evaluate(self, expression: Expression) -> object:
-        return evaluate(expression, self._scope, self._context, self._element_id)
+        return evaluate_strictly(expression, self._scope, self._context, self._element_id)
 
     def _failure(self, expected: str, expression: Expression, value: object) -> StepFailed:
         actual = describe(value, expression, self._scope)

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from saanphaen.engine.interpreter.contract import StepFailed, WaitKind
 from saanphaen.engine.interpreter.elements.throwing import load_listening_bodies
-from saanphaen.engine.interpreter.expressions import evaluate
+from saanphaen.engine.interpreter.expressions import evaluate_strictly
 from saanphaen.engine.interpreter.instance import Instance
 from saanphaen.engine.interpreter.spiffworkflow import Token
 
@@ -57,7 +57,9 @@ def _check_condition(instance: Instance, token: Token, changed_names: set[str]) 
     spec = token.task_spec
     if token.held is not None and not changed_names & spec.names:
         return
-    is_true = evaluate(spec.definition.condition, spec.scope_for(token), instance.context, spec.element.id) is True
+    is_true = (
+        evaluate_strictly(spec.definition.condition, spec.scope_for(token), instance.context, spec.element.id) is True
+    )
     became_true = is_true and not token.held
     token.held = is_true
     if became_true:

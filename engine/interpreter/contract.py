@@ -13,9 +13,27 @@ import datetime as dt
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import StrEnum
-from typing import Any
+from typing import TYPE_CHECKING, Any, NotRequired, TypedDict
+
+if TYPE_CHECKING:
+    from saanphaen.engine.feel.environment import Evaluation
 
 Variables = dict[str, Any]
+
+
+class FailedValue(TypedDict):
+    """The stored note that an error has produced a variable's value, or a part of it."""
+
+    path: list[str | None]  # the members that lead to the part; None stands for the items of a list
+    cause: str
+    reason: str
+    is_null: bool  # whether the part is null, so that a test for null handles the error
+    element: str  # where the error happened
+    source: NotRequired[str]  # the expression, or an empty text for a decision, if it can be evaluated again
+    target: NotRequired[str]  # the variable or path that received its result
+
+
+FailedVariables = dict[str, list[FailedValue]]
 
 
 class WaitKind(StrEnum):
@@ -82,6 +100,7 @@ class Wait:
     binding: str = "latest"
     version_tag: str | None = None
     version: int | None = None
+    failed: FailedVariables = field(default_factory=dict)  # among `variables`
 
 
 class CloseReason(StrEnum):
@@ -206,6 +225,7 @@ class InstanceEnded:
     error_code: str | None = None
     error_message: str = ""
     error_variables: Variables = field(default_factory=dict)  # the error's payload
+    failed: FailedVariables = field(default_factory=dict)  # among `variables`
 
 
 Effect = (
@@ -257,11 +277,13 @@ class DecisionCall:
     binding: str  # latest | deployment | versionTag
     version_tag: str | None
     variables: Variables
+    checked: Evaluation  # the same variables, with a fault for each failed value
     result_as: str = ""  # the shape of the result, such as `singleEntry`; empty leaves it unchanged
 
 
-# Evaluates a decision and returns its result and the details for history. Raises StepFailed on failure.
-CallDecision = Callable[[DecisionCall], tuple[object, Mapping[str, object]]]
+# Evaluates a decision and returns its result, the errors in it and the details for history.
+# Raises StepFailed on failure.
+CallDecision = Callable[[DecisionCall], tuple[object, list[FailedValue], Mapping[str, object]]]
 
 
 @dataclass(slots=True)

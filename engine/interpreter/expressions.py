@@ -1,4 +1,9 @@
-"""Evaluates a diagram's FEEL expressions and literals, and checks the types that settings need."""
+"""Evaluates a diagram's FEEL expressions and literals, and checks the types that settings need.
+
+An error never chooses a path. `evaluate_strictly` fails for a value that an error has affected, and serves whatever
+decides where a token goes, who gets a task and when. `compute` serves results that become variables, and returns their
+errors for the scope to keep. `evaluate` ignores errors as FEEL does, and serves labels and similar settings.
+"""
 
 from __future__ import annotations
 
@@ -8,11 +13,15 @@ from typing import Any, Final
 
 from saanphaen.engine.bpmn.model import Expression
 from saanphaen.engine.feel import FeelError, compile_expression
-from saanphaen.engine.interpreter.contract import StepContext, StepFailed
+from saanphaen.engine.feel.checked.compiler import names_tested_for_null
+from saanphaen.engine.feel.checked.faults import Fault, faults_in
+from saanphaen.engine.interpreter.contract import FailedValue, StepContext, StepFailed
+from saanphaen.engine.interpreter.failed_values import checked_evaluation, failures_in
 from saanphaen.engine.interpreter.scopes import Scope
 from saanphaen.engine.search_text import storable
 
 EXPRESSION_ERROR = "expression_error"
+_REMEDY: Final = "Correct the variable and retry, or let the diagram test for null or give a default."
 _MAX_SETTING: Final = 2**31 - 1  # the largest value of an integer database column
 _MAX_REPORTED_NAMES: Final = 5  # missing variables listed in an error message
 _MAX_DIGITS: Final = 1_000  # of a whole number; Python converts at most 4,300 to and from text
@@ -37,13 +46,86 @@ def evaluate(
         raise StepFailed(element_id, code, f"{expression.text!r}: {error}") from error
 
 
-def evaluate_condition(expression: Expression, scope: Scope, context: StepContext, element_id: str) -> bool:
+def evaluate_checked(
+    expression: Expression,
+    scope: Scope,
+    context: StepContext,
+    element_id: str,
+    *,
+    code: str = EXPRESSION_ERROR,
+    tested_for_null: frozenset[str] = frozenset(),
+) -> tuple[Any, list[Fault]]:
+    """Return an expression's value with a fault wherever an error affects it, and those faults.
+
+    Raises:
+        StepFailed: The expression exceeds a limit, or an `assert` fails.
+    """
+    if not expression.is_feel:
+        return expression.text, []
+    evaluation = checked_evaluation(scope, scope.visible(), context, tested_for_null)
+    try:
+        value = compile_expression(expression.text).evaluate_checked(evaluation)
+    except FeelError as error:
+        raise StepFailed(element_id, code, f"{expression.text!r}: {error}") from error
+    return value, [fault for _, fault in faults_in(value)] if evaluation.has_faults else []
+
+
+def evaluate_strictly(
+    expression: Expression,
+    scope: Scope,
+    context: StepContext,
+    element_id: str,
+    tested_for_null: frozenset[str] = frozenset(),
+) -> Any:
+    """Return the value of an expression that no error may affect. The names in `tested_for_null` may be missing.
+
+    Raises:
+        StepFailed: An error affects the value.
+    """
+    value, faults = evaluate_checked(expression, scope, context, element_id, tested_for_null=tested_for_null)
+    if faults:
+        raise refusal(expression, faults[0], element_id)
+    return value
+
+
+def refusal(expression: Expression, fault: Fault, element_id: str) -> StepFailed:
+    """Return the failure of an element that would have acted on an error."""
+    message = f"Expected a value from {expression.written or expression.text!r} at {element_id!r}, but {explain(fault)}"
+    return StepFailed(element_id, EXPRESSION_ERROR, message)
+
+
+def explain(fault: Fault) -> str:
+    """Return the end of an incident's message, with a fault's reason and the remedy."""
+    return f"{fault.explanation}. {_REMEDY}"
+
+
+def compute(
+    expression: Expression, scope: Scope, context: StepContext, element_id: str, *, code: str = EXPRESSION_ERROR
+) -> tuple[Any, list[FailedValue]]:
+    """Return FEEL's value of an expression, and the errors that have affected it.
+
+    Raises:
+        StepFailed: The expression exceeds a limit, or an `assert` fails.
+    """
+    value, faults = evaluate_checked(expression, scope, context, element_id, code=code)
+    if not faults:
+        return value, []
+    return evaluate(expression, scope, context, element_id, code=code), failures_in(value, element_id)
+
+
+def evaluate_condition(
+    expression: Expression,
+    scope: Scope,
+    context: StepContext,
+    element_id: str,
+    tested_for_null: frozenset[str] = frozenset(),
+) -> bool:
     """Return whether a condition holds.
 
     Raises:
-        StepFailed: The value is neither true nor false.
+        StepFailed: An error affects the value, or it is neither true nor false.
     """
-    value = evaluate(expression, scope, context, element_id)
+    value = evaluate_strictly(expression, scope, context, element_id, tested_for_null)
     if value is True or value is False:
         return bool(value)
     if not expression.is_feel and value.strip() in ("true", "false"):
@@ -60,6 +142,13 @@ def names_in(condition: Expression | None) -> frozenset[str]:
     if condition is None or not condition.is_feel:
         return frozenset()
     return compile_expression(condition.text).may_read
+
+
+def null_tests_in(condition: Expression | None) -> frozenset[str]:
+    """Return the names of the variables and members that a condition tests for null."""
+    if condition is None or not condition.is_feel:
+        return frozenset()
+    return names_tested_for_null(compile_expression(condition.text).tree)
 
 
 def optional_text(
@@ -95,6 +184,8 @@ def required_text(
     Raises:
         StepFailed: The value is missing, empty or not usable as a string.
     """
+    if expression is not None and expression.is_feel:
+        evaluate_strictly(expression, scope, context, element_id)
     evaluated = optional_text(expression, scope, context, element_id, expected=expected)
     if not evaluated:
         raise StepFailed(

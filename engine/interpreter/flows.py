@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from saanphaen.engine.bpmn.model import ElementKind, Expression
 from saanphaen.engine.interpreter.contract import StepFailed
-from saanphaen.engine.interpreter.expressions import evaluate_condition
+from saanphaen.engine.interpreter.expressions import evaluate_condition, null_tests_in
 from saanphaen.engine.interpreter.instance import Instance
 from saanphaen.engine.interpreter.spiffworkflow import Flow, Token
 
@@ -53,4 +53,13 @@ def flows_that_hold(instance: Instance, token: Token) -> tuple[Flow, ...]:
 
 
 def _condition_holds(expression: Expression, instance: Instance, token: Token) -> bool:
-    return evaluate_condition(expression, token.scope, instance.context, token.task_spec.element.id)
+    element_id = token.task_spec.element.id
+    try:
+        return evaluate_condition(expression, token.scope, instance.context, element_id)
+    except StepFailed:
+        # Another flow from the same element may be the one that provides for the missing value.
+        conditions = (flow.condition for flow in token.task_spec.flows if flow.condition is not expression)
+        tested = frozenset(name for condition in conditions for name in null_tests_in(condition))
+        if not tested:
+            raise
+        return evaluate_condition(expression, token.scope, instance.context, element_id, tested)

@@ -50,7 +50,9 @@ class Instance(InstanceTree):
         self.parts = parts
         self.data = ProcessVariables(parts)
         # Create the root of the token tree, with the process variables as its scope.
-        self.plant(Scope(model.process.id, model.process.id, self.data), "", None)
+        scope = Scope(model.process.id, model.process.id, self.data)
+        scope.optional = model.optional
+        self.plant(scope, "", None)
         # The loaded tokens by ID.
         self.index: dict[str, Token] = {}
         # The last token number used in each loaded state part.
@@ -78,7 +80,8 @@ class Instance(InstanceTree):
         self.effects.append(effect)
 
     def note_variable(self, scope: Scope, name: str) -> None:
-        """Record that a variable was set in a scope."""
+        """Record that a variable was set in a scope, which replaces any failed value."""
+        scope.failed.pop(name, None)
         self.effects.append(VariableChanged(scope.id, scope.element_id, name, scope.values[name]))
         if name in self.model.watched:
             self.note_changed((name,))
@@ -241,6 +244,7 @@ class Instance(InstanceTree):
                 error_code=code,
                 error_message=message,
                 error_variables=handed or {},
+                failed=self.scope.failed,
             )
         )
 

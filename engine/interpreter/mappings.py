@@ -9,8 +9,10 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import Any
 
-from saanphaen.engine.interpreter.contract import StepFailed, Variables
-from saanphaen.engine.interpreter.expressions import evaluate, names_in
+from saanphaen.engine.bpmn.model import Expression
+from saanphaen.engine.interpreter.contract import FailedValue, FailedVariables, StepFailed, Variables
+from saanphaen.engine.interpreter.expressions import compute, evaluate, names_in
+from saanphaen.engine.interpreter.failed_values import at_target, by_variable, repeatable
 from saanphaen.engine.interpreter.instance import Instance
 from saanphaen.engine.interpreter.scopes import Scope
 from saanphaen.engine.interpreter.spiffworkflow import Token
@@ -23,9 +25,16 @@ def apply_inputs(instance: Instance, token: Token) -> None:
     element = token.task_spec.element
     scope = ensure_own_scope(token)
     for mapping in element.inputs:
-        value = evaluate(mapping.source, scope, instance.context, element.id, code=_MAPPING_ERROR)
-        name = _set_path(scope.values, mapping.target, value, scope.values, element.id)
-        instance.note_variable(scope, name)
+        value, failures = compute(mapping.source, scope, instance.context, element.id, code=_MAPPING_ERROR)
+        set_local(instance, scope, mapping.target, value, repeatable(failures, mapping.source.text, mapping.target))
+
+
+def set_local(instance: Instance, scope: Scope, target: str, value: Any, failures: list[FailedValue]) -> None:
+    """Write a value with its failures to a variable or path in this very scope."""
+    is_own = _root_name(target) in scope.values
+    failed = at_target(target, failures, scope if is_own else None) if failures or scope.failed else {}
+    instance.note_variable(scope, _set_path(scope.values, target, value, scope.values, scope.element_id))
+    scope.failed |= failed
 
 
 def correct_inputs(instance: Instance, token: Token, corrected_scope: Scope, names: Collection[str]) -> None:
@@ -49,10 +58,9 @@ def correct_inputs(instance: Instance, token: Token, corrected_scope: Scope, nam
             for variable in target_names[index:]
             if variable in outer_variables and variable not in overridden and variable not in target_names[:index]
         }
-        local_values = {variable: value for variable, value in scope.values.items() if variable not in shadowing}
-        source_scope = Scope(scope.id, element.id, local_values, scope.parent)
-        value = evaluate(mapping.source, source_scope, instance.context, element.id, code=_MAPPING_ERROR)
-        instance.note_variable(scope, _set_path(scope.values, mapping.target, value, scope.values, element.id))
+        source_scope = scope.without(shadowing)
+        value, failures = compute(mapping.source, source_scope, instance.context, element.id, code=_MAPPING_ERROR)
+        set_local(instance, scope, mapping.target, value, repeatable(failures, mapping.source.text, mapping.target))
         changed.add(name)
 
 
@@ -71,14 +79,22 @@ def apply_results(instance: Instance, token: Token) -> None:
     if token.results and (element.brings_all or not element.outputs):
         # A called process or worker may echo the read-only multi-instance variables, which must not leak out.
         writable_results = {name: value for name, value in token.results.items() if not token.scope.is_lent(name)}
-        write_variables(instance, token.scope, writable_results)
+        write_variables(instance, token.scope, writable_results, failed=token.failed)
     if element.outputs:
         mapped = _apply_outputs(instance, token, token.results or {})
         if token.results and token.wrapper is not None and token.wrapper.task_spec.collects:
             # The output collection and the completion condition can also read the body's unmapped results.
             unmapped_names = (name for name in token.results.keys() - set(mapped) if not token.scope.is_lent(name))
-            token.scope.values.update({name: token.results[name] for name in unmapped_names})
+            keep_in_body(token, {name: token.results[name] for name in unmapped_names})
     token.results = None
+    token.failed = None
+
+
+def keep_in_body(token: Token, results: Variables) -> None:
+    """Put some of a repetition's results in its own scope, with their failures."""
+    token.scope.values.update(results)
+    others = {name: failures for name, failures in token.scope.failed.items() if name not in results}
+    token.scope.failed = others | {name: failures for name, failures in (token.failed or {}).items() if name in results}
 
 
 def _apply_keep_mappings(instance: Instance, token: Token) -> None:
@@ -93,16 +109,24 @@ def _apply_keep_mappings(instance: Instance, token: Token) -> None:
 
 
 def write_variables(
-    instance: Instance, scope: Scope, values: Mapping[str, Any], *, within: frozenset[str] = frozenset()
+    instance: Instance,
+    scope: Scope,
+    values: Mapping[str, Any],
+    *,
+    within: frozenset[str] = frozenset(),
+    failed: FailedVariables | None = None,
 ) -> None:
     """Set each variable in the nearest scope that has it, or else in the outermost scope.
 
-    `within` has the IDs of scopes that take a new variable instead of the outermost one.
+    `within` has the IDs of scopes that take a new variable instead of the outermost one. `failed` notes the values
+    that an error has produced.
     """
     for name, value in values.items():
         holder = scope.holder(name, within=within)
         holder.values[name] = value
         instance.note_variable(holder, name)
+        if failed and name in failed:
+            holder.failed[name] = failed[name]
 
 
 def result_at_path(token: Token, path: str, value: Any) -> Variables:
@@ -111,6 +135,26 @@ def result_at_path(token: Token, path: str, value: Any) -> Variables:
     first, *rest = path.split(".")
     _set_path(variables, path, value, {first: token.scope.get(first)} if rest else {}, token.task_spec.element.id)
     return variables
+
+
+def set_result(token: Token, target: str | None, value: Any, failures: list[FailedValue], source: str) -> None:
+    """Give a token the result of its script or decision. Without a target, a context's entries become variables."""
+    if not target:
+        token.results = value if isinstance(value, dict) else {}
+        token.failed = by_variable(token.results, failures) or None
+        return
+    if failures and _can_be_repeated(token, source, target, ()):
+        failures = repeatable(failures, source, target)
+    token.results = result_at_path(token, target, value)
+    token.failed = at_target(target, failures, token.scope) or None
+
+
+def _can_be_repeated(token: Token, source: str, target: str, results: Collection[str]) -> bool:
+    """Return whether everything that a result has read outlasts its element. An empty source is a decision's."""
+    if not source:
+        return not token.own_scope
+    passing_names = {*results, *(token.scope.values if token.own_scope else ()), _root_name(target)}
+    return passing_names.isdisjoint(names_in(Expression(source, is_feel=True)))
 
 
 def ensure_own_scope(token: Token) -> Scope:
@@ -129,19 +173,24 @@ def local_variables(token: Token) -> Variables:
 def _apply_outputs(instance: Instance, token: Token, results: Mapping[str, Any]) -> Collection[str]:
     """Apply the output mappings, and return the names of the variables that they set."""
     element = token.task_spec.element
-    inner = Scope(token.id, element.id, dict(results), token.scope)
+    inner = token.scope.with_values(dict(results), token.failed)
     # A multi-instance body writes to its own scope first: its output element reads there.
     is_task = token.own_scope and token.wrapper is None
     outer = token.scope.parent if is_task and token.scope.parent is not None else token.scope
     mapped: dict[str, Any] = {}
     for mapping in element.outputs:
-        value = evaluate(mapping.source, inner, instance.context, element.id, code=_MAPPING_ERROR)
+        value, failures = compute(mapping.source, inner, instance.context, element.id, code=_MAPPING_ERROR)
         name = mapping.target.partition(".")[0]
+        if failures and _can_be_repeated(token, mapping.source.text, mapping.target, results):
+            failures = repeatable(failures, mapping.source.text, mapping.target)
+        failed = at_target(mapping.target, failures, inner if name in mapped else outer)
         if "." in mapping.target and name not in mapped:
             mapped[name] = outer.get(name)
         _set_path(mapped, mapping.target, value, mapped, element.id)
         inner.values[name] = mapped[name]
-    write_variables(instance, outer, mapped)
+        inner.failed.pop(name, None)
+        inner.failed |= failed
+    write_variables(instance, outer, mapped, failed=inner.failed)
     return mapped.keys()
 
 

@@ -19,3 +19,4 @@ class ProcessModel:
     specs: Mapping[str, FlowNode]  # all flow nodes by ID
     has_ad_hoc: bool = False
     watched: frozenset[str] = frozenset()  # variables that conditions of events read
+    optional: frozenset[str] = frozenset()  # variables and members that count as null while they do not exist

@@ -16,6 +16,7 @@ from saanphaen.engine.interpreter.contract import (
     CloseReason,
     Effect,
     ElementEntered,
+    FailedVariables,
     ProcessState,
     StateChange,
     StepContext,
@@ -33,6 +34,7 @@ from saanphaen.engine.interpreter.expressions import whole_number
 from saanphaen.engine.interpreter.item_labels import list_item_labels
 from saanphaen.engine.interpreter.mappings import correct_inputs, write_variables
 from saanphaen.engine.interpreter.model import ProcessModel
+from saanphaen.engine.interpreter.recomputing import recompute_failed_values
 from saanphaen.engine.interpreter.scheduler import RunningInstance
 from saanphaen.engine.interpreter.scopes import Scope, deep_copy
 from saanphaen.engine.interpreter.spiffworkflow import AT_A_JOIN, READY, Token
@@ -66,6 +68,7 @@ class LoadedProcess:
         context: StepContext,
         *,
         start_element_id: str | None = None,
+        failed: FailedVariables | None = None,
     ) -> LoadedProcess:
         """Start an instance at its plain start events, or at the element whose event has occurred.
 
@@ -73,6 +76,7 @@ class LoadedProcess:
             StepFailed: There is no such place to start.
         """
         instance = RunningInstance(model, context, StateParts())
+        instance.scope.failed = dict(failed or {})
         begin_instance(instance, variables, start_element_id)
         return cls(instance)
 
@@ -112,12 +116,16 @@ class LoadedProcess:
         listeners = [self._find_waiting_token(wait_id) for wait_id, _part in waits]
         deliver_signal(self._instance, [token for token in listeners if token is not None], variables or {})
 
-    def child_completed(self, wait_id: str, part: str, variables: Mapping[str, Any] | None = None) -> None:
+    def child_completed(
+        self, wait_id: str, part: str, variables: Mapping[str, Any] | None = None, failed: FailedVariables | None = None
+    ) -> None:
         """Complete a call activity whose child instance has ended.
 
         Raises:
             StateConflict: No open wait has this ID.
         """
+        if failed:
+            self._require_waiting_token(wait_id, part).failed = failed
         self.fire(wait_id, part, variables)
 
     def apply_child_variables(self, wait_id: str, part: str, variables: Mapping[str, Any]) -> None:
@@ -159,7 +167,7 @@ class LoadedProcess:
     def set_variables(self, scope: str, variables: Mapping[str, Any]) -> None:
         """Set variables in a scope, given by its token's ID. The process ID or an empty ID means the process.
 
-        The input mappings of unfinished work are re-evaluated with the new values.
+        The input mappings of unfinished work, and values that an error has produced, are re-evaluated with the new values.
 
         Raises:
             StateConflict: There is no such scope.
@@ -178,6 +186,7 @@ class LoadedProcess:
         for token in self._work_with_inputs():
             if token.scope.is_within(target):
                 correct_inputs(instance, token, target, variables.keys())
+        recompute_failed_values(instance, target, variables.keys())
 
     def redispatch_job(self, wait_id: str, part: str) -> None:
         """Withdraw a job and execute its element again, so that the handler is looked up again.

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from typing import Any, Final
 
 from typing_extensions import override
 
-from saanphaen.engine.interpreter.contract import Variables
+from saanphaen.engine.interpreter.contract import FailedVariables, Variables
 from saanphaen.engine.interpreter.process_variables import ProcessVariables
 
 _CONTAINER_TYPES: Final = (dict, list)
@@ -17,7 +17,7 @@ _BULK_CHECK_LENGTH: Final = 64  # From this length, it pays to check the types o
 class Scope:
     """Variables with an optional parent scope. A lookup uses the innermost scope that has the name."""
 
-    __slots__ = ("element_id", "id", "parent", "values", "writable")
+    __slots__ = ("element_id", "failed", "id", "optional", "parent", "values", "writable")
 
     def __init__(
         self, scope_id: str, element_id: str, values: Any, parent: Scope | None = None, *, writable: bool = True
@@ -27,6 +27,31 @@ class Scope:
         self.values: Variables = values
         self.parent = parent
         self.writable = writable
+        # Those of the scope's own variables that an error has produced.
+        self.failed: FailedVariables = {}
+        # The names of variables and members that count as null while they do not exist.
+        self.optional: frozenset[str] = frozenset() if parent is None else parent.optional
+
+    def failed_variables(self) -> FailedVariables:
+        """Return the visible variables that an error has produced."""
+        failed = {} if self.parent is None else self.parent.failed_variables()
+        if failed:
+            failed = {name: failures for name, failures in failed.items() if name not in self.values}
+        return failed | self.failed if self.failed else failed
+
+    def with_values(self, values: Variables, failed: FailedVariables | None) -> Scope:
+        """Return a temporary scope within this one."""
+        inner = Scope(self.id, self.element_id, values, self)
+        inner.failed = dict(failed or {})
+        return inner
+
+    def without(self, names: Collection[str]) -> Scope:
+        """Return a temporary copy of this scope that lacks some of its own variables."""
+        values = {name: self.values[name] for name in self.values if name not in names}
+        copy = Scope(self.id, self.element_id, values, self.parent)
+        copy.failed = {name: failures for name, failures in self.failed.items() if name not in names}
+        copy.optional = self.optional
+        return copy
 
     def holder(self, name: str, *, within: frozenset[str] = frozenset()) -> Scope:
         """Return the innermost writable scope that has the variable, or else the outermost scope.

@@ -29,7 +29,7 @@ from SpiffWorkflow.util.task import TaskState
 
 from saanphaen.engine.bpmn.model import Element, Expression
 from saanphaen.engine.interpreter.compensation_records import Records
-from saanphaen.engine.interpreter.contract import Variables, WaitKind
+from saanphaen.engine.interpreter.contract import FailedVariables, Variables, WaitKind
 from saanphaen.engine.interpreter.scopes import Scope
 
 _ROOT_SPEC = "()"  # no XML id looks like this
@@ -71,6 +71,7 @@ class Token(Task):
     part: str = ""  # the state part that stores the token
     flow: str | None = None  # the incoming flow, which selects the queue at a join
     results: Variables | None = None  # the variables that the element's work produced
+    failed: FailedVariables | None = None  # the results, or a wrapper's items and outputs, that an error produced
     brought: bool = False  # whether the results have been written to their scopes
     wait: WaitKind | None = None  # the kind of the open wait
     name: str | None = None  # the awaited signal, or the variable that will hold the awaited message's key

@@ -14,7 +14,7 @@ from saanphaen.engine.bpmn.starts import triggered_starts
 from saanphaen.engine.interpreter.contract import StepFailed, VariableChanged
 from saanphaen.engine.interpreter.elements.event_gateway import EventGateway
 from saanphaen.engine.interpreter.elements.node import RoutingNode
-from saanphaen.engine.interpreter.expressions import evaluate
+from saanphaen.engine.interpreter.expressions import compute
 from saanphaen.engine.interpreter.instance import Instance
 from saanphaen.engine.interpreter.scopes import deep_copy
 
@@ -74,11 +74,13 @@ def _begin_at_event(instance: Instance, spec: RoutingNode, variables: Mapping[st
 def evaluate_data_objects(instance: Instance, variables: Mapping[str, Any]) -> dict[str, Any]:
     """Return the initial values of the process's data objects, except those that `variables` sets."""
     process = instance.model.process
-    return {
-        name: evaluate(initial_value, instance.scope, instance.context, process.id)
-        for name, initial_value in process.data_objects.items()
-        if initial_value is not None and name not in variables
-    }
+    values = {}
+    for name, initial_value in process.data_objects.items():
+        if initial_value is not None and name not in variables:
+            values[name], failures = compute(initial_value, instance.scope, instance.context, process.id)
+            if failures:
+                instance.scope.failed[name] = failures
+    return values
 
 
 def set_initial_variables(instance: Instance, variables: Mapping[str, Any]) -> None:

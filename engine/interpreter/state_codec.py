@@ -6,7 +6,8 @@ format version (`v`), last token number (`n`) and scopes (`s`). The head adds th
 
 A token's row is `[ID, element, state, parent ID or "", fields]`, where `fields` holds only what is set. Besides
 `_TOKEN_FIELDS`, these are local variables (`l`), a timer's cycle (`c`) and zone (`g`), and the progress of a repeated
-activity (`m`). Variables are encoded by `engine.codec`, which preserves their types.
+activity (`m`). Variables are encoded by `engine.codec`, which preserves their types. The head (`x`) and a
+token's local variables (`lx`) also note the values that an error has produced.
 
 The head lists the parked tokens (`p`). After an unfinished step it also lists the queues of moving and working tokens
 (`m`, `w`), the parts with joins or conditional events to check (`j`), and the changed variables that conditional events
@@ -43,6 +44,7 @@ TokenRow = list[Any]
 # The token attributes that are stored unchanged if they are set, by their key in the row. `Token` explains each.
 _TOKEN_FIELDS: Final = {
     "r": "results",
+    "x": "failed",
     "b": "brought",
     "f": "flow",
     "t": "taken_in",
@@ -91,6 +93,8 @@ def write_parts(instance: Instance) -> None:
     if HEAD in newest_format_parts:
         head["v"] = FORMAT_WITH_CHOICES
     head |= _encode_pending_work(instance)
+    if instance.scope.failed:
+        head["x"] = instance.scope.failed
     if instance.error is not None:
         head["e"] = instance.error
     instance.parts.write(HEAD, head)
@@ -109,6 +113,7 @@ def load_head(instance: Instance) -> None:
     instance.data.load(head["d"], head.get("a", ()))
     instance.counters[HEAD] = head["n"]
     instance.error = head.get("e")
+    instance.scope.failed = head.get("x", {})
     _load_scopes(instance, head["s"])
     for name, queue in (("m", instance.moving), ("w", instance.work)):
         for token_id in head.get(name, ()):
@@ -189,6 +194,8 @@ def _encode_token(token: Token) -> TokenRow:
     }
     if token.own_scope:
         fields["l"] = token.scope.values
+        if token.scope.failed:
+            fields["lx"] = token.scope.failed
     if token.cycle is not None:
         cycle: Cycle = token.cycle
         fields["c"] = [cycle.origin.isoformat(), cycle.period, cycle.shift, cycle.left, cycle.count]
@@ -257,6 +264,7 @@ def _load_token_fields(token: Token, fields: dict[str, Any]) -> None:
     if "l" in fields:
         outer_scope = token.wrapper.scope if token.wrapper is not None else token.workflow.scope
         token.scope = Scope(token.id, spec.element.id, fields["l"], outer_scope)
+        token.scope.failed = fields.get("lx", {})
         token.own_scope = True
 
 

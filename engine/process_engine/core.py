@@ -155,6 +155,7 @@ class ProcessEngine(Verbs):
                 max_depth=config.max_depth,
                 max_name=config.max_name,
             ),
+            ports,
         )
         return cls(Database(engine, config, ports, models), clock or ports.clock or SystemClock())
 

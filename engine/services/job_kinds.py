@@ -128,7 +128,8 @@ def _apply_child_report(
     error = report.get("error")
     if escalation is None and error is None:
         instance.record("child_completed", job["element_id"], child)
-        stepper.advance(instance, lambda process: process.child_completed(wait_id, part, variables), part=part)
+        failed = report.get("failed")
+        stepper.advance(instance, lambda process: process.child_completed(wait_id, part, variables, failed), part=part)
         return
     # "handed" holds the variables that the error or escalation carries.
     event_variables = dict(report.get("handed") or {})
@@ -162,6 +163,7 @@ def _start_child(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> None:
         definition_id,
         dict(payload["variables"]),
         cause={"parent": str(parent), "element": job["element_id"]},
+        failed=payload.get("failed"),
         business_key=key,
         parent_id=parent,
         parent_wait_id=job["wait_id"],

@@ -16,6 +16,7 @@ from saanphaen.engine.execution.run_locks import insert_instance
 from saanphaen.engine.execution.subjects import index_subject
 from saanphaen.engine.execution.tenants import derived_tenant
 from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.interpreter.contract import FailedVariables
 from saanphaen.engine.search_text import storable
 from saanphaen.engine.store import DefinitionRow
 
@@ -110,12 +111,14 @@ def start_instance(
     start_element_id: str | None = None,
     cause: Mapping[str, object] | None = None,
     isolated_in: str = "",
+    failed: FailedVariables | None = None,
     **columns: Any,
 ) -> LockedInstance:
     """Create an instance, run it to its first wait states, and save it.
 
     `cause` is added to the audit entry of the start. `isolated_in` names a tenant to which the instance is confined.
-    `columns` are further values for the instance's row, such as its business key.
+    `columns` are further values for the instance's row, such as its business key. `failed` notes the variables that
+    an error in the calling instance has produced.
 
     Raises:
         InvalidArgument: The business key is too long or contains characters that cannot be stored.
@@ -142,7 +145,7 @@ def start_instance(
     instance.record("instance_started", start_element_id, details, by=tx.actor)
     parent = str(instance.parent_id) if instance.parent_id is not None else None
     tx.emit(InstanceStarted(**instance_event_fields(tx, instance), parent_id=parent, root_id=str(instance.root_id)))
-    stepper.begin(instance, variables, start_element_id=start_element_id)
+    stepper.begin(instance, variables, start_element_id=start_element_id, failed=failed)
     instance.save()
     tx.dispatch()
     return instance

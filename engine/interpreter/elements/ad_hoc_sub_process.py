@@ -22,7 +22,8 @@ from saanphaen.engine.interpreter.elements.multi_instance import (
 )
 from saanphaen.engine.interpreter.elements.node import RoutingNode
 from saanphaen.engine.interpreter.elements.sub_process import SubProcess
-from saanphaen.engine.interpreter.expressions import evaluate, evaluate_condition
+from saanphaen.engine.interpreter.expressions import compute, evaluate_condition, evaluate_strictly
+from saanphaen.engine.interpreter.failed_values import at_target, below, distinct
 from saanphaen.engine.interpreter.instance import Instance
 from saanphaen.engine.interpreter.mappings import ensure_own_scope, result_at_path, write_variables
 from saanphaen.engine.interpreter.spiffworkflow import STARTED, ScopeSpec, Token
@@ -76,10 +77,13 @@ class ChosenActivityScope(RoutingNode):
         outer_workflow = token.workflow
         name = self.settings.output_collection
         if name is not None and self.settings.output_element is not None:
-            output = evaluate(self.settings.output_element, token.scope, instance.context, self.element.id)
+            output, failures = compute(self.settings.output_element, token.scope, instance.context, self.element.id)
             collected = outer_workflow.scope.values.get(name)
             outer_workflow.scope.values[name] = [*(collected if isinstance(collected, list) else ()), output]
+            failures = distinct([*outer_workflow.scope.failed.get(name, ()), *below([None], failures)])
             instance.note_variable(outer_workflow.scope, name)
+            if failures:
+                outer_workflow.scope.failed[name] = failures
         # Pass the records of completed activities outwards, so that they can still be compensated.
         outer_workflow.records.add(token.records or ())
         instance.move_on(token, ())
@@ -136,7 +140,13 @@ class AdHocSubProcess(SubProcess):
         # `brought` means that the token's results have already been written.
         if name is not None and not is_body and not token.brought:
             collected = result_at_path(token, name, token.scope.values.get(name))
-            write_variables(token.workflow.top_workflow, token.workflow.scope, collected, within=body_scopes(token))
+            write_variables(
+                token.workflow.top_workflow,
+                token.workflow.scope,
+                collected,
+                within=body_scopes(token),
+                failed=at_target(name, token.scope.failed.get(name, ()), token.workflow.scope),
+            )
         super().write_results(token)
 
     @override
@@ -222,7 +232,7 @@ class AdHocSubProcess(SubProcess):
         expression = self.settings.active_elements
         if expression is None:
             return []
-        chosen_ids = evaluate(expression, token.scope, instance.context, self.element.id)
+        chosen_ids = evaluate_strictly(expression, token.scope, instance.context, self.element.id)
         available_ids = {spec.element.id for spec in instance.subprocess_specs[self.element.id].begins}
         if not isinstance(chosen_ids, list) or not all(
             isinstance(element_id, str) and element_id in available_ids for element_id in chosen_ids

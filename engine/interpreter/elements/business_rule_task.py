@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+
 from typing_extensions import override
 
-from saanphaen.engine.interpreter.contract import DecisionCall, DecisionMade, StepFailed
+from saanphaen.engine.interpreter.contract import DecisionCall, DecisionMade, FailedValue, StepFailed
 from saanphaen.engine.interpreter.elements.node import WorkNode
 from saanphaen.engine.interpreter.expressions import required_text
+from saanphaen.engine.interpreter.failed_values import checked_evaluation
 from saanphaen.engine.interpreter.instance import Instance
-from saanphaen.engine.interpreter.mappings import result_at_path
-from saanphaen.engine.interpreter.scopes import deep_copy
+from saanphaen.engine.interpreter.mappings import set_result
+from saanphaen.engine.interpreter.scopes import Scope, deep_copy
 from saanphaen.engine.interpreter.spiffworkflow import Token
 
 
@@ -19,8 +22,25 @@ class BusinessRuleTask(WorkNode):
     @override
     def execute(self, token: Token) -> bool:
         instance: Instance = token.workflow.top_workflow
+        value, failures, details = self._decide(instance, token.scope)
+        instance.emit(DecisionMade(self.element.id, details))
+        assert self.element.decision is not None
+        set_result(token, self.element.decision.result_variable, deep_copy(value), failures, "")
+        return True
+
+    def decide_again(self, instance: Instance, scope: Scope) -> tuple[object, list[FailedValue]] | None:
+        """Return a new result after a correction of the variables, or None if it still has an error."""
+        try:
+            value, failures, details = self._decide(instance, scope)
+        except StepFailed:
+            return None
+        if failures:
+            return None
+        instance.emit(DecisionMade(self.element.id, details))
+        return deep_copy(value), []
+
+    def _decide(self, instance: Instance, scope: Scope) -> tuple[object, list[FailedValue], Mapping[str, object]]:
         settings = self.element.decision
-        scope = token.scope
         context = instance.context
         element_id = self.element.id
         if settings is None or context.call_decision is None:
@@ -33,12 +53,7 @@ class BusinessRuleTask(WorkNode):
             binding=settings.binding,
             version_tag=settings.version_tag,
             variables=visible,
+            checked=checked_evaluation(scope, visible, context),
             result_as=settings.result_as,
         )
-        value, details = context.call_decision(call)
-        instance.emit(DecisionMade(element_id, details))
-        if settings.result_variable:
-            token.results = result_at_path(token, settings.result_variable, deep_copy(value))
-        else:  # each output of the decision becomes a variable
-            token.results = deep_copy(value) if isinstance(value, dict) else {}
-        return True
+        return context.call_decision(call)

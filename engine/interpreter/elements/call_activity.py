@@ -11,7 +11,7 @@ from saanphaen.engine.interpreter.contract import StepFailed, Variables, Wait, W
 from saanphaen.engine.interpreter.elements.node import WorkNode
 from saanphaen.engine.interpreter.expressions import required_text
 from saanphaen.engine.interpreter.instance import Instance
-from saanphaen.engine.interpreter.mappings import apply_results, local_variables
+from saanphaen.engine.interpreter.mappings import apply_results, keep_in_body, local_variables
 from saanphaen.engine.interpreter.scopes import deep_copy
 from saanphaen.engine.interpreter.spiffworkflow import Token
 
@@ -50,6 +50,7 @@ class CallActivity(WorkNode):
             binding=call.binding,
             version_tag=call.version_tag,
             version=call.version,
+            failed={name: failures for name, failures in scope.failed_variables().items() if name in inputs},
         )
 
     @override
@@ -60,7 +61,7 @@ class CallActivity(WorkNode):
         no value under the same name.
         """
         if not self._accepts_child_variables and token.wrapper is not None and token.wrapper.task_spec.collects:
-            token.scope.values.update({name: value for name, value in results.items() if token.scope.get(name) is None})
+            keep_in_body(token, {name: value for name, value in results.items() if token.scope.get(name) is None})
         token.workflow.top_workflow.complete(token, results if self._accepts_child_variables else None)
 
     def receive_child_variables(self, token: Token, results: Variables) -> None:

@@ -13,7 +13,13 @@ from typing_extensions import override
 from saanphaen.engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, TimerKind
 from saanphaen.engine.interpreter.contract import CloseReason, StepFailed, Wait, WaitKind
 from saanphaen.engine.interpreter.elements.node import RoutingNode
-from saanphaen.engine.interpreter.expressions import evaluate, explain_null, names_in, optional_text, required_text
+from saanphaen.engine.interpreter.expressions import (
+    evaluate_strictly,
+    explain_null,
+    names_in,
+    optional_text,
+    required_text,
+)
 from saanphaen.engine.interpreter.instance import Instance
 from saanphaen.engine.interpreter.scopes import Scope
 from saanphaen.engine.interpreter.spiffworkflow import STARTED, ScopeSpec, Token
@@ -132,8 +138,8 @@ class ListeningNode(RoutingNode):
         timer = self.definition.timer
         context = instance.context
         assert timer is not None
-        value = evaluate(timer.value, scope, context, self.element.id)
-        until = None if timer.until is None else evaluate(timer.until, scope, context, self.element.id)
+        value = evaluate_strictly(timer.value, scope, context, self.element.id)
+        until = None if timer.until is None else evaluate_strictly(timer.until, scope, context, self.element.id)
         try:
             due = resolve_timer(timer, value, context.now, context.zone, until)
         except UnreadableTimer as error:

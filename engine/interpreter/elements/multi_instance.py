@@ -14,18 +14,24 @@ from typing_extensions import override
 
 from saanphaen.engine.bpmn.model import Element, Expression, MultiInstance
 from saanphaen.engine.feel import compile_expression
-from saanphaen.engine.interpreter.contract import ElementLeft, StepFailed
+from saanphaen.engine.feel.checked.faults import faults_in
+from saanphaen.engine.interpreter.contract import ElementLeft, FailedValue, StepFailed
 from saanphaen.engine.interpreter.elements.multi_instance_behavior import events_due, throw_behavior
 from saanphaen.engine.interpreter.elements.node import RoutingNode
 from saanphaen.engine.interpreter.elements.repeated_activity import RepeatedActivity
 from saanphaen.engine.interpreter.expressions import (
     EXPRESSION_ERROR,
+    compute,
     evaluate,
+    evaluate_checked,
     evaluate_condition,
+    evaluate_strictly,
     explain_null,
     names_in,
+    refusal,
     whole_number,
 )
+from saanphaen.engine.interpreter.failed_values import at_target, below, distinct, failures_in, within
 from saanphaen.engine.interpreter.instance import Instance
 from saanphaen.engine.interpreter.mappings import result_at_path, write_variables
 from saanphaen.engine.interpreter.spiffworkflow import DONE, ITEMS_PER_PART, READY, STARTED, Many, ScopeSpec, Token
@@ -148,9 +154,11 @@ class MultiInstanceActivity(RepeatedActivity):
         assert progress is not None
         progress.done += 1
         if self.settings.output_element is not None:
-            progress.outputs[body.index] = evaluate(
+            progress.outputs[body.index], failures = compute(
                 self.settings.output_element, body.scope, instance.context, self.element.id
             )
+            if failures and (name := self.settings.output_collection):
+                self._note_failures(wrapper, name, below([None], failures))
         elif not self.sequential:
             progress.outputs[body.index] = None
         instance.note_changed((*_COUNTER_NAMES, self.settings.output_collection or ""))
@@ -177,8 +185,17 @@ class MultiInstanceActivity(RepeatedActivity):
         name = self.settings.output_collection
         if name is not None:
             outer = token.workflow.scope
-            write_variables(instance, outer, result_at_path(token, name, self.gather(token)), within=body_scopes(token))
+            outputs = result_at_path(token, name, self.gather(token))
+            failed = at_target(name, (token.failed or {}).get(name, ()), outer)
+            write_variables(instance, outer, outputs, within=body_scopes(token), failed=failed)
         super().leave(token)
+
+    def _note_failures(self, wrapper: Token, name: str, failures: list[FailedValue]) -> None:
+        """Remember the errors in the items or in the outputs, under the name by which the bodies read them."""
+        earlier = wrapper.failed or {}
+        wrapper.failed = earlier | {name: distinct([*earlier.get(name, ()), *failures])}
+        if wrapper.many is not None:
+            wrapper.scope.failed = wrapper.failed
 
     def repeat_body(self, wrapper: Token, index: int) -> bool:
         """Start a further body for an item whose body has finished, and return whether that was possible.
@@ -273,12 +290,14 @@ class MultiInstanceActivity(RepeatedActivity):
         collection = self.settings.input_collection
         total = None
         if collection is None or self.settings.cardinality is not None:
+            if self.settings.cardinality is not None:
+                evaluate_strictly(self.settings.cardinality, token.scope, context, self.element.id)
             total = whole_number(self.settings.cardinality, token.scope, context, self.element.id)
             if total is None or total < 0:
                 raise StepFailed(self.element.id, EXPRESSION_ERROR, f"Expected a number of instances, but got {total}.")
         if collection is None:
             return None, total or 0
-        items = evaluate(collection, token.scope, context, self.element.id)
+        items = self._evaluate_items(token, collection)
         if not isinstance(items, list):
             kind = explain_null(collection, token.scope) if items is None else type(items).__name__
             raise StepFailed(
@@ -289,6 +308,19 @@ class MultiInstanceActivity(RepeatedActivity):
         if total > context.max_items:
             return None, total  # the caller rejects this as too many
         return [*items[:total], *[None] * (total - len(items))], total
+
+    def _evaluate_items(self, token: Token, collection: Expression) -> Any:
+        """Evaluate the collection. An error in a member of an item matters only if a body relies on that member."""
+        context = token.workflow.top_workflow.context
+        items, faults = evaluate_checked(collection, token.scope, context, self.element.id)
+        if not faults:
+            return items
+        for path, fault in faults_in(items):
+            if len(path) <= 1:
+                raise refusal(collection, fault, self.element.id)
+        if self.settings.input_element is not None:
+            self._note_failures(token, self.settings.input_element, within(None, failures_in(items, self.element.id)))
+        return evaluate(collection, token.scope, context, self.element.id)
 
 
 def output_variable_name(element: Expression | None) -> str | None:

@@ -66,7 +66,9 @@ class RepeatedActivity(WorkNode):
 
     def scope_of(self, token: Token) -> Scope:
         """Return the scope around the bodies."""
-        return Scope(token.id, self.element.id, self.values_of(token), token.workflow.scope, writable=False)
+        scope = Scope(token.id, self.element.id, self.values_of(token), token.workflow.scope, writable=False)
+        scope.failed = token.failed or {}
+        return scope
 
     def restore(self, token: Token, total: int, spawned: int, done: int, chunks: int) -> None:
         """Restore the counters from the saved state."""
@@ -112,6 +114,8 @@ class RepeatedActivity(WorkNode):
         body.index = progress.spawned
         body.own_scope = True
         body.scope = Scope(name, self.element.id, values, wrapper.scope)
+        if wrapper.failed:
+            body.scope.failed = {name: wrapper.failed[name] for name in values if name in wrapper.failed}
         if self.sequential:
             instance.adopt(body, wrapper.part)
         else:

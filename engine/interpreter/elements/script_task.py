@@ -6,9 +6,9 @@ from typing_extensions import override
 
 from saanphaen.engine.interpreter.contract import StepFailed
 from saanphaen.engine.interpreter.elements.node import WorkNode
-from saanphaen.engine.interpreter.expressions import evaluate
+from saanphaen.engine.interpreter.expressions import compute
 from saanphaen.engine.interpreter.instance import Instance
-from saanphaen.engine.interpreter.mappings import result_at_path
+from saanphaen.engine.interpreter.mappings import set_result
 from saanphaen.engine.interpreter.scopes import deep_copy
 from saanphaen.engine.interpreter.spiffworkflow import Token
 
@@ -22,14 +22,12 @@ class ScriptTask(WorkNode):
         script = self.element.script
         if script is None:
             raise StepFailed(self.element.id, "expression_error", "Expected a script, but there is none.")
-        value = evaluate(script.expression, token.scope, instance.context, self.element.id)
-        if script.result_variable:
-            token.results = result_at_path(token, script.result_variable, value)
-        elif isinstance(value, dict):
-            token.results = deep_copy(value)
-        else:
+        value, failures = compute(script.expression, token.scope, instance.context, self.element.id)
+        if not script.result_variable and not isinstance(value, dict):
             message = (
                 "Expected a script that makes a context, whose entries are variables, but it makes something else."
             )
             raise StepFailed(self.element.id, "expression_error", message)
+        value = value if script.result_variable else deep_copy(value)
+        set_result(token, script.result_variable, value, failures, script.expression.text)
         return True

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing_extensions import override
 
 from saanphaen.engine.interpreter.elements.node import WorkNode
-from saanphaen.engine.interpreter.expressions import evaluate
+from saanphaen.engine.interpreter.expressions import compute
 from saanphaen.engine.interpreter.instance import Instance
 from saanphaen.engine.interpreter.mappings import ensure_own_scope
 from saanphaen.engine.interpreter.spiffworkflow import STARTED, ScopeWorkflow, Token
@@ -37,12 +37,14 @@ class SubProcess(WorkNode):
         instance: Instance = token.workflow.top_workflow
         for name, initial_value in self.element.data_objects.items():
             if name not in token.scope.values:
-                value = (
-                    None
+                value, failures = (
+                    (None, [])
                     if initial_value is None
-                    else evaluate(initial_value, token.scope, instance.context, self.element.id)
+                    else compute(initial_value, token.scope, instance.context, self.element.id)
                 )
                 token.scope.values[name] = value
+                if failures:
+                    token.scope.failed[name] = failures
 
     def compensated(self, reopened: Token) -> None:
         """Close a sub-process that was reopened for compensation."""

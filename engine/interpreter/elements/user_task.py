@@ -8,7 +8,7 @@ from saanphaen.engine.bpmn.model import UserTaskSettings
 from saanphaen.engine.interpreter.assignment import Assignment
 from saanphaen.engine.interpreter.contract import Wait, WaitKind
 from saanphaen.engine.interpreter.elements.node import RoutingNode
-from saanphaen.engine.interpreter.expressions import evaluate, optional_text, whole_number
+from saanphaen.engine.interpreter.expressions import evaluate_strictly, optional_text, whole_number
 from saanphaen.engine.interpreter.instance import Instance
 from saanphaen.engine.interpreter.mappings import local_variables
 from saanphaen.engine.interpreter.spiffworkflow import STARTED, Token
@@ -36,7 +36,7 @@ class UserTask(RoutingNode):
         context = instance.context
         element_id = self.element.id
         due, follow_up = (
-            None if expression is None else evaluate(expression, scope, context, element_id)
+            None if expression is None else evaluate_strictly(expression, scope, context, element_id)
             for expression in (settings.due_date, settings.follow_up_date)
         )
         assignment = Assignment(scope, context, element_id)
