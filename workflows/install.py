@@ -89,6 +89,7 @@ from saanphaen.workflows.processes.deploy_rules.required_steps import (
 )
 from saanphaen.workflows.processes.deploy_rules.table_contracts import DECISION_MISTAKES
 from saanphaen.workflows.processes.deploy_rules.validation import NOT_APPROVED, definition_rules, known_offices
+from saanphaen.workflows.processes.optional_variables import optional_variables
 from saanphaen.workflows.processes.shipped.commands import deploy_if_missing, upgrade_all
 
 if TYPE_CHECKING:
@@ -304,6 +305,7 @@ def open_with(
         refuse_stuck=True,
         proposal_rules=(default_outcomes, playable_findings),
         tenancy=TENANCY,
+        optional_variables=optional_variables,
         mask_history=masked_history,
         messages=messages(),
         listeners=(*in_order(planning_listeners), *listeners),

@@ -14,13 +14,12 @@ from typing import cast
 from saanphaen.engine.decisions.hit_policies import Policy, Rank
 from saanphaen.engine.decisions.model import Constraint
 from saanphaen.engine.decisions.trace import DecisionEvaluationState, MatchedRule, TableRecord, shown
-from saanphaen.engine.feel.checked.compiler import names_tested_for_null
 from saanphaen.engine.feel.checked.faults import Cause, Fault, first_fault, is_null
-from saanphaen.engine.feel.checked.operators import tests_for_null
+from saanphaen.engine.feel.checked.null_uses import paths_tested_for_null
 from saanphaen.engine.feel.compiler import compile_tree
 from saanphaen.engine.feel.environment import Closure, Scope
 from saanphaen.engine.feel.signatures import coerce_to_type
-from saanphaen.engine.feel.tree import Literal, Name, Node, Tests, walk_nodes
+from saanphaen.engine.feel.tree import Literal, Name, Node, walk_nodes
 from saanphaen.engine.feel.values import FeelType, FeelValueKind, Value, kind_of
 
 
@@ -176,11 +175,7 @@ class _Matcher:
 
     @cached_property
     def _columns_that_test_for_null(self) -> set[int]:
-        return {
-            column
-            for column, test, _ in self._tests
-            if (isinstance(test, Tests) and tests_for_null(test.tests)) or "?" in names_tested_for_null(test)
-        }
+        return {column for column, test, _ in self._tests if "?" in paths_tested_for_null(test)}
 
     @cached_property
     def _types_by_column(self) -> dict[int, set[FeelValueKind]]:

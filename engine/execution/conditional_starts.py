@@ -46,5 +46,5 @@ def _is_met(condition: Expression, scope: Scope, context: StepContext, element_i
     """Return whether a condition holds. Every process is asked, so one that reads other variables is not meant."""
     value, faults = evaluate_checked(condition, scope, context, element_id)
     if faults and faults[0].cause is not Cause.MISSING:
-        raise refusal(condition, faults[0], element_id)
+        raise refusal(condition, faults[0], scope, element_id)
     return value is True

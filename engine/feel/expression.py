@@ -14,6 +14,7 @@ from typing import Any, Final
 from saanphaen.engine.feel.builtins import BUILTINS
 from saanphaen.engine.feel.checked.compiler import compile_checked
 from saanphaen.engine.feel.checked.loops import missing_variable
+from saanphaen.engine.feel.checked.null_uses import paths_needing_value, paths_tested_for_null
 from saanphaen.engine.feel.compiler import compile_tree
 from saanphaen.engine.feel.environment import Closure, Evaluation, HostFunctions, Scope
 from saanphaen.engine.feel.errors import FeelSyntaxError, LimitReached
@@ -95,6 +96,16 @@ class CompiledExpression:
         callees = (node.function for node in walk_nodes(self.tree) if isinstance(node, Call))
         #: Called functions that only a variable or the host could define. These are usually spelling mistakes.
         self.unknown_functions: frozenset[str] = self.names & {node.name for node in callees if isinstance(node, Name)}
+
+    @property
+    def tested_for_null(self) -> frozenset[str]:
+        """The variables and paths that the expression tests for null or gives a default. A cell's input is `?`."""
+        return paths_tested_for_null(self.tree)
+
+    @property
+    def needing_value(self) -> frozenset[str]:
+        """The variables and paths that are used in a way for which null is an error, and not tested for it."""
+        return paths_needing_value(self.tree)
 
     def evaluate(
         self,

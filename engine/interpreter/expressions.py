@@ -13,8 +13,7 @@ from typing import Any, Final
 
 from saanphaen.engine.bpmn.model import Expression
 from saanphaen.engine.feel import FeelError, compile_expression
-from saanphaen.engine.feel.checked.compiler import names_tested_for_null
-from saanphaen.engine.feel.checked.faults import Fault, faults_in
+from saanphaen.engine.feel.checked.faults import Cause, Fault, faults_in
 from saanphaen.engine.interpreter.contract import FailedValue, StepContext, StepFailed
 from saanphaen.engine.interpreter.failed_values import checked_evaluation, failures_in
 from saanphaen.engine.interpreter.scopes import Scope
@@ -84,13 +83,15 @@ def evaluate_strictly(
     """
     value, faults = evaluate_checked(expression, scope, context, element_id, tested_for_null=tested_for_null)
     if faults:
-        raise refusal(expression, faults[0], element_id)
+        raise refusal(expression, faults[0], scope, element_id)
     return value
 
 
-def refusal(expression: Expression, fault: Fault, element_id: str) -> StepFailed:
+def refusal(expression: Expression, fault: Fault, scope: Scope, element_id: str) -> StepFailed:
     """Return the failure of an element that would have acted on an error."""
     message = f"Expected a value from {expression.written or expression.text!r} at {element_id!r}, but {explain(fault)}"
+    if fault.cause in (Cause.MISSING, Cause.EMPTY) and (names := _without_value(expression, scope)):
+        message += f" These are without a value: {names}."
     return StepFailed(element_id, EXPRESSION_ERROR, message)
 
 
@@ -148,7 +149,7 @@ def null_tests_in(condition: Expression | None) -> frozenset[str]:
     """Return the names of the variables and members that a condition tests for null."""
     if condition is None or not condition.is_feel:
         return frozenset()
-    return names_tested_for_null(compile_expression(condition.text).tree)
+    return frozenset(path.rpartition(".")[2] for path in compile_expression(condition.text).tested_for_null)
 
 
 def optional_text(
@@ -236,9 +237,13 @@ def explain_null(expression: Expression, scope: Scope) -> str:
     """Describe a null result for an error message, naming the variables that have no value."""
     if not expression.is_feel:
         return "null"
-    missing = compile_expression(expression.text).without_value(scope.visible())
-    names = ", ".join(f"`{name}` (position {position})" for name, position in missing[:_MAX_REPORTED_NAMES])
+    names = _without_value(expression, scope)
     return f"null; without a value: {names}" if names else "null"
+
+
+def _without_value(expression: Expression, scope: Scope) -> str:
+    missing = compile_expression(expression.text).without_value(scope.visible())
+    return ", ".join(f"`{name}` (position {position})" for name, position in missing[:_MAX_REPORTED_NAMES])
 
 
 def describe(value: object, expression: Expression, scope: Scope) -> str:

@@ -167,7 +167,7 @@ class LoadedProcess:
     def set_variables(self, scope: str, variables: Mapping[str, Any]) -> None:
         """Set variables in a scope, given by its token's ID. The process ID or an empty ID means the process.
 
-        The input mappings of unfinished work, and values that an error has produced, are re-evaluated with the new values.
+        The input mappings of unfinished work are re-evaluated with the new values, and so are failed values.
 
         Raises:
             StateConflict: There is no such scope.

@@ -101,8 +101,7 @@ def _call_library(node: tree.Call, name: str, function: Function, values: list[V
     if name == "get or else" and len(values) == len(function.parameters):
         value, default = reversed(values) if node.names == ("default", "value") else values
         return default if is_null(value) else value
-    handles_null = name != "" and is_null_test(node)
-    if handles_null:
+    if name and is_null_test(node):
         values = [None if is_null(value) else value for value in values]
     if name in _REARRANGING:
         fault = next((value for value in values if type(value) is Fault), None)
@@ -114,11 +113,14 @@ def _call_library(node: tree.Call, name: str, function: Function, values: list[V
         result = _invoke(node, function, [_as_argument(value) for value in values], scope)
     except Interrupted as interrupted:
         return interrupted.fault.swallowed()
-    if fault is not None:
-        return fault.for_result(result)
+    return _check_result(node, name, values, result, scope) if fault is None else fault.for_result(result)
+
+
+def _check_result(node: tree.Call, name: str, values: list[Value], result: Value, scope: Scope) -> Value:
+    """Return a function's result, or a fault if it has none or has overlooked a wrong type."""
     if result is None and name == "get value":
         return _absent_member(node, values, scope)
-    if (result is None and name not in _MAY_GIVE_NULL) or (not handles_null and _hides_wrong_type(name, values)):
+    if (result is None and name not in _MAY_GIVE_NULL) or (_hides_wrong_type(name, values) and not is_null_test(node)):
         return unusable(scope, label(node.function), zip(node.arguments, values, strict=True)).for_result(result)
     return result
 

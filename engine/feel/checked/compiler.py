@@ -43,17 +43,3 @@ _COMPILERS: Final[dict[type[Node], Callable[[Any, Callable[[Node], Closure]], Cl
 def compile_checked(node: Node) -> Closure:
     """Return a closure that evaluates a tree in a scope, and gives a fault where an error affects the value."""
     return _COMPILERS[type(node)](node, compile_checked)
-
-
-def names_tested_for_null(node: Node) -> frozenset[str]:
-    """Return the names of the variables and members that an expression tests for null or gives a default."""
-    tested: list[Node] = []
-    for part in tree.walk_nodes(node):
-        match part:
-            case tree.Comparison("=" | "!=", left, right) if operators.NULL in (left, right):
-                tested += (left, right)
-            case tree.In(value, tests) if operators.tests_for_null(tests):
-                tested.append(value)
-            case tree.Call(tree.Name(name), arguments) if calls.is_null_test(part):
-                tested += arguments[:1] if name == "get or else" else arguments
-    return frozenset(part.name for part in tested if isinstance(part, tree.Name | tree.Path))

@@ -88,7 +88,7 @@ def unusable(scope: Scope, operation: str, operands: Iterable[tuple[tree.Node, V
     operands = list(operands)
     for node, value in operands:
         if value is None:
-            return new_fault(scope, Cause.EMPTY, f"{operation} needs a value, but {label(node)} is null")
+            return new_fault(scope, Cause.EMPTY, f"{operation} needs a value and {label(node)} is null")
     described = " and ".join(f"{label(node)} ({kind_of(value)})" for node, value in operands)
     return new_fault(scope, Cause.WRONG_TYPE, f"{operation} has no result for {described or 'no arguments'}")
 

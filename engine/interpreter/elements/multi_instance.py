@@ -317,7 +317,7 @@ class MultiInstanceActivity(RepeatedActivity):
             return items
         for path, fault in faults_in(items):
             if len(path) <= 1:
-                raise refusal(collection, fault, self.element.id)
+                raise refusal(collection, fault, token.scope, self.element.id)
         if self.settings.input_element is not None:
             self._note_failures(token, self.settings.input_element, within(None, failures_in(items, self.element.id)))
         return evaluate(collection, token.scope, context, self.element.id)

@@ -26,8 +26,10 @@ from saanphaen.workflows.processes.bindings.missing_steps import missing_step_in
 
 INCIDENTS_PER_PAGE: Final = 25
 MAX_LISTED_JOBS: Final = 20
-# matches each name that the engine reports as “without a value”
-_EMPTY_VARIABLE: Final = re.compile(r"`([^`]+)` \(position \d+\)")
+# Matches a name that the engine reports as empty: "`days` (position 1)", "`days` does not exist" or "`days` is null".
+_EMPTY_VARIABLE: Final = re.compile(r"(?<!member )`([^`]+)`(?= \(position \d+\)| does not exist| is null)")
+# Matches a name whose value the engine cannot use: "`days` (string)" or "`days`, which is zero".
+_UNUSABLE_VARIABLE: Final = re.compile(r"`([^`]+)`(?= \((?!position)[a-z ]+\)|, which is zero)")
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,7 +121,7 @@ def incident_rows(read: Reading, incidents: Sequence[Incident]) -> list[Incident
 
 
 def _describe_problem(read: Reading, instance: Instance | None, incident: Incident) -> str:
-    """Describe an incident's cause, naming any empty variables by the labels of their form fields."""
+    """Describe an incident's cause, naming any empty or unusable variables by the labels of their form fields."""
     if name := missing_step_in(incident.message):
         advice: str = _(
             "This case has not passed the step “%(name)s”, which its record needs. Correct the diagram and migrate the"
@@ -128,11 +130,19 @@ def _describe_problem(read: Reading, instance: Instance | None, incident: Incide
         )
         return advice
     empty_variables = _EMPTY_VARIABLE.findall(incident.message)
-    if instance is None or not empty_variables:
+    unusable_variables = _UNUSABLE_VARIABLE.findall(incident.message)
+    is_about_data = incident.code in ("expression_error", "decision_error")
+    if instance is None or not (empty_variables or is_about_data):
         return describe_incident(incident)
     values = InstanceValues.load(read, instance)
-    names = ", ".join(f"“{values.label(name)}”" for name in dict.fromkeys(empty_variables))
-    return " ".join((describe_incident(incident), _("Missing: %(names)s. Fill this in to continue.", names=names)))
+    names = ", ".join(f"“{values.label(name)}”" for name in dict.fromkeys(empty_variables or unusable_variables))
+    if empty_variables:
+        remedy = _("Missing: %(names)s. Fill this in to continue.", names=names)
+    elif unusable_variables:
+        remedy = _("Cannot be used: %(names)s. Correct this to continue.", names=names)
+    else:
+        remedy = _("Correct the case's data or its diagram, and then try again.")
+    return f"{describe_incident(incident)} {remedy}"
 
 
 def _retried_jobs(read: Reading) -> list[RetriedJobRow]:

@@ -1,24 +1,30 @@
-"""Finds optional form fields that a condition or decision table compares.
+"""Finds optional form fields whose blank value would stop a case with an incident, or skip a step.
 
-Such fields should be required, because a blank value is neither greater nor less than any other value.
+A blank value may be compared for equality. A calculation or a comparison of size needs a test for null first.
 """
 
 from __future__ import annotations
 
-import datetime as dt
-import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from typing import TYPE_CHECKING, Final
 
-from saanphaen.engine import FeelError, Rule, Severity, compile_expression
-from saanphaen.workflows.core.calendar import BANGKOK
+from saanphaen.engine import (
+    DecisionGrids,
+    DeploymentRejected,
+    FeelError,
+    Rule,
+    Severity,
+    compile_expression,
+    compile_unary_tests,
+    expressions_in,
+)
 from saanphaen.workflows.processes.conditional_steps import guards_of
-from saanphaen.workflows.processes.deploy_rules.lost_results import expressions_read, names_read
 from saanphaen.workflows.processes.deploy_rules.outcomes import fields_of
 from saanphaen.workflows.processes.step_conditions import read_clauses
 
 if TYPE_CHECKING:
-    from saanphaen.engine import Element, Process
+    from saanphaen.engine import Element, Grid, Process
 
 ANSWER_MAY_BE_BLANK: Final = Rule(
     "answer_may_be_blank",
@@ -27,13 +33,12 @@ ANSWER_MAY_BE_BLANK: Final = Rule(
     "Open the form of this step, and make this question required.",
     Severity.WARNING,
 )
-_DECISION_SETTING: Final = "called decision"
-_ORDERED_FIELD_TYPES: Final = frozenset({"number", "datetime"})
-_CHECKED_FIELD_TYPES: Final = _ORDERED_FIELD_TYPES | {"textfield", "textarea", "radio", "select"}
-_HANDLES_BLANKS: Final = re.compile(r"\bnull\b|is defined|get or else|instance of")
-# Matches a cell of a DMN table that tests for null.
-_CELL_FOR_BLANKS: Final = re.compile(rb"text>\s*(?:not\(\s*)?null\b")
-_ANY_MOMENT: Final = dt.datetime(2000, 1, 1, tzinfo=dt.UTC)
+_SETTINGS_THAT_STEER: Final = frozenset(
+    {"assignee", "candidate groups", "candidate users", "due date", "follow-up date", "input collection"}
+    | {"cardinality", "timer", "end of the timer"}
+)
+_CHECKED_FIELD_TYPES: Final = frozenset({"number", "datetime", "textfield", "textarea", "radio", "select"})
+_CELL_INPUT: Final = "?"
 
 Field = Mapping[str, object]
 
@@ -50,27 +55,47 @@ def blank_answers(
         return
     for guarded_step, name in _answers_that_skip_a_step(process):
         yield from ((step, _label_of(field), guarded_step) for step, field in optional.pop(name, ()))
-    tables_handle_blanks = any(
-        _CELL_FOR_BLANKS.search(content) for name, content in files.items() if name.endswith(".dmn")
-    )
-    for element_id, _line, setting_name, text in expressions_read(process, files):
-        is_table = setting_name == _DECISION_SETTING
-        if not (
-            setting_name.endswith("condition") or (is_table and not tables_handle_blanks)
-        ) or _HANDLES_BLANKS.search(text):
-            continue
-        names = names_read(text)
-        for name in sorted(names & optional.keys()):
-            reads_single_name = not is_table and len(names) == 1
-            risky_fields = [
-                (step, field)
-                for step, field in optional.get(name, ())
-                if (_is_undefined_for_blanks(text) if reads_single_name else field["type"] in _ORDERED_FIELD_TYPES)
-            ]
-            reader = process.flows[element_id].source if element_id in process.flows else element_id
-            yield from ((step, _label_of(field), reader) for step, field in risky_fields)
-            if risky_fields:
-                del optional[name]  # Report each answer only once.
+    for reader, names in (*_needed_by_settings(process), *_needed_by_tables(process, files)):
+        for name in sorted(names):
+            # Each answer is reported only once.
+            yield from ((step, _label_of(field), reader) for step, field in optional.pop(name, ()))
+
+
+def _needed_by_settings(process: Process) -> Iterator[tuple[str, frozenset[str]]]:
+    """Yield the step of each condition, assignment or date, with the values that must not be null for it."""
+    for owner, setting_name, text in expressions_in(process):
+        is_condition = "condition" in setting_name and "mapping" not in setting_name
+        if is_condition or setting_name in _SETTINGS_THAT_STEER:
+            with suppress(FeelError):  # Validation reports an invalid expression.
+                needed = compile_expression(text).needing_value
+                # A blank assignee or due date means none, but the other settings need a value themselves.
+                if is_condition or setting_name in ("timer", "input collection", "cardinality"):
+                    needed |= {text.strip()}
+                yield process.flows[owner.id].source if owner.id in process.flows else owner.id, needed
+
+
+def _needed_by_tables(process: Process, files: Mapping[str, bytes]) -> Iterator[tuple[str, frozenset[str]]]:
+    """Yield each step that calls a decision table, with the values that must not be null for one of its columns."""
+    grids: dict[str, Grid] = {}
+    for name, content in files.items():
+        if name.lower().endswith(".dmn"):
+            with suppress(DeploymentRejected):
+                grids |= {grid.id: grid for grid in DecisionGrids(content, name).grids()}
+    for step in process.elements.values():
+        if step.decision is not None and (grid := grids.get(step.decision.decision_id.text)):
+            mapped = {mapping.target for mapping in step.inputs}
+            for index, column in enumerate(grid.inputs):
+                with suppress(FeelError):
+                    cells = [cell for rule in grid.rules for cell in rule.inputs[index : index + 1] if cell.strip()]
+                    yield step.id, _needed_by_column(column.text, cells) - mapped
+
+
+def _needed_by_column(text: str, cells: Sequence[str]) -> frozenset[str]:
+    tests = [compile_unary_tests(cell) for cell in cells]
+    if any(_CELL_INPUT in test.tested_for_null for test in tests):
+        return frozenset()
+    compares_size = any(_CELL_INPUT in test.needing_value for test in tests)
+    return compile_expression(text).needing_value | ({text.strip()} if compares_size else set())
 
 
 def _answers_that_skip_a_step(process: Process) -> Iterator[tuple[str, str]]:
@@ -82,14 +107,6 @@ def _answers_that_skip_a_step(process: Process) -> Iterator[tuple[str, str]]:
 
 def _label_of(field: Field) -> str:
     return str(field.get("label") or field["key"])
-
-
-def _is_undefined_for_blanks(condition: str) -> bool:
-    """Return whether a condition is neither true nor false when its variables are blank."""
-    try:
-        return not isinstance(compile_expression(condition).evaluate({}, now=_ANY_MOMENT, zone=BANGKOK), bool)
-    except FeelError:
-        return True
 
 
 def _optional_answers_of(step: Element, forms: Mapping[str, Field]) -> Iterator[tuple[str, Field]]:

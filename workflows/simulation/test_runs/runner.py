@@ -39,6 +39,7 @@ from saanphaen.engine import (
 from saanphaen.workflows.core.calendar import day_of, moment_of
 from saanphaen.workflows.install import config
 from saanphaen.workflows.processes.definitions import messages
+from saanphaen.workflows.processes.optional_variables import optional_variables
 from saanphaen.workflows.simulation.test_runs.environment import TrialRunEnvironment
 from saanphaen.workflows.simulation.test_runs.script import (
     AdvanceClock,
@@ -141,6 +142,7 @@ class Trial:
             working_days=environment.working_days,
             handlers=self._stubs.table(),
             messages=messages(),
+            optional_variables=optional_variables,
             listeners=(self._recorder,),
         )
         self._rehearsal = Rehearsal(

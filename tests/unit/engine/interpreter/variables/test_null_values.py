@@ -24,11 +24,12 @@ def told(text: str, variables: dict[str, Any]) -> str:
 
 def test_a_condition_that_is_null_names_the_variables_without_a_value() -> None:
     assert told("days > 5 and amount > 10", {"days": None}) == (
-        "Expected true or false from the condition 'days > 5 and amount > 10', but got null; "
-        "without a value: `days` (position 1), `amount` (position 14)."
+        "Expected a value from 'days > 5 and amount > 10' at 'flow', but `>` needs a value and `days` is null. "
+        "Correct the variable and retry, or let the diagram test for null or give a default. "
+        "These are without a value: `days` (position 1), `amount` (position 14)."
     )
     assert told("ยอด รวม > 1", {}).endswith("without a value: `ยอด รวม` (position 1).")
-    assert told('1 > "a"', {}).endswith("but got null.")
+    assert "`>` has no result for a constant (number) and a constant (string)" in told('1 > "a"', {})
     assert told("some x in xs satisfies x > y", {"xs": [1]}).endswith("without a value: `y` (position 28).")
     assert told("days", {"days": 3}).endswith("but got 3.")
 
