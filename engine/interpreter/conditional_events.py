@@ -7,9 +7,11 @@ is known. These checks run before any token moves, so that no change is missed.
 
 from __future__ import annotations
 
+from saanphaen.engine.feel.checked.faults import Cause, Fault
 from saanphaen.engine.interpreter.contract import StepFailed, WaitKind
+from saanphaen.engine.interpreter.elements.catch_event import CatchEvent
 from saanphaen.engine.interpreter.elements.throwing import load_listening_bodies
-from saanphaen.engine.interpreter.expressions import evaluate_strictly
+from saanphaen.engine.interpreter.expressions import evaluate_checked, refusal
 from saanphaen.engine.interpreter.instance import Instance
 from saanphaen.engine.interpreter.spiffworkflow import Token
 
@@ -57,10 +59,23 @@ def _check_condition(instance: Instance, token: Token, changed_names: set[str]) 
     spec = token.task_spec
     if token.held is not None and not changed_names & spec.names:
         return
-    is_true = (
-        evaluate_strictly(spec.definition.condition, spec.scope_for(token), instance.context, spec.element.id) is True
-    )
+    condition = spec.definition.condition
+    scope = spec.scope_for(token)
+    value, faults = evaluate_checked(condition, scope, instance.context, spec.element.id)
+    if faults and not (_only_delays(token) and _awaits_value(faults[0])):
+        raise refusal(condition, faults[0], scope, spec.element.id)
+    is_true = value is True
     became_true = is_true and not token.held
     token.held = is_true
     if became_true:
         spec.triggered(token, {})
+
+
+def _only_delays(token: Token) -> bool:
+    """Return whether a token waits at a catch event that competes with no other event, and so chooses no path."""
+    return isinstance(token.task_spec, CatchEvent) and token.parent is token.workflow.task_tree
+
+
+def _awaits_value(fault: Fault) -> bool:
+    """Return whether a fault only says that a variable is not set yet."""
+    return fault.cause in (Cause.MISSING, Cause.EMPTY) and not fault.element

@@ -65,6 +65,7 @@ def migrate(state: ProcessState, route: Route, context: StepContext) -> Migrated
         return MigratedState(placement.obstacles, tuple(placement.steps))
     before = token_positions(old)
     _copy_renamed_answers(old, route)
+    _rename_origins_of_failures(old, route)
     placement.move()
     write_parts(old)
     new = RunningInstance(route.target, context, parts)
@@ -107,6 +108,17 @@ def _copy_renamed_answers(instance: RunningInstance, route: Route) -> None:
         for name, answer in answers.items():
             scope.values[name] = answer
             instance.note_variable(scope, name)
+
+
+def _rename_origins_of_failures(instance: RunningInstance, route: Route) -> None:
+    """Give the failed values the new IDs of the elements at which their errors happened."""
+    tokens = instance.index.values()
+    notes = [instance.scope.failed, *(token.scope.failed for token in tokens if token.own_scope)]
+    for failed in (*notes, *(token.failed for token in tokens if token.failed)):
+        for name, failures in failed.items():
+            failed[name] = [
+                {**failure, "element": route.places.get(failure["element"], failure["element"])} for failure in failures
+            ]
 
 
 def _evaluate_condition(instance: RunningInstance, expression: Expression) -> bool | None:

@@ -8,14 +8,18 @@ import datetime as dt
 import gzip
 import sqlite3
 from contextlib import closing
+from functools import cache
 from itertools import product
 from pathlib import Path
 
 from saanphaen.engine import compile_expression, expressions_in
 from saanphaen.engine.bpmn.reader import read
+from saanphaen.engine.decisions import read_decisions
+from saanphaen.engine.decisions.evaluation import decide_checked
 from saanphaen.engine.feel import ADD_WORKING_DAYS, tree
 from saanphaen.engine.feel.checked.faults import faults_in, path_text
 from saanphaen.engine.feel.environment import Evaluation
+from saanphaen.workflows.budget.project_changes.approval_routes import Case, table_inputs
 from saanphaen.workflows.core.process_ids import SHIPPED
 from saanphaen.workflows.processes.definitions import bundle
 from saanphaen.workflows.processes.optional_variables import optional_variables
@@ -42,6 +46,7 @@ MOMENTS = {"year_starts", "opens_at", "next_check"}
 LISTS = {"plans", "settled", "regions", "provinces", "clusters"}
 
 
+@cache
 def released_bundles():
     bundles = {tuple(sorted(bundle(process_id).items())) for process_id in SHIPPED}
     for path in RELEASES.glob("*/*.db.gz"):
@@ -133,13 +138,15 @@ def gained_incidents(setting, text, optional):
             yield from (fault.reason for _, fault in faults_in(expression.evaluate_checked(evaluation)))
 
 
+def processes_in(files):
+    return [process for name, xml in files if name.endswith(".bpmn") for process in read(xml, name).processes]
+
+
 def test_no_released_version_gains_an_incident_on_valid_answers():
     checks = set()
     for files in released_bundles():
         forms = [content for name, content in files if name.endswith(".form")]
-        for process in (found for name, xml in files if name.endswith(".bpmn") for found in read(xml, name).processes):
-            # The application evaluates the shipped tables itself, outside of any process.
-            assert not any(step.decision for step in process.elements.values())
+        for process in processes_in(files):
             optional = optional_variables(process, forms)
             checks |= {(process.id, *expression, optional) for expression in steering_expressions(process)}
 
@@ -147,3 +154,22 @@ def test_no_released_version_gains_an_incident_on_valid_answers():
 
     assert {process_id for process_id, *_ in checks} >= {"provincial-plan", "national-review", BUILT_IN_THE_DIALOG}
     assert sorted(gained) == []
+
+
+def test_no_table_that_a_released_version_calls_gains_an_incident():
+    called = {
+        (step.decision.decision_id.text, tuple(file for file in files if file[0].endswith(".dmn")))
+        for files in released_bundles()
+        if any(b"calledDecision" in content for _, content in files)
+        for process in processes_in(files)
+        for step in process.elements.values()
+        if step.decision is not None
+    }
+    assert {decision_id for decision_id, _ in called} == {"saanphaen-change-authority"}
+
+    for (decision_id, tables), case, amount in product(called, Case, (0, 10**6, 10**12)):
+        files = read_decisions(dict(tables)).files.values()
+        (decision,) = filter(None, (file.decidable(decision_id) for file in files))
+        inputs = table_inputs("TH-55", case, amount)
+        outcome, value = decide_checked(decision, files, inputs, Evaluation(inputs, NOW, dt.UTC, None))
+        assert (outcome.failures, list(faults_in(value))) == ((), [])

@@ -91,13 +91,13 @@ def test_an_unusable_value_creates_an_incident_that_a_correction_resolves(engine
             ("water", "roads", "head_7", "7", "a", "b"),
         ),
         (drawn(ROLE.format("potentialOwner", "group(${offices}), chair")), ("water", "roads", "chair")),
-        (native(assignee="=missing", users="=missing", groups="chair"), ("chair",)),
+        (native(assignee="=nobody", users="=nobody", groups="chair"), ("chair",)),
         (native(), ()),
     ],
 )
 def test_candidates(engine, files, groups):
     engine.deploy(files)
-    engine.start("p", {"offices": ["water", ["roads"]], "unit": 7, "pair": "a,b"})
+    engine.start("p", {"offices": ["water", ["roads"]], "unit": 7, "pair": "a,b", "nobody": None})
 
     assert [task.candidate_groups for task in engine.tasks()] == [groups]
 

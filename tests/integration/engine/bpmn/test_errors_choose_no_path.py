@@ -64,8 +64,8 @@ DIAGRAMS = {
     "script": lambda: approval_if(start().script("script", f"={NEEDS_APPROVAL}", "needed")),
     "two scripts": lambda: approval_if(start().script("one", SWALLOWED, "flag").script("two", "=flag", "needed")),
     "member": lambda: approval_if(start().script("script", SWALLOWED, "check.needed"), "=check.needed"),
-    "repeated script": lambda: approval_if(
-        start().script("script", SWALLOWED, "flag", each="=[1, 2]", collect="flags", result="=flag"), "=any(flags)"
+    "collected outputs": lambda: approval_if(
+        start().service_task("each", "check", each="=[1, 2]", collect="flags", result=SWALLOWED), "=any(flags)"
     ),
     "collection": lambda: (
         start().user_task("approve", each=f"=if {NEEDS_APPROVAL} then [1] else []", item="n").end().file()
@@ -105,7 +105,7 @@ def damaged(choose, variables, *, has_allowed_values):
 
 @pytest.mark.parametrize("name", DIAGRAMS)
 def test_no_damaged_variable_skips_an_approval_without_an_incident(driver, name):
-    driver.engine.deploy(DIAGRAMS[name]())
+    driver.plug(handlers={"check": lambda _job: None}).engine.deploy(DIAGRAMS[name]())
     choose = random.Random(name)
     assert driver.state(run(driver, LARGE | {"amount": 500})) == "completed"
 
@@ -118,7 +118,7 @@ def test_no_damaged_variable_skips_an_approval_without_an_incident(driver, name)
         assert len(driver.open()) + len(driver.engine.incidents()) == before + 1, variables
 
 
-@pytest.mark.parametrize("name", sorted(DIAGRAMS.keys() - {"repeated script", "called process", "calling process"}))
+@pytest.mark.parametrize("name", sorted(DIAGRAMS.keys() - {"collected outputs", "called process", "calling process"}))
 def test_the_incident_names_the_variable_and_its_correction_continues_the_instance(driver, name):
     driver.engine.deploy(DIAGRAMS[name]())
     instance = run(driver, LARGE | {"years": 0})
@@ -162,9 +162,9 @@ def test_a_failed_output_is_remembered_across_a_wait_until_it_is_corrected(drive
         lambda: start().user_task("work", users="=deadline", groups="clerks"),
         lambda: start().user_task("work", groups='=if deadline = "a" then "managers" else "clerks"'),
         lambda: start().catch("work", timer='=if deadline = "a" then "P1D" else "P9D"'),
-        lambda: start().catch("work", condition='=deadline = "a"'),
+        lambda: start().user_task("host").end("done").boundary("host", "work", condition='=deadline = "a"'),
         lambda: start().user_task("work", loop='=deadline = "a"', before="yes"),
-        lambda: start().script("work", "=1", "one", each="=[1, 2]", until='=deadline = "a"'),
+        lambda: start().script("work", "=1", "one", each="=[1]", until='=deadline = "a"'),
     ],
 )
 def test_a_missing_variable_stops_every_kind_of_setting_but_a_null_does_not(driver, step):
@@ -211,3 +211,17 @@ def test_a_diagram_that_provides_for_an_error_or_does_not_depend_on_it_keeps_wor
     run(driver, variables)
 
     assert (driver.open(), driver.engine.incidents()) == (["approve"], [])
+
+
+def test_a_plain_catch_event_waits_for_a_missing_variable_but_not_for_one_of_the_wrong_type(driver):
+    driver.deploy(start().catch("paid", condition="=amount > 5").end())
+    instance = run(driver, {})
+    assert driver.engine.incidents() == []
+
+    driver.engine.set_variables(instance.id, {"amount": "9"})
+    driver.engine.run_due()
+    assert [incident.element_id for incident in driver.engine.incidents()] == ["paid"]
+
+    driver.engine.set_variables(instance.id, {"amount": 9})
+    driver.engine.run_due()
+    assert driver.state(instance) == "completed"

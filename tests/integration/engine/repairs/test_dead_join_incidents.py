@@ -15,7 +15,7 @@ def _leaving(built):
 
 def _completes_without_incident(driver, *processes):
     driver.deploy(*processes)
-    run = driver.start("p")
+    run = driver.start("p", {"ok": False, "stop": False})
     driver.complete("a")
     assert driver.engine.incidents() == []
     driver.complete("b")
