@@ -13,7 +13,7 @@ from itertools import product
 from pathlib import Path
 
 from saanphaen.engine import compile_expression, expressions_in
-from saanphaen.engine.bpmn.reader import read
+from saanphaen.engine.bpmn.reader import Limits, read
 from saanphaen.engine.decisions import read_decisions
 from saanphaen.engine.decisions.evaluation import decide_checked
 from saanphaen.engine.feel import ADD_WORKING_DAYS, tree
@@ -168,7 +168,7 @@ def test_no_table_that_a_released_version_calls_gains_an_incident():
     assert {decision_id for decision_id, _ in called} == {"saanphaen-change-authority"}
 
     for (decision_id, tables), case, amount in product(called, Case, (0, 10**6, 10**12)):
-        files = read_decisions(dict(tables)).files.values()
+        files = read_decisions(dict(tables), Limits()).files.values()
         (decision,) = filter(None, (file.decidable(decision_id) for file in files))
         inputs = table_inputs("TH-55", case, amount)
         outcome, value = decide_checked(decision, files, inputs, Evaluation(inputs, NOW, dt.UTC, None))

@@ -81,7 +81,7 @@ def _resume(driver, moving, run):
 @pytest.mark.parametrize("fix", [("exclusive",), ("inclusive",), ("exclusive", "merge"), ("",)], ids="-".join)
 def test_a_corrected_join_rescues_the_instance(driver, fix):
     moving = plan(driver, _alternatives("parallel"), _alternatives(*fix))
-    run = driver.start("p", version=1)
+    run = driver.start("p", {"other": False}, version=1)
     driver.complete("a")
     (incident,) = driver.engine.incidents()  # although the independent branch is still open
     assert driver.engine.migrate(moving, run.id).resumes_at
@@ -104,7 +104,7 @@ def test_a_join_that_loses_its_impossible_flow_continues_once(memory_driver):
 
     driver = memory_driver
     moving = plan(driver, version("j"), version("sign"))
-    run = driver.start("p", version=1)
+    run = driver.start("p", {"other": False}, version=1)
     driver.complete("a")
     driver.complete("b")
     (incident,) = driver.engine.incidents()
@@ -123,7 +123,7 @@ def test_a_merge_in_front_of_the_join_rescues_the_instance(driver, order):
         return built.at("x").flow_if("= other = true").user_task("b").to(target)
 
     moving = plan(driver, version("j"), version("merge").apart().exclusive("merge").to("j"))
-    run = driver.start("p", version=1)
+    run = driver.start("p", {"other": False}, version=1)
     for step in order:
         driver.complete(step)
     assert len(driver.engine.incidents()) == 1
@@ -138,7 +138,7 @@ def test_a_split_that_becomes_parallel_needs_a_move_back_first(memory_driver):
     new = process("p").start().user_task("ask").parallel("x").user_task("a").parallel("j").end()
     old.at("x").flow_if("= other = true").user_task("b").to("j")
     driver, engine = memory_driver, memory_driver.engine
-    moving, run = plan(driver, old, new.at("x").user_task("b").to("j")), driver.start("p", version=1)
+    moving, run = plan(driver, old, new.at("x").user_task("b").to("j")), driver.start("p", {"other": False}, version=1)
     driver.complete("ask")
     driver.complete("a")
     assert [one.code for one in engine.try_migration(moving, run.id).obstacles] == ["no_such_state"]
@@ -159,7 +159,7 @@ def test_a_dead_join_inside_a_parallel_branch_is_named_and_rescued(memory_driver
         return built.at("x").flow_if("= other = true").user_task("b").to("inner")
 
     driver = memory_driver
-    moving, run = plan(driver, version("parallel"), version("exclusive")), driver.start("p", version=1)
+    moving, run = plan(driver, version("parallel"), version("exclusive")), driver.start("p", {"other": False}, version=1)
     for step in done:
         driver.complete(step)
     assert [one.element_id for one in driver.engine.incidents()] == (["inner"] if "c" in done else [])
