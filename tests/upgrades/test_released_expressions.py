@@ -35,6 +35,8 @@ ALWAYS_SET = {
     *("role", "agency.role", "agency.unit", "participant.role", "participant.unit", "region.unit", "region.plans"),
     *("plans", "settled", "regions", "meeting.date", "formed.body", "formed.regions", "cut_off.at", "cut_off.passed"),
     *("joining.provinces", "joining.clusters", "provinces", "clusters", "arrival.settled", "plan.screened"),
+    *("participant", "agency", "region", "plan", "plan.review", "review.outcome", "forwarded"),
+    "joinings",  # A gateway tests it for null before the script counts it down.
 }
 BOOLEANS = {
     *("final", "asks", "late", "passed", "minor", "more", "objection", "unchanged", "screened", "signed", "announced"),
@@ -92,6 +94,8 @@ def valid_values(path, expression):
         values = [0, 900_000]
     elif name in MOMENTS:
         values = ["2026-10-01T08:30:00+07:00"]
+    elif path == "plan.review":
+        values = [{"outcome": "approve", "final": True}]
     elif name in LISTS:
         values = [[], [{"name": "a plan"}]]
     elif f"in {path} satisfies" in expression.text:
