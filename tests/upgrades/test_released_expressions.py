@@ -35,7 +35,7 @@ ALWAYS_SET = {
     *("role", "agency.role", "agency.unit", "participant.role", "participant.unit", "region.unit", "region.plans"),
     *("plans", "settled", "regions", "meeting.date", "formed.body", "formed.regions", "cut_off.at", "cut_off.passed"),
     *("joining.provinces", "joining.clusters", "provinces", "clusters", "arrival.settled", "plan.screened"),
-    *("participant", "agency", "region", "plan", "plan.review", "review.outcome", "forwarded"),
+    *("participant", "agency", "region", "plan", "plan.review", "review.outcome"),
     "joinings",  # A gateway tests it for null before the script counts it down.
 }
 BOOLEANS = {

@@ -19,6 +19,7 @@ _OMITTED_BY_THE_APPLICATION: Final[Mapping[str, tuple[str, ...]]] = {
     "budget-reentry": ("is_evaluation", "is_upgrade", "due"),
     "cluster-plan": _REVIEW_FLAGS,
     "committee-meeting": ("due", "call_meeting", "record_committee_meeting"),
+    "national-review": ("forwarded",),
     "partnership": ("signed", "is_closed"),
     "provincial-plan": (*_REVIEW_FLAGS, "late", "calls_for_projects"),
 }

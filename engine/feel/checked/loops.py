@@ -92,7 +92,7 @@ def compile_filter(node: tree.Filter, build: Build) -> Closure:
 
     def evaluate(scope: Scope) -> Value:
         source = base(scope)
-        position = condition(scope) if may_be_position else None
+        position: Value = condition(scope) if may_be_position else None
         if source is None or type(source) is Fault:
             fault = source or unusable(scope, "a filter", ((node.base, None),))
             return fault if is_number(position) else fault.swallowed()

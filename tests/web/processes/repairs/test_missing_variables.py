@@ -202,3 +202,20 @@ def test_a_case_that_leaves_a_form_after_the_preview_is_migrated_only_with_the_n
 
     assert engine.instance(run).version == version
     assert ("ผ่านขั้นตอน “ยื่นคำขอ” ไปแล้ว" in admin.get(result).text) == (version == 1)
+
+
+def test_the_incident_of_a_failed_calculation_names_its_question(product: Product, admin: Browser) -> None:
+    product.engine.deploy(_forking("= if 10 / days > 5 then true else false") | _forms())
+    product.engine.complete(product.engine.tasks(instance_id=_start(product, "fork"))[0].id, {"days": 0})
+
+    assert "ข้อมูลที่ใช้คำนวณไม่ได้: “จำนวนวันเดินทาง (ยื่นคำขอ)” โปรดแก้ไข" in admin.get("/operations").text
+
+
+@pytest.mark.parametrize("answers", [{"days": None}, {}])
+def test_a_blank_or_hidden_answer_fails_a_test_for_equality(product: Product, answers: dict[str, None]) -> None:
+    product.engine.deploy(_forking("= days = 5") | _forms())
+    case = _start(product, "fork")
+
+    product.engine.complete(product.engine.tasks(instance_id=case)[0].id, answers)
+
+    assert product.engine.instance(case).state == "completed"
