@@ -159,7 +159,10 @@ def test_a_dead_join_inside_a_parallel_branch_is_named_and_rescued(memory_driver
         return built.at("x").flow_if("= other = true").user_task("b").to("inner")
 
     driver = memory_driver
-    moving, run = plan(driver, version("parallel"), version("exclusive")), driver.start("p", {"other": False}, version=1)
+    moving, run = (
+        plan(driver, version("parallel"), version("exclusive")),
+        driver.start("p", {"other": False}, version=1),
+    )
     for step in done:
         driver.complete(step)
     assert [one.element_id for one in driver.engine.incidents()] == (["inner"] if "c" in done else [])

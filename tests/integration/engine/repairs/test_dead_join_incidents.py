@@ -31,7 +31,14 @@ def test_the_branch_makes_the_caller_interrupt_it(memory_driver, kind, nested):
         child.sub("sub", child.inner().start("s").end("thrown", **event)).end("e")
     else:
         child.end("thrown", **event)
-    parent = process("p").start().call("call", "child", inputs={"ok": "=ok"}).end().boundary("call", "caught", **event).end("stopped")
+    parent = (
+        process("p")
+        .start()
+        .call("call", "child", inputs={"ok": "=ok"})
+        .end()
+        .boundary("call", "caught", **event)
+        .end("stopped")
+    )
     _completes_without_incident(memory_driver, child, parent)
 
 
