@@ -6,7 +6,6 @@ import re
 import threading
 from collections import Counter
 from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
 from http import HTTPStatus
 from random import Random
@@ -28,7 +27,6 @@ from tests.support.speedups.sampling import rounds
 WHAT = "repeated request"
 _ME, _COLLEAGUE = PLANNERS[:2]
 _WAYS = ("at once", "late", "cut")
-_HANDS = 4
 _LEADS_ON = ("complete", "retry")  # to whatever is next at that moment
 
 
@@ -67,9 +65,10 @@ def run(place: SoakWorkspace, size: Size, seed: int, tell: ProgressCallback = si
             site.serve()
             site.wait_until_it_answers()
             pairs = Pairs(site, seed)
-            with ThreadPoolExecutor(_HANDS) as pool:
-                for done, _ in enumerate(pool.map(pairs.send, forms), 1):
-                    tell(number * size.pairs + done, len(STORES) * size.pairs)
+            # One pair at a time, because a repeat gets another answer if its sender has saved other work in between.
+            for done, form in enumerate(forms, 1):
+                pairs.send(form)
+                tell(number * size.pairs + done, len(STORES) * size.pairs)
             outcome.note(f"{store}: {line}" for line in site.complaints())
         for kind, answers in sorted(pairs.unlike.items()):
             outcome.faults.append(f"{store}: {kind} is answered differently the second time: {dict(answers)}")
@@ -106,6 +105,7 @@ class Pairs:
         """Send one form twice."""
         way = Random(f"{self._seed}:{form.kind}:{form.key}").choice(_WAYS)
         first, second = self._signed_in[form.person].window(), self._signed_in[form.person].window()
+        form = replace(form, fields={**form.fields, "form_token": f"{form.kind}-{form.key}"})
         if form.kind == "suspend":  # what it does to others is shown, and confirmed
             shown = re.search(r'name="effects" value="(\w+)"', _send(first, form).text)
             form = replace(form, fields={**form.fields, "effects": shown[1] if shown else "nothing was shown"})

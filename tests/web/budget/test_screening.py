@@ -206,7 +206,7 @@ def test_the_governors_objection_gives_the_agency_a_task(office):
     with pytest.raises(NotAuthorized):
         office.submit(RaiseObjection(agency_plan_id=plan.id, reason="ซ้ำซ้อน", due_on=ago(-5)))
     form = governor.get(f"{url}/{plan.id}/objection")
-    assert [send(governor, form, {"v:reason": "ซ้ำกับฝายของจังหวัด"}).status_code for _ in range(2)] == [303, 422]
+    assert [send(governor, form, {"v:reason": "ซ้ำกับฝายของจังหวัด"}).status_code for _ in range(2)] == [303, 303]
     task = office.task("answer_objection")
     assert (task.candidate_groups, day_of(task.due_at)) == (("agency@TH-55-A1",), ago(-15))
     assert "ซ้ำกับฝายของจังหวัด" in agency.get(f"/tasks/{task.id}").text

@@ -93,7 +93,7 @@ def send_invited_survey(code: str) -> Response:
         if invitee is None:
             return link_closed()
         return _receive(
-            uow, _published_survey(uow, invitee.survey_id), invitee, url_for("public.invited_survey", code=code)
+            uow, _published_survey(uow, invitee.survey_id), invitee, url_for("public.invited_survey", code=code, sent=1)
         )
 
     return transact(receive, actor=SYSTEM)
@@ -173,6 +173,7 @@ def _render_survey(
         is_open=is_open,
         is_invited=invitee is not None,
         is_sent=invitee.has_replied if invitee else SurveyQuery().sent,
+        is_sender=SurveyQuery().sent,
         ticket=kept_ticket or tickets.new(read.now, is_open=is_open),
         districts=districts_of(survey.unit),
         district=own_district if form.district is None else form.district,

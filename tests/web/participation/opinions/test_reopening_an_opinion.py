@@ -37,7 +37,7 @@ def test_an_opinion_is_replaced_until_it_is_grouped(database_url, tmp_path):
             reopen = f"/tasks/{task.id}/take-back"
             assert reopen in office.get(f"/tasks/{task.id}").text
             form = OpenForm(office, reopen, "reason")
-            assert [form.send({"reason": "บันทึกผิด"}).status_code for _click in range(2)] == [303, 409]
+            assert [form.send({"reason": "บันทึกผิด"}).status_code for _click in range(2)] == [303, 303]
             assert set(stored_opinions(product)) == {"ขอถนน"}
             (task,) = (new for new in open_tasks(product) if new.candidate_groups == task.candidate_groups)
             assert sent in office.get(f"/tasks/{task.id}").text

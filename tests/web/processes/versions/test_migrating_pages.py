@@ -117,7 +117,7 @@ def test_a_step_without_a_name_is_told_by_the_one_beside_it(office: Office) -> N
 def test_the_chosen_plans_are_moved_by_a_worker_and_each_can_be_taken_back(office: Office, admin: Browser) -> None:
     runs = [office.start(f"plan:{number}").instance_id for number in range(3)]
     old, new = deploy_longer(office)
-    fields = {"to": str(new), "run": runs[:2], "shown": runs, "reason": "มีขั้นตรวจทาน"}
+    fields = {"to": str(new), "run": runs[:2], "shown": runs, "reason": "มีขั้นตรวจทาน", "form_token": "of one page"}
 
     sent, again = (admin.post(f"/processes/{old}/migrate", fields).location for _ in range(2))
     begun = admin.get(sent).text
