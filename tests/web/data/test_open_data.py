@@ -61,7 +61,7 @@ def test_only_what_the_owner_previewed_is_public_until_it_is_withdrawn(product):
     assert [tone(owner, owner.post(FORM, fields_of(tab))) for tab in (shown, previewed(owner))] == DONE_THEN_NOT
     record(product, {"2022": 1250, "2024": 1400})
     assert 'data-released="behind"' in owner.get(FORM).text
-    outdated = owner.post(FORM, fields_of(shown))
+    outdated = owner.post(FORM, dict(fields_of(shown)) | {"form_token": "of another tab"})
     assert (outdated.status_code, EMAIL in outdated.text) == (409, True)
     assert rows(product, "value", "status") == [("0", "final"), ("", "no_data"), ("1200", "final")]
     assert all(text in fetch(product, PAGE).text for text in ("1,200", SOURCE, "CC BY 4.0"))

@@ -1,10 +1,14 @@
 """A form counts once if it arrives twice, and a changed answer is never confirmed and lost."""
 
+import importlib
+import re
+from pathlib import Path
 from urllib.parse import urlsplit
 
 import pytest
 from lxml import html
 
+from saanphaen import web
 from saanphaen.web.core.record_forms import FilterForm, Form
 from tests.support.pages.crawl import traced_statements
 from tests.support.pages.edit_forms import OpenForm
@@ -27,14 +31,26 @@ PEOPLE = (
 UNREACHED_FORMS = 137
 
 
+def _is_product_module(name):
+    return name.startswith("saanphaen.web.") and not re.search(r"\.(conversions|cli|release|frontend|__main__)\b", name)
+
+
+def import_all_forms():
+    for path in Path(web.__file__).parent.rglob("*.py"):
+        name = ".".join(["saanphaen.web", *path.relative_to(Path(web.__file__).parent).with_suffix("").parts])
+        if _is_product_module(name) and "Form" in path.read_text("utf-8"):
+            importlib.import_module(name.removesuffix(".__init__"))
+
+
 def declared_forms(base=Form):
     """Yield the product's forms that are posted. A base class is covered by its subclasses."""
     for form in base.__subclasses__():
-        if form.__module__.startswith("saanphaen.web.") and form is not FilterForm:
+        if _is_product_module(form.__module__) and form is not FilterForm:
             yield from declared_forms(form) if form.__subclasses__() else [form]
 
 
 def send_staff_forms(app, statements):
+    import_all_forms()
     sending = RepeatedSending(app, statements)
     sending.run([(sign_in(app, person), "/tasks") for person in PEOPLE])
     return sending

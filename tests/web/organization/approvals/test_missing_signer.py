@@ -160,7 +160,8 @@ def test_the_governor_sees_who_acts_by_an_order_after_his_deputy_has_gone_and_en
     assert f"คำสั่งให้ {name(two, HEAD)} ทำหน้าที่แทนสิ้นสุดแล้ว" in words(governor.get("/away").text)
     assert (UNCOVERED in governor.get("/away").text, back_on()) == (False, [])
     two.clock.advance(minutes=1)
-    assert "รายการนี้สิ้นสุดไปแล้ว" in governor.post(form.action, dict(form.form_values())).text, "in a second tab"
+    second_tab = dict(form.form_values()) | {"form_token": "of a second tab"}
+    assert "รายการนี้สิ้นสุดไปแล้ว" in governor.post(form.action, second_tab).text
 
 
 def test_who_only_acts_as_governor_removes_and_appoints_nobody_of_her_rank_or_above_alone(two, second) -> None:

@@ -474,7 +474,7 @@ def test_an_older_page_does_not_withdraw_a_colleagues_explanation(drafting: Prod
     planner.post(FINDINGS, finding | {"reason": "รอราคากลาง"})
     older = OpenForm(planner, answered, "reopen")
     assert [older.send({"reopen": "1"}).status_code for _twice in range(2)] == [303, 303]
-    planner.post(FINDINGS, finding | {"reason": "รอแบบก่อสร้าง"})
+    planner.post(FINDINGS, finding | {"reason": "รอแบบก่อสร้าง", "form_token": "of a later page"})
 
     assert older.send({"reopen": "1"}).status_code == 422
     assert "รอแบบก่อสร้าง" in planner.get(answered).text

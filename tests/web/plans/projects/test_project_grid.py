@@ -102,7 +102,10 @@ def test_errors_keep_all_edits_until_they_are_corrected(drafting, planner, offic
     assert {one.year: one.source for one in content.items["c"].body.money} == dict.fromkeys(
         (2029, 2030, 2032), "งบจังหวัด"
     )
-    assert ([content.items[uid].body.parties[0].unit for uid in "qc"], again.location) == (["TH-52-AGRI"] * 2, PROJECTS)
+    assert ([content.items[uid].body.parties[0].unit for uid in "qc"], again.location) == (
+        ["TH-52-AGRI"] * 2,
+        saved.location,
+    )
     planner.post(f"{LAMPANG}/content/changes", form_in(planner.get(saved.location), "content/changes"))
     assert state(drafting) == before
 
