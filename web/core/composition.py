@@ -18,7 +18,6 @@ from flask_login import current_user
 
 from saanphaen.engine import SYSTEM, Actor, ConcurrentUpdate, EngineError, ExpressionError, ProcessEngine, UnitOfWork
 from saanphaen.web.core.config.settings import Settings
-from saanphaen.web.core.http.public_site import is_public_site_request
 from saanphaen.web.core.runtime.logs import add_instances_to_log
 from saanphaen.web.core.task_forms.process_variables import UnreadableValue
 from saanphaen.web.core.task_panels.registry import Panels
@@ -109,18 +108,17 @@ def unit_of_work(actor: Actor | None = None, *, idempotency_key: str | None = No
     if actor is not SYSTEM and is_prefetch():
         abort(Response(status=HTTPStatus.NO_CONTENT))
     _close_reusable_reading()
-    # On staff pages, the system's own transactions are housekeeping and do not save the form.
-    saves_form = actor is not SYSTEM or (has_request_context() and is_public_site_request(request))
-    submission = g.get(WRITE_OBSERVER) if saves_form else None
+    submission = g.get(WRITE_OBSERVER)
+    saves_form = submission is not None and submission.is_saved_by(actor)
     with composition().engine.unit_of_work(actor, idempotency_key=idempotency_key) as uow:
-        if submission:
+        if saves_form:
             submission.begin(uow)
         try:
             yield uow
         finally:
             # Add the IDs of the process instances that the transaction locked to the request's log entry.
             add_instances_to_log(uow.locked)
-    if submission:
+    if saves_form:
         submission.committed()
     if actor is not SYSTEM:
         setattr(g, _SAVED_KEY, True)

@@ -7,7 +7,8 @@ import hmac
 import re
 import secrets
 from dataclasses import dataclass
-from typing import Final
+from io import BytesIO
+from typing import Final, cast
 
 from flask import g, request
 from werkzeug.datastructures import FileStorage
@@ -73,6 +74,6 @@ def has_text_or_files() -> bool:
 
 
 def _hash_of(file: FileStorage) -> str:
-    digest = hashlib.file_digest(file.stream, "sha256").hexdigest()  # type: ignore[arg-type]  # it has `readinto`
+    digest = hashlib.file_digest(cast("BytesIO", file.stream), "sha256").hexdigest()
     file.stream.seek(0)
     return digest

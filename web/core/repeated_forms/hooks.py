@@ -84,6 +84,7 @@ def _is_sent_by_script() -> bool:
 
 def _find_answered(fingerprint: Fingerprint) -> EarlierSubmission | None:
     """Return the record of an equal submission. If its request is still running, wait a little for its answer."""
+    earlier = None
     for _poll in range(_MAX_POLLS):
         with reading() as read:
             earlier = records.find_earlier(read, fingerprint)

@@ -14,7 +14,7 @@ from flask.sessions import session_json_serializer
 from sqlalchemy import ColumnElement, bindparam, delete, exists, insert, select, update
 from sqlalchemy.exc import IntegrityError
 
-from saanphaen.engine import Prepared, UnitOfWork
+from saanphaen.engine import SYSTEM, Actor, Prepared, UnitOfWork
 from saanphaen.web.core.composition import WRITE_OBSERVER, Reading
 from saanphaen.web.core.encryption import SealBroken, SecretCipher
 from saanphaen.web.core.http.models import ReceivedForm
@@ -58,6 +58,10 @@ class Submission:
     is_withdrawal: bool = False
     replaces: int | None = None  # the record of an equal submission that no longer counts
     is_saved: bool = False
+
+    def is_saved_by(self, actor: Actor) -> bool:
+        """Return whether this actor's transactions save the form. On staff pages, the system's are housekeeping."""
+        return actor is not SYSTEM or not self.fingerprint.sender
 
     def begin(self, uow: UnitOfWork) -> None:
         """Record the submission. The unique key makes an equal one wait here for this transaction.

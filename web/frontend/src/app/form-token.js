@@ -1,9 +1,12 @@
+// @ts-check
 // Keeps a page's form token in its history entry. Back fetches the page again with a new token, while the browser
 // restores the answers, so only the first token lets the server recognise a form that is sent twice.
 
 export function startFormToken() {
+  /** @param {FormDataEntryValue | null} formToken */
   const keep = (formToken) => window.history.replaceState({ ...window.history.state, formToken }, "");
-  const isNewVisit = performance.getEntriesByType("navigation")[0]?.type === "navigate";
+  const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
+  const isNewVisit = navigation?.type === "navigate";
   if (isNewVisit && window.history.state?.formToken) keep(null); // a link to the same URL may inherit the state
 
   document.addEventListener("formdata", ({ formData }) => {
