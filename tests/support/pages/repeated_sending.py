@@ -71,7 +71,7 @@ class RepeatedSending:
                     continue
                 seen.add(kind)
                 readers[kind] += 1
-                page = OfferedPage(url, client.get(url, follow_redirects=True))
+                page = OfferedPage(url, client.get(url, follow_redirects=True, buffered=True))
                 waiting.extend(page.links)
                 yield from ((client, url, form_kind) for form_kind in self._forms_of(page))
 
@@ -87,7 +87,7 @@ class RepeatedSending:
 
     def _try(self, client, url, kind):
         """Save a form and send it again. Return whether it could be saved."""
-        opened = client.get(url, follow_redirects=True)
+        opened = client.get(url, follow_redirects=True, buffered=True)
         page = OfferedPage(url, opened)
         button = self._forms_of(page).get(kind)
         for _attempt in range(_ATTEMPTS):
