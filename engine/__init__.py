@@ -52,6 +52,7 @@ from saanphaen.engine.errors import (
     NotAuthorized,
     NotFound,
     ProcessNotFound,
+    PurgeRefused,
     StateConflict,
     StateUnreadable,
     TaskAlreadyClaimed,
@@ -103,6 +104,7 @@ from saanphaen.engine.ports import (
     WorkingCalendar,
 )
 from saanphaen.engine.problems import PathAnswer, PathProblem, PathStep, Problem, Rule, Severity, StuckProblem
+from saanphaen.engine.purge.report import LeftInstance, PurgeObstacle, PurgeReport
 from saanphaen.engine.repair.plan import RepairAct, RepairPlan, RepairRefused, RepairStep, RepairVerdict, Waiting
 from saanphaen.engine.search_text import fold, mended, sought_words
 from saanphaen.engine.states import (
@@ -333,6 +335,7 @@ __all__ = [
     "JobNotLocked",
     "JobState",
     "KeptCompletion",
+    "LeftInstance",
     "LeftOut",
     "LimitExceeded",
     "Limits",
@@ -366,6 +369,9 @@ __all__ = [
     "ProcessEngine",
     "ProcessNotFound",
     "PublicKey",
+    "PurgeObstacle",
+    "PurgeRefused",
+    "PurgeReport",
     "Query",
     "QueryResult",
     "Rehearsal",

@@ -196,6 +196,15 @@ class DraftOvertaken(StateConflict):
     code = "draft_overtaken"
 
 
+class PurgeRefused(StateConflict):
+    """Expected an instance that can be deleted, but it must stay; `reason` says why.
+
+    A purge is not possible. `facts["reason"]` is a `PurgeObstacle`, such as `running` or `official_records`.
+    """
+
+    code = "purge_refused"
+
+
 class IdempotencyMismatch(StateConflict):
     """Expected the same command under one idempotency key, but this one differs from the first.
 

@@ -114,7 +114,7 @@ class AuthorityPolicy(Protocol):
         ...
 
     def check(self, session: Session, act: str, actor: Actor, at: dt.datetime, instance: Instance | None) -> None:
-        """Check an operation that is not about a task, such as `deploy`, `start`, `cancel` or `correlate`."""
+        """Check an operation that is not about a task, such as `deploy`, `start`, `cancel`, `purge` or `correlate`."""
         ...
 
 

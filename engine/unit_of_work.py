@@ -50,6 +50,7 @@ if TYPE_CHECKING:
     from saanphaen.engine.drafts.service import Drafts
     from saanphaen.engine.migration.batches import MigrationBatches
     from saanphaen.engine.migration.service import Migrations
+    from saanphaen.engine.purge.service import Purges
     from saanphaen.engine.repair.service import Repairs
 
 S = TypeVar("S")
@@ -136,6 +137,12 @@ def _repairs(tx: Transaction, _commands: Commands, unit: UnitOfWork) -> Repairs:
     return Repairs(tx, unit.instances, unit.incidents)
 
 
+def _purges(tx: Transaction, _commands: Commands, unit: UnitOfWork) -> Purges:
+    from saanphaen.engine.purge.service import Purges
+
+    return Purges(tx, unit.instances)
+
+
 def _drafts(tx: Transaction, _commands: Commands, unit: UnitOfWork) -> Drafts:
     from saanphaen.engine.drafts.service import Drafts
 
@@ -173,6 +180,7 @@ class UnitOfWork:
     history = _Service(lambda tx, *_: History(tx))
     anchors = _Service(lambda tx, *_: Anchors(tx))
     erasure = _Service(lambda tx, *_: Erasure(tx))
+    purges = _Service(_purges)
     outbox = _Service(lambda tx, *_: Outbox(tx))
     inbox = _Service(lambda tx, *_: Inbox(tx))
     queries = _Service(lambda tx, *_: Queries(tx))

@@ -369,6 +369,7 @@ class AuditReport:
     erased: int = 0  #: The number of entries with erased data whose erasure a later entry records.
     anchors: int = 0  #: The number of anchors that the chains were compared with.
     anchor_findings: tuple[AnchorFinding, ...] = ()
+    removed: int = 0  #: The number of purged instances, which `instances` and `entries` do not include.
 
     @property
     def verified(self) -> bool:

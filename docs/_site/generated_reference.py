@@ -25,7 +25,7 @@ _MODULES_OF_PAGE = {
     "process-engine": ("process_engine", "job_executor", "rehearsal", "config"),
     "unit-of-work": ("unit_of_work",),
     "ports": ("ports", "clock", "execution"),
-    "results": ("views", "states", "migration", "repair"),
+    "results": ("views", "states", "migration", "purge", "repair"),
     "diagrams": ("bpmn", "validation", "problems", "decisions", "feel"),
 }
 """The subpackages of `engine` that each page documents. All other public names go to the page `utilities`."""

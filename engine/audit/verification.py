@@ -15,6 +15,7 @@ from typing import Any, Final, Generic, NamedTuple, TypeVar
 
 import orjson
 
+from saanphaen.engine.audit.removals import Removal
 from saanphaen.engine.audit.trail import GENESIS
 from saanphaen.engine.views import AuditFinding
 
@@ -58,6 +59,7 @@ class Seen(NamedTuple):
     lines: int
     erased: int  # The number of entries with erased values that later entries of their chain attest.
     heads: str  # One SHA-256 hash for all chains, over an "instance:lines:head" line per instance, in order.
+    removed: int  # The number of purged instances, which `chains` and `lines` do not include.
 
 
 class Marks(NamedTuple):
@@ -77,6 +79,7 @@ def verify_chains(
     entries: Iterable[AuditEntryRow],
     *,
     on_finding: Callable[[AuditFinding], None],
+    removals: Iterable[Removal] = (),
     anchored: Marks | None = None,
     total: int = 0,
     progress: Progress | None = None,
@@ -87,12 +90,13 @@ def verify_chains(
         heads: The chain heads of all instances, sorted by instance ID.
         entries: The audit entries of all instances, sorted by instance ID and sequence number.
         on_finding: Called with a finding for each chain that fails verification.
+        removals: The records of all purged instances, sorted by instance ID.
         anchored: The anchors' records to compare the chains with.
         total: How many chains are expected, for `progress`.
         progress: Called periodically with the number of verified chains and the total.
     """
     anchor_marks = anchored or Marks()
-    verifier = _AuditVerifier(_MergeCursor(anchor_marks.marks), anchor_marks.since, on_finding)
+    verifier = _AuditVerifier(_MergeCursor(anchor_marks.marks), _MergeCursor(removals), anchor_marks.since, on_finding)
     stored_heads = _MergeCursor(heads)
     for instance_id, chain in groupby(entries, itemgetter(0)):
         if type(instance_id) is not int:
@@ -109,10 +113,13 @@ def verify_chains(
             progress(verifier.chain_count, max(total, verifier.chain_count))
     for head in stored_heads.rest():
         verifier.verify_chain(head, ())
+    verifier.verify_removals(verifier.removals.rest())
     verifier.report_missing_instances(verifier.marks.rest())
     if progress is not None:
         progress(verifier.chain_count, verifier.chain_count)
-    return Seen(verifier.chain_count, verifier.lines, verifier.erased_count, verifier.state.hexdigest())
+    return Seen(
+        verifier.chain_count, verifier.lines, verifier.erased_count, verifier.state.hexdigest(), verifier.removed_count
+    )
 
 
 _Row = TypeVar("_Row", bound=tuple[Any, ...])
@@ -148,16 +155,21 @@ class _AuditVerifier:
     """Verifies one chain after another, reports the findings and keeps the totals."""
 
     def __init__(
-        self, marks: _MergeCursor[Mark], since: Mapping[int | None, str], on_finding: Callable[[AuditFinding], None]
+        self,
+        marks: _MergeCursor[Mark],
+        removals: _MergeCursor[Removal],
+        since: Mapping[int | None, str],
+        on_finding: Callable[[AuditFinding], None],
     ) -> None:
         self.marks = marks
-        self.chain_count = self.lines = self.erased_count = 0
+        self.removals = removals
+        self.chain_count = self.lines = self.erased_count = self.removed_count = 0
         self.state = hashlib.sha256()
         self._since = since
         self._on_finding = on_finding
 
     def verify_chain(self, head: StoredChainHead, rows: Iterable[AuditEntryRow]) -> None:
-        self.report_missing_instances(self.marks.before(head.instance_id))
+        self._advance_to(head.instance_id)
         self.chain_count += 1
         self.state.update(f"{head.instance_id}:{head.lines}:{_as_hex(head.head)}\n".encode())
         walk = _ChainWalk(list(self.marks.at(head.instance_id)), self._since)
@@ -169,11 +181,43 @@ class _AuditVerifier:
 
     def report_orphaned_entries(self, instance_id: int, rows: Iterable[AuditEntryRow]) -> None:
         """Report audit entries whose instance no longer exists."""
-        self.report_missing_instances(self.marks.before(instance_id))
+        self._advance_to(instance_id)
         self.lines += sum(1 for _row in rows)
         self._on_finding(AuditFinding(str(instance_id), 1, "Expected the instance of these lines, but it was removed."))
         for _mark in self.marks.at(instance_id):
             pass  # Skip the instance's marks, which would only repeat the finding.
+
+    def _advance_to(self, instance_id: int) -> None:
+        """Check the removed instances before one that still has rows, which must have no removal record itself."""
+        self.verify_removals(self.removals.before(instance_id))
+        self.report_missing_instances(self.marks.before(instance_id))
+        for _removal in self.removals.at(instance_id):
+            self._on_finding(
+                AuditFinding(str(instance_id), 1, "Expected no rows of a purged instance, but it has some.")
+            )
+
+    def verify_removals(self, removals: Iterable[Removal]) -> None:
+        """Compare the records of purged instances with their own hashes and with the anchors."""
+        for removal in removals:
+            self.report_missing_instances(self.marks.before(removal.instance_id))
+            self.removed_count += 1
+            self.state.update(f"{removal.instance_id}:{removal.seq}:{_as_hex(removal.hash)}\n".encode())
+            if fault := self._find_removal_fault(removal, list(self.marks.at(removal.instance_id))):
+                self._on_finding(AuditFinding(str(removal.instance_id), *fault))
+
+    def _find_removal_fault(self, removal: Removal, marks: list[Mark]) -> tuple[int, str] | None:
+        """Return the number of the first invalid entry of a purged instance's chain, and the reason."""
+        if not removal.is_intact():
+            return 1, "Expected the record of the instance's removal as it was written, but it was altered."
+        for mark in marks:
+            if mark.lines > removal.seq:
+                return removal.seq, _cut_message(mark, removal.seq - 1)
+            if not removal.had_hash(mark.lines, mark.head):
+                return mark.lines, _rewritten_message(mark)
+        first_anchor = next((mark.anchor for mark in marks if mark.lines == removal.seq), None)
+        if str(removal.at) < self._since.get(first_anchor, ""):
+            return removal.seq, _backdated_message(removal.seq)
+        return None
 
     def report_missing_instances(self, marks: Iterable[Mark]) -> None:
         """Report instances that are listed in an anchor but missing from the audit log."""
@@ -242,16 +286,16 @@ class _ChainWalk:
             elif row[5] == ERASED:
                 self._record_erasure(seq, row[7])
             if earliest_allowed and str(row[2]) < earliest_allowed:
-                return f"Expected line {seq} in the anchors of its day, but it was written later than it says."
+                return _backdated_message(seq)
             while mark is not None and mark.lines == seq:
                 if mark.head != head:
-                    return f"Expected line {seq} as anchor {mark.anchor} holds it, but the chain was rewritten."
+                    return _rewritten_message(mark)
                 mark = next(marks, None)
                 earliest_allowed = self._since.get(mark.anchor if mark is not None else None, "")
         self._head = head
         if mark is not None:
             self.at = seq + 1
-            return f"Expected {mark.lines} lines as anchor {mark.anchor} holds them, but the chain has {seq}."
+            return _cut_message(mark, seq)
         return None
 
     def _record_erasure(self, erasure_seq: int, details: Any) -> None:
@@ -277,6 +321,18 @@ class _ChainWalk:
 
 def _altered_message(seq: int) -> str:
     return f"Expected line {seq} as it was written, but it was altered or moved."
+
+
+def _backdated_message(seq: int) -> str:
+    return f"Expected line {seq} in the anchors of its day, but it was written later than it says."
+
+
+def _rewritten_message(mark: Mark) -> str:
+    return f"Expected line {mark.lines} as anchor {mark.anchor} holds it, but the chain was rewritten."
+
+
+def _cut_message(mark: Mark, entry_count: int) -> str:
+    return f"Expected {mark.lines} lines as anchor {mark.anchor} holds them, but the chain has {entry_count}."
 
 
 def _as_hex(head: Any) -> str:

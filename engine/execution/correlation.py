@@ -29,7 +29,8 @@ from saanphaen.engine.execution.tenants import PROTECTED_VERSIONS, protected_pro
 from saanphaen.engine.execution.transaction import Transaction
 from saanphaen.engine.states import InstanceState, JobKind
 from saanphaen.engine.store import InstanceRow, MessageRow, SubscriptionRow
-from saanphaen.engine.store.message import BUFFERED
+from saanphaen.engine.store.last_id import UnusedId
+from saanphaen.engine.store.message import BUFFERED, PURGED
 
 _MESSAGE: Final = MessageRow.__table__.c
 _SUBSCRIPTION: Final = SubscriptionRow.__table__.c
@@ -39,7 +40,7 @@ _ANY_TENANT: Final = bindparam("tenant", type_=_MESSAGE.tenant.type) == ""
 _IN_TENANT: Final = or_(_ANY_TENANT, receiving_tenant(_SUBSCRIPTION.instance_id) == bindparam("tenant"))
 _LOCK_KEY: Final = text("SELECT pg_advisory_xact_lock_shared(:name), pg_advisory_xact_lock(:key)")
 _LOCK_NAME: Final = text("SELECT pg_advisory_xact_lock(:name)")
-_PUBLISH: Final = insert(MessageRow).returning(_MESSAGE.id)
+_PUBLISH: Final = insert(MessageRow).values(id=UnusedId(MessageRow)).returning(_MESSAGE.id)
 _DUPLICATE_MESSAGE: Final = select(MessageRow.__table__).where(
     _MESSAGE.name == bindparam("name"),
     _MESSAGE.correlation_key == bindparam("key"),
@@ -192,7 +193,8 @@ def publish(
         parameters = {"name": name, "key": key, "message_id": message_id, "tenant": tenant}
         duplicate = tx.connection.execute(_DUPLICATE_MESSAGE, parameters).first()
         if duplicate is not None:
-            if duplicate.state == "delivered" or (duplicate.state == "buffered" and duplicate.expires_at > tx.now):
+            is_waiting = duplicate.state == "buffered" and duplicate.expires_at > tx.now
+            if is_waiting or duplicate.state in ("delivered", PURGED):
                 return duplicate
             tx.connection.execute(_RELEASE_ID, {"message": duplicate.id})
     lifetime = tx.config.message_time_to_live if time_to_live is None else time_to_live

@@ -15,10 +15,11 @@ from saanphaen.engine.execution.transaction import LockedInstance, Transaction
 from saanphaen.engine.states import IncidentState, JobState
 from saanphaen.engine.store import IncidentRow, JobRow
 from saanphaen.engine.store.incident import OPEN
+from saanphaen.engine.store.last_id import UnusedId
 
 _INCIDENT: Final = IncidentRow.__table__.c
 _JOB: Final = JobRow.__table__.c
-_INSERT: Final = insert(IncidentRow).returning(_INCIDENT.id)
+_INSERT: Final = insert(IncidentRow).values(id=UnusedId(IncidentRow)).returning(_INCIDENT.id)
 _RESOLVE: Final = (
     update(IncidentRow)
     .where(_INCIDENT.id == bindparam("key"), OPEN)

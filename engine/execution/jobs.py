@@ -18,13 +18,15 @@ from saanphaen.engine.execution.transaction import LockedInstance, Transaction
 from saanphaen.engine.states import JobKind, JobState
 from saanphaen.engine.store import JobRow
 from saanphaen.engine.store.job import OPEN
+from saanphaen.engine.store.last_id import UnusedId
 from saanphaen.engine.store.prepared import Prepared
 
 POSTPONED_PAYLOAD: Final = {"postponed": True}
 """Marks the job of a token that was parked for the worker, and not because it failed."""
 POSTPONED_TEXT: Final = codec.dumps(POSTPONED_PAYLOAD).decode()
 _JOB: Final = JobRow.__table__.c
-_INSERT: Final = Prepared(insert(JobRow).returning(_JOB.id))
+_INSERT: Final = Prepared(insert(JobRow).values(id=UnusedId(JobRow)).returning(_JOB.id))
+_INSERT_FIRST: Final = Prepared(insert(JobRow).values(id=UnusedId(JobRow)).inline())
 _INSERT_MANY: Final = Prepared(insert(JobRow))
 _CLOSE: Final = (
     update(JobRow)
@@ -106,7 +108,8 @@ def insert_immediate_job(tx: Transaction, kind: JobKind, **values: Any) -> int:
 def insert_jobs(tx: Transaction, rows: list[dict[str, Any]]) -> None:
     """Insert jobs that wait for their due time or for an external worker."""
     if rows:
-        _INSERT_MANY.put(tx.connection, *rows)
+        _INSERT_FIRST.put(tx.connection, rows[0])
+        _INSERT_MANY.put(tx.connection, *rows[1:])  # Their IDs follow that of the first.
 
 
 def close_jobs(tx: Transaction, instance_id: int, wait_ids: list[str], state: JobState) -> None:

@@ -13,6 +13,7 @@ from saanphaen.engine.execution.rows import Columns
 from saanphaen.engine.execution.transaction import LockedInstance, Transaction
 from saanphaen.engine.states import InstanceState
 from saanphaen.engine.store import InstanceRow
+from saanphaen.engine.store.last_id import UnusedId
 from saanphaen.engine.store.prepared import BoundQuery, Prepared, first_rows
 
 _INSTANCE: Final = InstanceRow.__table__.c
@@ -21,7 +22,7 @@ _SELECT: Final = Prepared(_BY_ID)
 # FOR NO KEY UPDATE still lets other transactions insert rows that reference the instance, such as a message delivery.
 _LOCK: Final = Prepared(_BY_ID.with_for_update(key_share=True))
 _LOCK_OR_SKIP: Final = Prepared(_BY_ID.with_for_update(key_share=True, skip_locked=True))
-_INSERT: Final = Prepared(insert(InstanceRow).returning(_INSTANCE.id))
+_INSERT: Final = Prepared(insert(InstanceRow).values(id=UnusedId(InstanceRow)).returning(_INSTANCE.id))
 
 
 def lock_instance(tx: Transaction, instance_id: int) -> LockedInstance:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, Final
 
-from sqlalchemy import bindparam
+from sqlalchemy import Text, bindparam, select
 from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
@@ -17,10 +17,17 @@ from saanphaen.engine.search_text import fold
 from saanphaen.engine.store import SubjectRow
 from saanphaen.engine.store.prepared import Prepared
 
-_NEW: Final[dict[str, Any]] = {"key": bindparam("new_key"), "words": bindparam("new_words")}
+_NEW: Final[dict[str, Any]] = {"key": bindparam("new_key", type_=Text()), "words": bindparam("new_words", type_=Text())}
+# The shared lock keeps a concurrent purge from deleting the subject of the instance that is starting.
+_KEPT: Final = select(SubjectRow.id).where(SubjectRow.key == _NEW["key"]).with_for_update(read=True, key_share=True)
+_UNLESS_KEPT: Final = select(*_NEW.values()).where(~_KEPT.exists())
 _INSERT_IF_MISSING: Final = {
     "sqlite": Prepared(sqlite.insert(SubjectRow).values(_NEW).on_conflict_do_nothing(index_elements=["key"])),
-    "postgresql": Prepared(postgresql.insert(SubjectRow).values(_NEW).on_conflict_do_nothing(index_elements=["key"])),
+    "postgresql": Prepared(
+        postgresql.insert(SubjectRow)
+        .from_select(list(_NEW), _UNLESS_KEPT)
+        .on_conflict_do_nothing(index_elements=["key"])
+    ),
 }
 
 

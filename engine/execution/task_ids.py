@@ -8,6 +8,7 @@ from sqlalchemy import Integer, Label, Text, bindparam, func, insert, literal_co
 
 from saanphaen.engine.execution.transaction import Transaction
 from saanphaen.engine.store import TaskRow
+from saanphaen.engine.store.last_id import UnusedId
 from saanphaen.engine.store.prepared import BoundQuery, Prepared
 
 _NEXTVAL: Final[Label[int]] = literal_column("nextval('bpm_task_id_seq')").label("id")
@@ -15,6 +16,7 @@ _NEXTVAL: Final[Label[int]] = literal_column("nextval('bpm_task_id_seq')").label
 _NEXT_ID: Final = Prepared(select(func.nextval(bindparam("sequence", "bpm_task_id_seq", Text())).label("id")))
 _NEXT_IDS: Final = Prepared(select(_NEXTVAL).select_from(func.generate_series(1, bindparam("count", type_=Integer()))))
 _ADD: Final = Prepared(insert(TaskRow))
+_ADD_ON_SQLITE: Final = Prepared(insert(TaskRow).values(id=UnusedId(TaskRow)).inline())
 
 
 def task_id_prefetch(tx: Transaction) -> tuple[BoundQuery, ...]:
@@ -26,7 +28,7 @@ def insert_tasks(tx: Transaction, rows: list[dict[str, Any]]) -> None:
     """Insert new tasks, and set `id` in each of the given rows."""
     if not tx.locks_rows:
         for row in rows:
-            row["id"] = _ADD.add(tx.connection, row)
+            row["id"] = _ADD_ON_SQLITE.add(tx.connection, row)
         return
     missing = len(rows) - len(tx.task_ids)
     if missing == 1:

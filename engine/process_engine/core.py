@@ -19,7 +19,13 @@ from saanphaen.engine.bpmn.reader import Limits
 from saanphaen.engine.callbacks import synchronous, synchronous_port
 from saanphaen.engine.clock import SystemClock
 from saanphaen.engine.config import EngineConfig
-from saanphaen.engine.errors import ConcurrentUpdate, DatabaseUnavailable, ExpressionError
+from saanphaen.engine.errors import (
+    ConcurrentUpdate,
+    DatabaseUnavailable,
+    ExpressionError,
+    InstanceNotFound,
+    JobNotFound,
+)
 from saanphaen.engine.execution.model_cache import ModelCache
 from saanphaen.engine.logs import EventLog
 from saanphaen.engine.ports import SYSTEM, Actor, Clock, Ports
@@ -389,6 +395,8 @@ class ProcessEngine(Verbs):
                 continue
             except DatabaseUnavailable:
                 break
+            except (InstanceNotFound, JobNotFound):
+                return True  # The instance has ended and was purged meanwhile.
             self._wake_worker(uow)
             return True
         log.warning("job_failure_not_recorded", extra={"job_id": job_id})

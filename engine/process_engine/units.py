@@ -8,7 +8,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import TypeVar
 
-from saanphaen.engine.errors import DatabaseUnavailable
+from saanphaen.engine.errors import DatabaseUnavailable, InstanceNotFound
 from saanphaen.engine.ports import Actor
 from saanphaen.engine.unit_of_work import Database, UnitOfWork
 from saanphaen.engine.views import Instance
@@ -35,7 +35,7 @@ class Units(ABC):
         """Run an operation that advances an instance, and return the instance after its follow-up jobs."""
         instance, has_follow_up_jobs = self._run_command(actor, lambda uow: (operation(uow), bool(uow.woken)))
         if has_follow_up_jobs:
-            # The operation has committed, so the caller must not repeat it.
-            with suppress(DatabaseUnavailable):
+            # The operation has committed, so the caller must not repeat it. A purge may have deleted the instance.
+            with suppress(DatabaseUnavailable, InstanceNotFound):
                 return self._read(lambda uow: uow.instances.get(instance.id))
         return instance

@@ -16,6 +16,7 @@ from saanphaen.engine.audit.verification import Progress
 from saanphaen.engine.ports import SYSTEM, Actor
 from saanphaen.engine.process_engine.files import read_files
 from saanphaen.engine.process_engine.migration_verbs import MigrationVerbs
+from saanphaen.engine.process_engine.purge_verbs import PurgeVerbs
 from saanphaen.engine.process_engine.repair_verbs import RepairVerbs
 from saanphaen.engine.services.task_lists import TaskFilter
 from saanphaen.engine.states import IncidentState, InstanceState, TaskState
@@ -36,7 +37,7 @@ _ANCHOR_PAGE_SIZE: Final = 20
 
 
 @checks_arguments
-class Verbs(MigrationVerbs, RepairVerbs):
+class Verbs(MigrationVerbs, PurgeVerbs, RepairVerbs):
     """The `ProcessEngine` methods that each perform one operation."""
 
     # -- deployments ------------------------------------------------------------------------------------------------

@@ -14,7 +14,7 @@ from saanphaen.engine.audit.anchors import NO_PREVIOUS_HASH, Anchor, ChainHead, 
 from saanphaen.engine.audit.keys import SigningKey
 from saanphaen.engine.execution.transaction import Transaction
 from saanphaen.engine.services.pagination import bounded_page_size
-from saanphaen.engine.store import AnchorRow, InstanceRow
+from saanphaen.engine.store import AnchorRow, InstanceRow, RemovalRow
 from saanphaen.engine.store.process_instance import UNANCHORED
 
 MAX_CHAINS: Final = 10_000
@@ -33,7 +33,20 @@ _CHANGED: Final = (
     .limit(bindparam("most"))
 )
 _CHANGED_LOCKED: Final = _CHANGED.with_for_update(key_share=True, skip_locked=True)
-_ANY_CHANGED: Final = select(_INSTANCE.id).where(UNANCHORED).limit(1)
+# The chain of a purged instance ends in its removal record.
+_REMOVAL: Final = RemovalRow.__table__.c
+_REMOVED: Final = (
+    select(_REMOVAL.instance_id, _REMOVAL.seq, _REMOVAL.hash)
+    .where(UNANCHORED)
+    .order_by(_REMOVAL.instance_id)
+    .limit(bindparam("most"))
+)
+_ANY_CHANGED: Final = select(
+    select(_INSTANCE.id).where(UNANCHORED).exists() | select(_REMOVAL.instance_id).where(UNANCHORED).exists()
+)
+_MARK_REMOVALS_ANCHORED: Final = (
+    update(RemovalRow).where(_REMOVAL.instance_id.in_(bindparam("ids", expanding=True))).values(anchored=true())
+)
 _INSERT_ANCHOR: Final = insert(AnchorRow)
 _MARK_ANCHORED: Final = (
     update(InstanceRow).where(_INSTANCE.id.in_(bindparam("ids", expanding=True))).values(anchored=true())
@@ -55,7 +68,9 @@ class Anchors:
         connection = self._tx.connection
         if self._tx.locks_rows:
             connection.execute(_ANCHOR_LOCK)
-        changed = connection.execute(_CHANGED_LOCKED if self._tx.locks_rows else _CHANGED, {"most": most}).all()
+        existing = connection.execute(_CHANGED_LOCKED if self._tx.locks_rows else _CHANGED, {"most": most}).all()
+        removed = connection.execute(_REMOVED, {"most": most - len(existing)}).all()
+        changed = sorted(tuple(row) for row in (*existing, *removed))
         if not changed:
             return None
         last = self.latest()
@@ -64,7 +79,7 @@ class Anchors:
             at=self._tx.now,
             previous=NO_PREVIOUS_HASH if last is None else last.hash,
             key=key.id,
-            chains=tuple(ChainHead(row.id, row.history_count, bytes(row.history_head)) for row in changed),
+            chains=tuple(ChainHead(instance_id, lines, bytes(head)) for instance_id, lines, head in changed),
             complete=len(changed) < most,
         )
         signed = SignedAnchor.sign(anchor, key)
@@ -78,9 +93,9 @@ class Anchors:
                 "signature": signed.signature,
             },
         )
-        ids = [row.id for row in changed]
-        for start in range(0, len(ids), _BATCH_SIZE):
-            connection.execute(_MARK_ANCHORED, {"ids": ids[start : start + _BATCH_SIZE]})
+        for mark_anchored, rows in ((_MARK_ANCHORED, existing), (_MARK_REMOVALS_ANCHORED, removed)):
+            for start in range(0, len(rows), _BATCH_SIZE):
+                connection.execute(mark_anchored, {"ids": [row[0] for row in rows[start : start + _BATCH_SIZE]]})
         return signed
 
     def latest(self) -> SignedAnchor | None:
@@ -102,7 +117,7 @@ class Anchors:
 
     def is_due(self) -> bool:
         """Return whether any audit chain has changed since it was last anchored."""
-        return self._tx.connection.execute(_ANY_CHANGED).first() is not None
+        return bool(self._tx.connection.scalar(_ANY_CHANGED))
 
 
 def _to_signed_anchor(row: Any) -> SignedAnchor:

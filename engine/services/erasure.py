@@ -8,6 +8,7 @@ who still has the old text, for example in a backup, can prove it against the or
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any, Final
 
@@ -17,6 +18,7 @@ from sqlalchemy import ColumnElement, Table, bindparam, func, literal, or_, sele
 from saanphaen.engine.audit.trail import GENESIS, ChainEntry, digest
 from saanphaen.engine.audit.verification import ERASED
 from saanphaen.engine.callbacks import synchronous_or_none
+from saanphaen.engine.errors import InstanceNotFound
 from saanphaen.engine.execution.run_locks import lock_instance
 from saanphaen.engine.execution.text_replacement import TextReplacement, distinct_replacement, keys_in
 from saanphaen.engine.execution.transaction import Transaction
@@ -116,7 +118,8 @@ class Erasure:
         ).all()
         total = 0
         for done, instance_id in enumerate(chains, 1):
-            total += self._erase_chain(instance_id, text, replacement, reason)
+            with suppress(InstanceNotFound):  # A concurrent purge has deleted the chain.
+                total += self._erase_chain(instance_id, text, replacement, reason)
             if progress is not None:
                 progress(done, len(chains))
         return total
@@ -177,7 +180,8 @@ class Erasure:
             # Without the lock, a concurrent transaction would write the old state back.
             instance_ids = select(table.c.instance_id).where(has_match).distinct().order_by(table.c.instance_id)
             for instance_id in self._tx.connection.scalars(instance_ids).all():
-                lock_instance(self._tx, instance_id)
+                with suppress(InstanceNotFound):
+                    lock_instance(self._tx, instance_id)
         keys = list(table.primary_key.columns)
         matching = select(*keys, column).where(has_match).order_by(*keys).with_for_update(key_share=True)
         for row in self._tx.connection.execute(matching).mappings().all():

@@ -169,6 +169,7 @@ class History:
             findings=tuple(findings),
             heads=summary.heads,
             erased=summary.erased,
+            removed=summary.removed,
         )
 
 

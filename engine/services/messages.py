@@ -24,6 +24,7 @@ from saanphaen.engine.services.pagination import bounded_page_size
 from saanphaen.engine.services.parallel_starts import StartTrigger, collect_start_trigger, parallel_trigger_index
 from saanphaen.engine.services.starting import start_instance
 from saanphaen.engine.store import SubscriptionRow
+from saanphaen.engine.store.message import PURGED
 from saanphaen.engine.views import Awaited, Message
 
 _SUBSCRIPTION: Final = SubscriptionRow.__table__.c
@@ -103,7 +104,7 @@ class Messages:
                 name=row.name,
                 correlation_key=row.correlation_key,
                 message_id=row.message_id,
-                state=row.state,
+                state="delivered" if row.state == PURGED else row.state,
                 published_at=row.published_at,
                 expires_at=row.expires_at,
                 instance_id=str(row.instance_id) if row.instance_id is not None else None,

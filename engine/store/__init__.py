@@ -11,10 +11,12 @@ from saanphaen.engine.store.element_instance import ElementInstanceRow
 from saanphaen.engine.store.history import HistoryRow
 from saanphaen.engine.store.incident import IncidentRow
 from saanphaen.engine.store.job import JobRow
+from saanphaen.engine.store.last_id import LastIdRow
 from saanphaen.engine.store.message import MessageRow, SubscriptionRow
 from saanphaen.engine.store.migration_batch import MigrationBatchRow, MigrationItemRow
 from saanphaen.engine.store.outbox import OutboxRow
 from saanphaen.engine.store.process_instance import InstanceRow, StatePartRow
+from saanphaen.engine.store.removal import RemovalRow
 from saanphaen.engine.store.subject import SubjectRow, TaskNameRow
 from saanphaen.engine.store.task import TaskCandidateRow, TaskRow
 
@@ -35,10 +37,12 @@ __all__ = [
     "IncidentRow",
     "InstanceRow",
     "JobRow",
+    "LastIdRow",
     "MessageRow",
     "MigrationBatchRow",
     "MigrationItemRow",
     "OutboxRow",
+    "RemovalRow",
     "ResourceRow",
     "StatePartRow",
     "SubjectRow",

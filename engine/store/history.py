@@ -17,7 +17,10 @@ NO_ROUTINE = text("kind <> 'element_entered' AND kind <> 'task_created'")
 
 
 class HistoryRow(Base):
-    """One audit entry. `hash` covers all columns and the previous entry. Triggers reject UPDATE and DELETE."""
+    """One audit entry. `hash` covers all columns and the previous entry.
+
+    Triggers reject UPDATE and DELETE, unless the audit log records the erasure or the instance's removal.
+    """
 
     __tablename__ = "bpm_history"
     __table_args__ = (

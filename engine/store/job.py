@@ -24,7 +24,8 @@ class JobRow(Base):
         Index("ix_bpm_job_due", "due_at", "id", sqlite_where=DUE, postgresql_where=DUE),
         Index("ix_bpm_job_external", "type", "due_at", "id", sqlite_where=EXTERNAL, postgresql_where=EXTERNAL),
         Index("ix_bpm_job_leased", "type", "lock_until", sqlite_where=LEASED, postgresql_where=LEASED),
-        Index("ix_bpm_job_open_wait", "instance_id", "wait_id", sqlite_where=OPEN, postgresql_where=OPEN),
+        # For an instance's open jobs, and for all its jobs when it is purged.
+        Index("ix_bpm_job_instance_id", "instance_id", "state", "wait_id"),
         # Open jobs that have failed.
         Index("ix_bpm_job_troubled", "id", sqlite_where=TROUBLED, postgresql_where=TROUBLED),
         Index("ix_bpm_job_open_definition", "definition_id", sqlite_where=OPEN, postgresql_where=OPEN),

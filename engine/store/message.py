@@ -9,6 +9,11 @@ from saanphaen.engine.store.base import BIG, Base, Json, Key, Moment, Txt
 
 BUFFERED = text("state = 'buffered'")
 NAMED = text("message_id IS NOT NULL")
+RECEIVED = text("instance_id IS NOT NULL")
+SPENT = text("state IN ('expired', 'purged')")
+
+PURGED = "purged"
+"""The state of a delivered message whose receiver was purged. It has no variables, and only detects duplicates."""
 
 
 class MessageRow(Base):
@@ -25,6 +30,9 @@ class MessageRow(Base):
             postgresql_where=BUFFERED,
         ),
         Index("ix_bpm_message_expires_at", "expires_at", sqlite_where=BUFFERED, postgresql_where=BUFFERED),
+        # The next two find the messages that a purge deletes.
+        Index("ix_bpm_message_instance_id", "instance_id", sqlite_where=RECEIVED, postgresql_where=RECEIVED),
+        Index("ix_bpm_message_spent", "state", "published_at", sqlite_where=SPENT, postgresql_where=SPENT),
         # A message ID is unique per name, key and tenant, so a repeated publication is stored once.
         Index(
             "uq_bpm_message_message_id",
@@ -43,7 +51,7 @@ class MessageRow(Base):
     correlation_key: Mapped[Txt]
     message_id: Mapped[Txt | None]
     variables: Mapped[Json]
-    state: Mapped[Txt]  # buffered, delivered, expired
+    state: Mapped[Txt]  # buffered, delivered, expired, purged
     published_at: Mapped[Moment]
     expires_at: Mapped[Moment]
     instance_id: Mapped[int | None] = mapped_column(BIG)  # the receiver

@@ -45,6 +45,7 @@ class MigrationItemRow(Base):
             sqlite_where=WAITING,
             postgresql_where=WAITING,
         ),
+        Index("ix_bpm_migration_item_instance_id", "instance_id"),  # For purging an instance.
     )
 
     batch_id: Mapped[int] = mapped_column(BIG, ForeignKey("bpm_migration_batch.id"), primary_key=True)

@@ -7,8 +7,9 @@ from sqlalchemy.orm import Mapped, mapped_column
 
 from saanphaen.engine.store.base import BIG, Base, Json, Key, Moment, Txt
 
-# This is an SQL literal, because a query uses a partial index only if it repeats the index's condition exactly.
+# These are SQL literals, because a query uses a partial index only if it repeats the index's condition exactly.
 UNANCHORED = text("NOT anchored")
+ENDED_ROOT = text("ended_at IS NOT NULL AND parent_id IS NULL")
 
 
 class InstanceRow(Base):
@@ -31,6 +32,13 @@ class InstanceRow(Base):
         Index("ix_bpm_process_instance_root_id", "root_id"),
         Index("ix_bpm_process_instance_tenant", "tenant", "id"),
         Index("ix_bpm_process_instance_unanchored", "id", sqlite_where=UNANCHORED, postgresql_where=UNANCHORED),
+        # For purging by age.
+        Index(
+            "ix_bpm_process_instance_ended",
+            *("definition_id", "ended_at", "id"),
+            sqlite_where=ENDED_ROOT,
+            postgresql_where=ENDED_ROOT,
+        ),
         # One running instance per start message and key (see services/messages.py).
         Index(
             "ix_bpm_process_instance_started_by_message",

@@ -119,7 +119,8 @@ class TaskCandidateRow(Base):
     candidate: Mapped[Txt] = mapped_column(primary_key=True)
     assignee: Mapped[Txt] = mapped_column(primary_key=True)  # `NO_ASSIGNEE` while the task is unclaimed.
     due_at: Mapped[Moment] = mapped_column(primary_key=True)  # `NEVER` if the task has no due date.
-    task_id: Mapped[int] = mapped_column(BIG, ForeignKey("bpm_task.id"), primary_key=True)
+    # No foreign key, because the database would check it by reading this whole table for each purged task.
+    task_id: Mapped[int] = mapped_column(BIG, primary_key=True)
     definition_id: Mapped[int] = mapped_column(BIG)
     element_id: Mapped[Txt]
     business_key: Mapped[Txt | None]

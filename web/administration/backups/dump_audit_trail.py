@@ -21,14 +21,17 @@ from saanphaen.web.administration.backups.errors import NoBackup
 _TABLES: Final = {
     "bpm_process_instance": ("id", "history_count", "history_head"),
     "bpm_history": ("instance_id", "seq", "at", "actor", "capacity", "kind", "element_id", "details", "hash"),
+    "bpm_removal": ("instance_id", "seq", "at", "actor", "capacity", "head", "fingerprints", "hash"),
 }
 _CREATE_TABLES: Final = (
     "CREATE TABLE bpm_process_instance (id INTEGER PRIMARY KEY, history_count, history_head)",
     """CREATE TABLE bpm_history (instance_id INTEGER, seq INTEGER, at TEXT, actor, capacity, kind, element_id, details,
     hash, PRIMARY KEY (instance_id, seq)) WITHOUT ROWID""",
+    """CREATE TABLE bpm_removal (instance_id INTEGER PRIMARY KEY, seq INTEGER, at TEXT, actor, capacity, head,
+    fingerprints, hash)""",
 )
 _INTEGER_COLUMNS: Final = frozenset({"id", "history_count", "instance_id", "seq"})
-_BINARY_COLUMNS: Final = frozenset({"history_head", "hash"})
+_BINARY_COLUMNS: Final = frozenset({"history_head", "hash", "head", "fingerprints"})
 _COPY: Final = re.compile(r"COPY (?:\w+\.)?(\w+) \((.+)\) FROM stdin;\n\Z")
 _ESCAPE: Final = re.compile(r"\\(.)")
 _ESCAPES: Final = {"b": "\b", "f": "\f", "n": "\n", "r": "\r", "t": "\t", "v": "\v"}

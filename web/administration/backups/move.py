@@ -174,6 +174,8 @@ def _continue_sequences(source: sqlite3.Connection, target: Driver) -> None:
     last_used: dict[str, int] = {}
     if source.execute("SELECT 1 FROM sqlite_master WHERE name = 'sqlite_sequence'").fetchone():
         last_used = dict(source.execute("SELECT name, seq FROM sqlite_sequence"))
+    if source.execute("SELECT 1 FROM sqlite_master WHERE name = 'bpm_last_id'").fetchone():
+        last_used |= dict(source.execute("SELECT table_name, last_id FROM bpm_last_id"))
     for table, column, sequence in target.execute(_SEQUENCES).fetchall():
         statement = sql.SQL("SELECT setval(%s, greatest(max({}), %s) + 1, false) FROM {}")
         target.execute(

@@ -29,6 +29,7 @@ class History:
     """The stored hashes of `history.txt`, and what is wrong with its chains."""
 
     hashes: dict[EntryId, str] = field(default_factory=dict)
+    purged: dict[EntryId, str] = field(default_factory=dict)  # What remains of the hashes of purged entries.
     lengths: dict[int, int] = field(default_factory=dict)
     erased_count: int = 0
     problems: list[str] = field(default_factory=list)
@@ -45,6 +46,9 @@ def read_history(path: Path) -> History:
         for line in lines:
             stored, _, content = line.rstrip(b"\n").partition(b" ")
             chain, number, _moment, _actor, _capacity, kind, _element, details = json.loads(content)
+            if kind == "instance_removed" and chain not in history.lengths:
+                _read_removal(history, stored.decode(), content)
+                continue
             if chain != previous_chain:
                 head = bytes(32)
                 previous_chain = chain
@@ -55,9 +59,8 @@ def read_history(path: Path) -> History:
             if computed != stored.decode():
                 mismatched[chain, number] = computed
             elif kind == "values_erased":
-                for erased_number, new_hash in json.loads(details)["lines"].items():
-                    if int(erased_number) < number:
-                        attested[chain, int(erased_number)] = new_hash
+                new_hashes = json.loads(details)["lines"].items()
+                attested |= {(chain, int(erased)): new_hash for erased, new_hash in new_hashes if int(erased) < number}
             head = bytes.fromhex(stored.decode())
             history.hashes[chain, number] = stored.decode()
     for (chain, number), computed in mismatched.items():
@@ -66,6 +69,18 @@ def read_history(path: Path) -> History:
         else:
             history.problems.append(f"chain {chain}, line {number} was altered")
     return history
+
+
+def _read_removal(history: History, stored: str, content: bytes) -> None:
+    """Read the only entry of a purged chain. It has the last deleted hash, and the first 8 bytes of the others."""
+    chain, number, *_, details = json.loads(content)
+    head, fingerprints = (json.loads(details)[name] for name in ("head", "fingerprints"))
+    hashes = [*(fingerprints[start : start + 16] for start in range(0, len(fingerprints), 16)), head, stored]
+    if len(hashes) != number or hashlib.sha256(bytes.fromhex(head) + content).hexdigest() != stored:
+        history.problems.append(f"chain {chain}, line {number} was altered")
+    history.lengths[chain] = number
+    history.hashes[chain, number] = stored
+    history.purged.update({(chain, index): start for index, start in enumerate(hashes[:-1], 1)})
 
 
 class Keys:
@@ -121,7 +136,8 @@ def check_anchors(paths: list[Path], keys: Keys, history: History) -> tuple[list
         expected = (anchor["sequence"] + 1, hashlib.sha256(content).hexdigest())
         for chain, length, head in anchor["chains"]:
             covered[chain] = max(length, covered.get(chain, 0))
-            if history.hashes.get((chain, length)) != head:
+            was_purged = history.purged.get((chain, length)) in (head, head[:16])
+            if history.hashes.get((chain, length)) != head and not was_purged:
                 problems.append(f"chain {chain}: anchor {anchor['sequence']} holds another history")
     for name, last_hash in keys.last_valid.items():
         if last_hash and name not in keys.ended:

@@ -29,6 +29,13 @@ TABLES: Final = (
         "person:actor plain:capacity,kind,element_id,hash data:details",
         ("audit trail of every process", LEGAL_DUTY, PLAN_READERS, ARCHIVED),
     ),
+    table(
+        "bpm_removal",
+        Treatment.NONE,
+        "plain:actor,capacity,head,fingerprints,hash",  # The database refuses new rows.
+        NO_PERSONAL_DATA,
+    ),
+    table("bpm_last_id", Treatment.NONE, "plain:table_name", NO_PERSONAL_DATA),
     table("bpm_anchor", Treatment.NONE, "plain:content,signature", NO_PERSONAL_DATA),
     table(
         "bpm_process_instance",
