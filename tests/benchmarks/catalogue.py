@@ -65,7 +65,7 @@ SCENARIOS: Final = {
     "api-jobs": "jobs per second through /v2, and task pages beside 60 open polls",
     "api-planning": "lists of 100 projects through /api/v1",
     "draft-checks": "checking the largest shipped diagram, and a draft's deadline impact for 94 units",
-    "purge": "instances purged per second among 1,000 and 10,000, and the bytes that each leaves behind",
+    "purge": "instances purged per second among 500 and 5,000, and the bytes that each leaves behind",
     "stuck-paths": "the search for stuck paths, with faults injected into the shipped diagrams",
 }
 """The benchmarks of whole features. They run only by name or with `--scenarios`."""

@@ -1,7 +1,7 @@
 """Measures how fast ended instances are purged, and how many bytes each leaves in the database.
 
 Each instance has a business key, a user task and a timer. The database has only the
-engine's tables, and 500 other instances keep waiting. `purge/N` is the speed for N ended instances.
+engine's tables, and 250 other instances keep waiting. `purge/N` is the speed for N ended instances.
 
 `purge/record` is the size of the table of removal records, with its indexes, for each purged instance. `purge/kept` is
 what an ended instance takes until it is purged. `purge/steady` is the growth of all tables for each instance over the
@@ -28,7 +28,7 @@ _ROUNDS = 10
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Purge ten small rounds and one large one."""
-    large = run.full_or_quick(10_000, 100)
+    large = run.full_or_quick(5_000, 100)
     small = large // _ROUNDS
     with run.database(empty=True) as url, ProcessEngine.open(url) as engine:
         engine.deploy(_ORDER.file())
