@@ -1,7 +1,7 @@
 """Let a program delete ended instances: add the records of removals, and the indexes that a deletion needs.
 
 An audit entry can now be deleted if its instance has a removal record. Only a database without the planning
-application's tables accepts such a record.
+application's tables accepts such a record. A downgrade drops the records, so anchors then report those instances.
 """
 
 from __future__ import annotations

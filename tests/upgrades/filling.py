@@ -63,7 +63,8 @@ def _kept_columns(table: Table):
 
 def _tables(connection: Connection) -> list[Table]:
     known = MetaData()
-    known.reflect(connection, only=lambda name, _known: is_modelled(name, "table", None) and name != "alembic_version")
+    skipped = {"alembic_version", "bpm_removal"}  # The planning application's database refuses removal records.
+    known.reflect(connection, only=lambda name, _known: is_modelled(name, "table", None) and name not in skipped)
     return known.sorted_tables
 
 

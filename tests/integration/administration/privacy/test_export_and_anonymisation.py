@@ -360,6 +360,9 @@ def test_no_column_of_bytes_but_state_and_hashes_is_searched_in_vain(product: Pr
         "bpm_draft_past.content",
         "bpm_anchor.content",
         "bpm_anchor.signature",
+        "bpm_removal.head",
+        "bpm_removal.fingerprints",
+        "bpm_removal.hash",
         "paper_font.body",  # a typeface
         "paper_file.body",  # packed, but only a print of content, whose texts are searched in the content_ tables
         "committee_pack.body",  # the same
