@@ -72,7 +72,10 @@ class Batch:
 
 
 class Purges:
-    """The steps of a purge. `before` is the time before which a whole tree must have ended, or None for any time."""
+    """The steps of `ProcessEngine.purge` and `purge_instance`. Call those methods, which run the steps in order.
+
+    `before` is the time before which a whole tree must have ended, or None for any time.
+    """
 
     def __init__(self, tx: Transaction, instances: Instances) -> None:
         self._tx = tx
