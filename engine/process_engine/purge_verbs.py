@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 from saanphaen.engine.arguments import checks_arguments
 from saanphaen.engine.audit.verification import Progress
+from saanphaen.engine.callbacks import synchronous_or_none
 from saanphaen.engine.errors import InvalidArgument, PurgeRefused
 from saanphaen.engine.ports import SYSTEM, Actor
 from saanphaen.engine.process_engine.units import Units
@@ -48,6 +49,7 @@ class PurgeVerbs(Units):
             NotAuthorized: The actor may not purge by age.
             InvalidArgument: `older_than` is negative.
         """
+        progress = synchronous_or_none("progress", progress)
         before, versions = self._run_command(
             actor, lambda uow: (_time_before(uow.now, older_than), uow.purges.authorize_by_age(process_id))
         )
