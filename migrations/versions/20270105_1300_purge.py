@@ -10,7 +10,7 @@ import sqlalchemy as sa
 from alembic import op
 
 revision = "20270105_1300"
-down_revision = "20270105_1000"
+down_revision = "20270105_1100"
 branch_labels = None
 depends_on = None
 tables = "engine"
