@@ -11,7 +11,7 @@ from contextlib import contextmanager
 from typing import Any, BinaryIO, Final
 
 import orjson
-from sqlalchemy import Connection, bindparam, inspect, text
+from sqlalchemy import BigInteger, Connection, bindparam, inspect, text
 
 from saanphaen.engine.audit.removals import FINGERPRINT_BYTES, Removal
 from saanphaen.engine.audit.verification import AuditEntryRow, Marks, Progress, Seen, StoredChainHead, verify_chains
@@ -133,7 +133,7 @@ def _read_removals(connection: Connection) -> Iterator[Removal]:
 
 def _stream(connection: Connection, query: str, **lists: list[int]) -> Iterator[AuditEntryRow]:
     """Yield the rows of a query in which `{at}` stands for the timestamp as it is hashed."""
-    parameters = (bindparam(name, values, expanding=True) for name, values in lists.items())
+    parameters = (bindparam(name, values, type_=BigInteger(), expanding=True) for name, values in lists.items())
     statement = text(query.format(at=_TIMESTAMPS[connection.dialect.name])).bindparams(*parameters).columns()
     for rows in connection.execute(statement, execution_options={"yield_per": _BATCH_SIZE}).partitions():
         yield from rows
