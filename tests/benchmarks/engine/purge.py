@@ -54,7 +54,7 @@ def _run_orders(engine: ProcessEngine, count: int) -> None:
         with engine.unit_of_work() as uow:
             for _ in range(10):
                 instance = uow.instances.start("order", {"amount": 40, "currency": "THB"}, uuid4().hex)
-                uow.tasks.complete(uow.tasks.open_in(instance.id)[0].id, {"approved": True})
+                uow.tasks.complete(uow.tasks.open_in(instance.id, limit=1)[0].id, {"approved": True})
 
 
 def _purge(run: BenchmarkRun, engine: ProcessEngine, count: int) -> float:

@@ -174,7 +174,7 @@ def run_an_order(embedded, number):
     with engine.unit_of_work() as uow, uow.reopenings.keeping(task.id):
         uow.tasks.complete(task.id)
     last = embedded.start("simple", business_key=key)
-    with engine.unit_of_work() as uow, uow.reopenings.keeping(task_id := uow.tasks.open_in(last.id)[0].id):
+    with engine.unit_of_work() as uow, uow.reopenings.keeping(task_id := uow.tasks.open_in(last.id, limit=1)[0].id):
         uow.tasks.complete(task_id)
 
 
