@@ -3,9 +3,9 @@
 Each instance has a business key, a user task and a timer. The database has only the
 engine's tables, and 250 other instances keep waiting. `purge/N` is the speed for N ended instances.
 
-`purge/record` is the size of the table of removal records, with its indexes, for each purged instance. `purge/kept` is
-what an ended instance takes until it is purged. `purge/steady` is the growth of all tables for each instance over the
-last half of ten rounds, each of which runs and purges a tenth of N. PostgreSQL is vacuumed after each round.
+`purge/kept` is the size of an ended instance until it is purged. `purge/steady` is the growth of all tables for each
+instance over the last five of ten rounds, each of which runs and purges the smaller number. Only the removal
+records should remain. PostgreSQL is vacuumed after each round.
 """
 
 from __future__ import annotations
@@ -44,7 +44,6 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
         full_size = _size(url)
         yield run.row(f"purge/{small}", sorted(speeds)[_ROUNDS // 2], unit="/s")
         yield run.row(f"purge/{large}", _purge(run, engine, large), unit="/s")
-        yield run.row("purge/record", table_sizes(url)["bpm_removal"] / (2 * large), unit="bytes")
     yield run.row("purge/kept", (full_size - sizes[-1]) / large, unit="bytes")
     yield run.row("purge/steady", (sizes[-1] - sizes[_ROUNDS // 2 - 1]) / (large / 2), unit="bytes")
 
