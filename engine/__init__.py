@@ -63,6 +63,7 @@ from saanphaen.engine.errors import (
 )
 from saanphaen.engine.lazy_exports import MODULES as _LATE
 from saanphaen.engine.migration.plan import (
+    ApprovalChoice,
     MigrationItem,
     MigrationPlan,
     MigrationPromise,
@@ -250,6 +251,7 @@ __all__ = [
     "AnchorFinding",
     "AnchorSeries",
     "Approval",
+    "ApprovalChoice",
     "ApprovedDrafts",
     "AsksAhead",
     "AsksOfTasks",

@@ -7,13 +7,14 @@ temporary version that stands for the draft. A `Bundle` is one process with its 
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from typing import Final
 
 from typing_extensions import override
 
 from saanphaen.engine.bpmn.model import Element
 from saanphaen.engine.execution.transaction import Transaction
-from saanphaen.engine.migration.plan import MigrationPlan, MigrationVerdict, Obstacle
+from saanphaen.engine.migration.plan import APPROVAL_QUESTIONS, MigrationPlan, MigrationVerdict, Obstacle
 from saanphaen.engine.migration.service import Migrations
 from saanphaen.engine.migration.step_changes import VersionAnalysis
 from saanphaen.engine.services.bundles import Bundle
@@ -59,7 +60,9 @@ class DraftMigration:
         if plan is None:
             plan = self._migrations.propose(instance.definition_id, _DRAFT_DEFINITION_ID)
         self._plans[instance.definition_id], verdict = self._migrations.try_with_default_times(plan, instance.id)
-        return verdict
+        # The choices for approvals are made when somebody migrates, so they do not hold an instance back.
+        obstacles = tuple(obstacle for obstacle in verdict.obstacles if obstacle.code not in APPROVAL_QUESTIONS)
+        return replace(verdict, obstacles=obstacles)
 
 
 class _MigrationsToDraft(Migrations):

@@ -7,10 +7,12 @@ whose process or sub-process is about to end. `to_look` is set when conditional 
 from __future__ import annotations
 
 from collections import deque
+from collections.abc import Container
 from typing import Any
 
 from typing_extensions import override
 
+from saanphaen.engine.bpmn.model import ElementKind
 from saanphaen.engine.interpreter.conditional_events import check_conditional_events, schedule_recheck
 from saanphaen.engine.interpreter.contract import StepFailed
 from saanphaen.engine.interpreter.elements.join import Join
@@ -62,6 +64,18 @@ class RunningInstance(Instance):
             elif join is not None:
                 remaining -= self._fire_join(*join)
         return True
+
+    def run_only(self, kinds: Container[ElementKind], budget: int) -> None:
+        """Move tokens until the next one is at an element of another kind, or the budget of elements runs out.
+
+        Raises:
+            StepFailed: An element failed.
+        """
+        while budget > 0:
+            queue = self._skip_removed_tokens(self.moving) or self._skip_removed_tokens(self.work)
+            if queue is None or not (queue[0].task_spec.element.kind in kinds or queue[0].task_spec.beside_scope):
+                return
+            budget -= self._advance_next_token(queue, budget) or 1
 
     def take_up(self, token_id: str) -> None:
         """Retry a parked token."""

@@ -43,6 +43,11 @@ ADVICE: Final[Mapping[str, str]] = {
     "decided_on": "This variable says what others decide on; send the run back to the step that writes it.",
     "records_decision": "A decision would be kept that nobody has taken; move the run to the step that decides.",
     "expression_failed": "The diagram needs other data than the run has; give it with `set_variables`.",
+    "approval_undecided": "The run would pass this approval; choose `go_back` or `skip` in the plan's `approvals`.",
+    "would_end": "Without this step the run may end; choose `skip` for it in the plan's `approvals`, or "
+    + _PICK_ANOTHER_ELEMENT,
+    "cannot_go_back": "A called process, a job, an incident or the diagram is in the way of going back here; "
+    f"choose `skip`, or {_MIGRATE_LATER}",
     "time_undecided": "Choose `keep`, `restart` or `rebase` for this time in the plan's `times`.",
     "nothing_to_keep": "This time is new, or of another sort; choose `restart` or `rebase`.",
     "has_fired": "This timer has fired before; choose `restart`, or in a migration `keep`.",

@@ -68,7 +68,7 @@ def apply_migration(instance: LockedInstance, plan: MigrationPlan, preview: Migr
     previous_version = instance.deployed.definition.version
     _switch_version(instance, plan.target)
     renamed = {old: new for old, new in migrated.element_map.items() if old != new}
-    instance.record(MIGRATED, None, _audit_details(instance, preview, previous_version, renamed, reason), by=tx.actor)
+    instance.record(MIGRATED, None, _audit_details(instance, preview, plan.source, renamed, reason), by=tx.actor)
     instance.task_cancel_reason = reason
     effect_writer = EffectWriter(tx, instance, preview.effects)
     effect_writer.prepare(migrated.process.variables)
@@ -180,17 +180,27 @@ def _switch_version(instance: LockedInstance, definition_id: int) -> None:
 
 
 def _audit_details(
-    instance: LockedInstance, preview: MigrationPreview, previous_version: int, renamed: Mapping[str, str], reason: str
+    instance: LockedInstance, preview: MigrationPreview, source: int, renamed: Mapping[str, str], reason: str
 ) -> Mapping[str, object]:
     verdict = preview.verdict
+    previous = instance.tx.models.get(instance.tx.connection, source)
     details: dict[str, object] = {
         "plan": verdict.plan_id,
-        "from": previous_version,
+        "from": previous.definition.version,
         "to": instance.deployed.definition.version,
         "steps": [list(step) for step in verdict.steps],
     }
     times = [[time.element_id, str(time.choice), time.before, time.after] for time in verdict.times]
     optional_details = {"times": times, "passed_over": list(verdict.passed_over), "renamed": renamed, "reason": reason}
+    # The steps are stored with their names, which a later version may not have.
+    old = previous.process
+    new = instance.deployed.process
+    skipped = [*(new.elements[step] for step in verdict.skipped), *(old.elements[step] for step in verdict.final_steps)]
+    returned_to = [new.elements[step] for step in preview.migrated.approvals.returned_to]
+    optional_details |= {
+        key: [[step.id, step.name or step.id] for step in steps]
+        for key, steps in (("skipped", skipped), ("returned_to", returned_to))
+    }
     return details | {name: value for name, value in optional_details.items() if value}
 
 

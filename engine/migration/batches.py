@@ -226,7 +226,9 @@ class MigrationBatches:
             "source_id": plan.source,
             "target_id": plan.target,
             "undoes": undoes,
-            "plan": codec.dumps({"elements": dict(plan.elements), "times": dict(plan.times)}).decode(),
+            "plan": codec.dumps(
+                {"elements": dict(plan.elements), "times": dict(plan.times), "approvals": dict(plan.approvals)}
+            ).decode(),
             "reason": reason,
             "asked_by": tx.actor.id,
             "capacity": tx.actor.capacity,
@@ -293,7 +295,9 @@ class MigrationBatches:
 def _parse_plan(row: Row[Any]) -> MigrationPlan:
     stored_plan = codec.loads(row.plan)
     times = {name: TimeChoice(choice) for name, choice in stored_plan["times"].items()}
-    return MigrationPlan(row.source_id, row.target_id, stored_plan["elements"], times)
+    return MigrationPlan(row.source_id, row.target_id, stored_plan["elements"], times).edited(
+        approvals=stored_plan.get("approvals")
+    )
 
 
 def _parse_obstacles(text: str | None) -> tuple[Obstacle, ...]:

@@ -34,7 +34,8 @@ class Paths:
             if element.id in links:
                 self.exits[element.id] = Exits(possible={"": links[element.id]}, certain=(links[element.id],))
             else:
-                self.exits[element.id] = _exits(process, element, settled)
+                self.exits[element.id] = exits_of(process, element, settled)
+        self._following: dict[str, set[str]] = {}
         self._successors_by_id = {
             element.id: list(self._successors(element, enters=True)) for element in process.elements.values()
         }
@@ -62,6 +63,12 @@ class Paths:
                 ),
             )
         )
+
+    def following(self, element_id: str) -> set[str]:
+        """Return an element and all that can follow it without sending the instance back."""
+        if element_id not in self._following:
+            self._following[element_id] = self.reachable_from([element_id], self.send_back_edges)
+        return self._following[element_id]
 
     def elements_ahead(
         self, positions: Iterable[TokenPosition], blocked_edges: Collection[tuple[str, str]] = ()
@@ -153,7 +160,7 @@ class Paths:
                     yield candidate.scope
 
 
-def _exits(process: Process, element: Element, settled: Mapping[str, bool]) -> Exits:
+def exits_of(process: Process, element: Element, settled: Mapping[str, bool]) -> Exits:
     """Apply the rules of `select_outgoing_flows` to conditions that are true, false or unknown."""
     flows = [process.flows[flow_id] for flow_id in element.outgoing]
     targets = {flow.id: flow.target for flow in flows}

@@ -8,6 +8,7 @@ import json
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
+from typing import Final
 
 from saanphaen.engine import codec
 from saanphaen.engine.errors import InvalidArgument
@@ -21,6 +22,13 @@ class TimeChoice(StrEnum):
     KEEP = "keep"  #: Keep the current due time.
     RESTART = "restart"  #: Apply the new duration, counted from now.
     REBASE = "rebase"  #: Apply the new duration, counted from the original start.
+
+
+class ApprovalChoice(StrEnum):
+    """How a migration treats an approval that an instance would pass without doing it."""
+
+    GO_BACK = "go_back"  #: Cancel the steps beyond the approval, and continue at it.
+    SKIP = "skip"  #: Leave the approval out, and record that in the audit log.
 
 
 class ObstacleCode(StrEnum):
@@ -54,6 +62,10 @@ class ObstacleCode(StrEnum):
     DECIDED_THERE = "decided_there"  #: The change would bypass a protected decision step or set its result.
     AWAITS_WORD = "awaits_word"  #: The instance still awaits a decision that was made under its current version.
     EXPRESSION_FAILED = "expression_failed"  #: An expression needs data that the instance does not have.
+    # Obstacles in the approvals that an instance would pass.
+    APPROVAL_UNDECIDED = "approval_undecided"  #: The plan needs an `ApprovalChoice` for the step `to`.
+    WOULD_END = "would_end"  #: Leaving the removed step `element_id` may end the instance, so the plan must skip it.
+    CANNOT_GO_BACK = "cannot_go_back"  #: The instance cannot return to the step `to` in a way that can be undone.
     # Obstacles in a running timer or due date.
     TIME_UNDECIDED = "time_undecided"  #: The plan needs a `TimeChoice` for a timer or due date.
     NOTHING_TO_KEEP = "nothing_to_keep"  #: The timer or due date cannot be kept, as it is new or of another kind.
@@ -92,6 +104,9 @@ class ObstacleCode(StrEnum):
     SKIP_INSIDE = "skip_inside"  #: Another instance is waiting for a message from the called process.
 
 
+APPROVAL_QUESTIONS: Final = frozenset({ObstacleCode.APPROVAL_UNDECIDED, ObstacleCode.WOULD_END})
+
+
 @dataclass(frozen=True, slots=True)
 class Obstacle:
     """One reason that blocks a migration or repair. `element_id` is the affected element and `to` is its target."""
@@ -122,13 +137,15 @@ class MigrationItem:
 
 @dataclass(frozen=True, slots=True)
 class MigrationPlan:
-    """A mapping of elements from one process version to another, with choices for running timers and due dates."""
+    """A mapping of elements from one process version to another, with choices for times and approvals."""
 
     source: int  #: The definition ID of the old version. `target` is that of the new version.
     target: int
     elements: Mapping[str, str]  #: The target element ID for each mapped source element ID.
     times: Mapping[str, TimeChoice] = field(default_factory=dict)
     """The choice for each timer event or user task, by its ID in the new version."""
+    approvals: Mapping[str, ApprovalChoice] = field(default_factory=dict)
+    """The choice for each approval, by its ID in the new version, and for each removed last step, by its old ID."""
 
     @property
     def id(self) -> str:
@@ -139,16 +156,26 @@ class MigrationPlan:
             dict(self.elements),
             {element_id: str(choice) for element_id, choice in self.times.items()},
         ]
+        if self.approvals:  # A plan without them keeps the ID that stored promises have.
+            content.append({element_id: str(choice) for element_id, choice in self.approvals.items()})
         return hashlib.sha256(codec.dumps_canonical(content)).hexdigest()[:16]
 
     def edited(
-        self, elements: Mapping[str, str | None] | None = None, times: Mapping[str, TimeChoice | str] | None = None
+        self,
+        elements: Mapping[str, str | None] | None = None,
+        times: Mapping[str, TimeChoice | str] | None = None,
+        approvals: Mapping[str, ApprovalChoice | str] | None = None,
     ) -> MigrationPlan:
-        """Return a copy with updated element mappings and time choices. Mapping an element to None unmaps it."""
+        """Return a copy with updated element mappings and choices. Mapping an element to None unmaps it."""
         element_map = {**self.elements, **(elements or {})}
-        time_choices = {**self.times, **{name: TimeChoice(choice) for name, choice in (times or {}).items()}}
         return replace(
-            self, elements={old: new for old, new in element_map.items() if new is not None}, times=time_choices
+            self,
+            elements={old: new for old, new in element_map.items() if new is not None},
+            times={**self.times, **{name: TimeChoice(choice) for name, choice in (times or {}).items()}},
+            approvals={
+                **self.approvals,
+                **{name: ApprovalChoice(choice) for name, choice in (approvals or {}).items()},
+            },
         )
 
 
@@ -250,7 +277,18 @@ class MigrationVerdict:
     changes: tuple[StepChange, ...] = ()  #: The steps that the instance gains, misses or loses.
     resumes_at: tuple[str, ...] = ()  #: The elements of the new version at which a stuck instance can try again.
     redirected: tuple[tuple[str, str], ...] = ()
-    """The pairs in `steps` whose removed step is cancelled, so that the other element starts instead."""
+    """The pairs in `steps` whose step is cancelled, so that the other element starts instead."""
+    skipped: tuple[str, ...] = ()  #: The approvals of the new version that the instance skips on record.
+    final_steps: tuple[str, ...] = ()  #: The removed steps that it skips on record, after which it may end.
+
+    @property
+    def undecided_approvals(self) -> tuple[str, ...]:
+        """The steps that still need a choice in `MigrationPlan.approvals`."""
+        return tuple(
+            obstacle.to if obstacle.code is ObstacleCode.APPROVAL_UNDECIDED else obstacle.element_id
+            for obstacle in self.obstacles
+            if obstacle.code in APPROVAL_QUESTIONS
+        )
 
     @property
     def fires_at_once(self) -> tuple[str, ...]:

@@ -27,11 +27,12 @@ def token_positions(instance: Instance) -> frozenset[TokenPosition]:
     tokens = (token for workflow in instance.workflows() for token in workflow.root_tokens())
     # Omit helper tokens, which listen for an event sub-process or enclose a choice in an ad-hoc sub-process.
     return frozenset(
-        _position(token) for token in tokens if not (token.task_spec.beside_scope or token.task_spec.holds_choice)
+        token_position(token) for token in tokens if not (token.task_spec.beside_scope or token.task_spec.holds_choice)
     )
 
 
-def _position(token: Token) -> TokenPosition:
+def token_position(token: Token) -> TokenPosition:
+    """Return the position of a token that is at a step."""
     spec = token.task_spec
     repetition_progress = token.many
     listening = {child.task_spec for child in token.children}

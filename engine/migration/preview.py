@@ -21,6 +21,7 @@ from saanphaen.engine.execution.rows import Columns, write_names
 from saanphaen.engine.execution.stepper import load_state, make_step_context, track_loaded_parts
 from saanphaen.engine.execution.transaction import Transaction
 from saanphaen.engine.interpreter.contract import Effect, StepFailed, Wait, WaitKind, WaitOpened
+from saanphaen.engine.migration.approval_choices import ApprovalCheck
 from saanphaen.engine.migration.plan import (
     MigrationPlan,
     MigrationVerdict,
@@ -31,8 +32,9 @@ from saanphaen.engine.migration.plan import (
 )
 from saanphaen.engine.migration.redirects import split_redirects
 from saanphaen.engine.migration.renamed_fields import VersionForms, renamed_variables
-from saanphaen.engine.migration.rows import load_entry_times
+from saanphaen.engine.migration.rows import load_entry_times, load_taken_flows
 from saanphaen.engine.migration.state import MigratedState, RetainedWait, Route, migrate
+from saanphaen.engine.migration.step_changes import VersionAnalysis
 from saanphaen.engine.search_text import task_search_text
 from saanphaen.engine.services.bundles import stored_bundle
 from saanphaen.engine.states import JobKind, TaskState
@@ -78,7 +80,9 @@ class MigrationPreview:
         ]
 
 
-def preview_migration(tx: Transaction, instance_row: Columns, plan: MigrationPlan) -> MigrationPreview:
+def preview_migration(
+    tx: Transaction, instance_row: Columns, plan: MigrationPlan, versions: tuple[VersionAnalysis, VersionAnalysis]
+) -> MigrationPreview:
     """Calculate the migration of a running instance of the plan's source version. Nothing is written."""
     open_rows = OpenRows.read(tx, instance_row["id"])
     if not open_rows.at_rest:
@@ -86,15 +90,12 @@ def preview_migration(tx: Transaction, instance_row: Columns, plan: MigrationPla
     state = load_state(tx, instance_row["id"], _HEAD)
     parts = track_loaded_parts(state)
     route = _build_route(tx, instance_row, plan, open_rows)
-    migrated = migrate(
-        state, route, make_step_context(tx, HandlerCalls(tx, {}), has_parent=instance_row["parent_id"] is not None)
-    )
+    context = make_step_context(tx, HandlerCalls(tx, {}), has_parent=instance_row["parent_id"] is not None)
+    check = ApprovalCheck(*versions, plan.approvals, load_taken_flows(tx, instance_row["id"]))
+    migrated = migrate(state, route, context, check)
     if migrated.obstacles:
         return _blocked_preview(instance_row, plan, open_rows, migrated)
-    redirected = tuple(step for step in migrated.steps if step[0] in route.redirects)
-    migration_preview = MigrationPreview(
-        replace(_build_verdict(instance_row, plan, migrated), redirected=redirected), open_rows, migrated, parts
-    )
+    migration_preview = MigrationPreview(_build_verdict(instance_row, plan, migrated), open_rows, migrated, parts)
     return _RowPreview(tx, plan, route, migration_preview).calculate()
 
 
@@ -158,6 +159,9 @@ def _build_verdict(instance_row: Columns, plan: MigrationPlan, migrated: Migrate
         steps=migrated.steps,
         times=(),
         passed_over=migrated.passed_over,
+        redirected=migrated.redirected,
+        skipped=tuple(migrated.approvals.skipped),
+        final_steps=tuple(migrated.approvals.final_steps),
     )
 
 

@@ -79,6 +79,14 @@ def find_bypassed_decisions(
             yield Obstacle(ObstacleCode.DECIDED_THERE, bypassed_step, new_id)
 
 
+def find_repeated_records(tx: Transaction, new: Process, returned_to: Sequence[str]) -> Iterator[Obstacle]:
+    """Yield an obstacle for each step from which an instance that goes back would record an old decision again."""
+    reserved = tx.ports.reserved
+    for step in returned_to:
+        if reserved is not None and any(find_decisions_recorded_without_step(reserved, new, step)):
+            yield Obstacle(ObstacleCode.CANNOT_GO_BACK, to=step)
+
+
 def find_awaited_decisions(
     tx: Transaction, instance_id: int, versions: tuple[Process, Process], steps: Sequence[tuple[str, str]]
 ) -> Iterator[Obstacle]:

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from itertools import pairwise
 from typing import Any, Final
 
-from sqlalchemy import BindParameter, Connection, bindparam, func, select, update
+from sqlalchemy import BindParameter, ColumnElement, Connection, Row, bindparam, func, select, update
 
 from saanphaen.engine import codec
 from saanphaen.engine.execution.rows import Columns
@@ -24,6 +24,12 @@ _SELECT_ENTRY_TIMES: Final = (
     .where(_HISTORY_COLUMNS.instance_id == _INSTANCE_ID, _HISTORY_COLUMNS.kind == "element_entered")
     .group_by(_HISTORY_COLUMNS.element_id)
 )
+_SELECT_TAKEN_FLOWS: Final = (
+    select(_HISTORY_COLUMNS.details, func.max(_HISTORY_COLUMNS.seq).label("seq"))
+    .where(_HISTORY_COLUMNS.instance_id == _INSTANCE_ID, _HISTORY_COLUMNS.kind == "element_entered")
+    .group_by(_HISTORY_COLUMNS.details)
+    .order_by(func.max(_HISTORY_COLUMNS.seq))
+)
 _SELECT_MIGRATIONS: Final = (
     select(_HISTORY_COLUMNS.seq, _HISTORY_COLUMNS.at, _HISTORY_COLUMNS.kind, _HISTORY_COLUMNS.details)
     .where(_HISTORY_COLUMNS.instance_id == _INSTANCE_ID, _HISTORY_COLUMNS.kind.in_([MIGRATED, UNDONE]))
@@ -34,12 +40,7 @@ _SELECT_MIGRATIONS: Final = (
 def load_entry_times(tx: Transaction, instance_id: int) -> dict[str, dt.datetime]:
     """Return when an instance last entered each element, by the element's ID in the current version."""
     migration_entries = tx.connection.execute(_SELECT_MIGRATIONS, {"run": instance_id}).all()
-    not_undone = [
-        ~_HISTORY_COLUMNS.seq.between(migration.seq, next_entry.seq)
-        for migration, next_entry in pairwise(migration_entries)
-        if next_entry.kind == UNDONE
-    ]
-    rows = tx.connection.execute(_SELECT_ENTRY_TIMES.where(*not_undone), {"run": instance_id})
+    rows = tx.connection.execute(_SELECT_ENTRY_TIMES.where(*_not_undone(migration_entries)), {"run": instance_id})
     entry_times: dict[str, dt.datetime] = {row.element_id: row.at for row in rows}
     for migration in migration_entries:
         renamed = codec.loads(migration.details).get("renamed", {})
@@ -48,6 +49,22 @@ def load_entry_times(tx: Transaction, instance_id: int) -> dict[str, dt.datetime
         }
         entry_times |= {renamed[old]: entered_at for old, entered_at in renamed_times.items()}
     return entry_times
+
+
+def load_taken_flows(tx: Transaction, instance_id: int) -> dict[str, int]:
+    """Return the position in the history at which an instance last took each sequence flow."""
+    migration_entries = tx.connection.execute(_SELECT_MIGRATIONS, {"run": instance_id}).all()
+    rows = tx.connection.execute(_SELECT_TAKEN_FLOWS.where(*_not_undone(migration_entries)), {"run": instance_id})
+    return {flow: row.seq for row in rows for flow in codec.loads(row.details).get("flows", ())}
+
+
+def _not_undone(migration_entries: Sequence[Row[Any]]) -> list[ColumnElement[bool]]:
+    """Return conditions that leave out the history between each migration and its undo."""
+    return [
+        ~_HISTORY_COLUMNS.seq.between(migration.seq, next_entry.seq)
+        for migration, next_entry in pairwise(migration_entries)
+        if next_entry.kind == UNDONE
+    ]
 
 
 def load_last_migration(tx: Transaction, instance_id: int) -> Mapping[str, Any] | None:

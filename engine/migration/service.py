@@ -31,7 +31,7 @@ from saanphaen.engine.migration.plan import (
 )
 from saanphaen.engine.migration.preview import MigrationPreview, preview_migration
 from saanphaen.engine.migration.promises import broken_promises
-from saanphaen.engine.migration.reserved import find_awaited_decisions, find_bypassed_decisions
+from saanphaen.engine.migration.reserved import find_awaited_decisions, find_bypassed_decisions, find_repeated_records
 from saanphaen.engine.migration.rows import load_last_migration
 from saanphaen.engine.migration.step_changes import VersionAnalysis, step_changes
 from saanphaen.engine.services.authority import check_permission
@@ -61,7 +61,7 @@ class Migrations:
         self._callees: dict[tuple[int, CallSettings | None], VersionAnalysis | None] = {}
 
     def propose(self, source: int, target: int) -> MigrationPlan:
-        """Return a suggested migration plan between two definition IDs. The plan has no time choices yet.
+        """Return a suggested migration plan between two definition IDs. The plan has no choices yet.
 
         Raises:
             ProcessNotFound: The process version does not exist.
@@ -167,13 +167,14 @@ class Migrations:
         row = self._load_instance_row(instance.id)
         check_permission(self._tx, "migrate", self._view(row))
         verdict, migration_preview = self._check_and_preview(plan, row)
+        # A broken promise explains more than the question about an approval that the instance has passed since.
+        if promise is not None and migration_preview is not None and migration_preview.verdict.moves:
+            forecast = self._version_analysis(plan.target).forecast(
+                migration_preview.migrated.new_positions, migration_preview.migrated.evaluate
+            )
+            if obstacles := broken_promises(promise, verdict, migration_preview.migrated, forecast):
+                return replace(verdict, obstacles=obstacles)
         if verdict.moves and migration_preview is not None:
-            if promise is not None:
-                forecast = self._version_analysis(plan.target).forecast(
-                    migration_preview.migrated.new_positions, migration_preview.migrated.evaluate
-                )
-                if obstacles := broken_promises(promise, verdict, migration_preview.migrated, forecast):
-                    return replace(verdict, obstacles=obstacles)
             apply_migration(instance, plan, migration_preview, reason=reason)
             if resume:
                 retry_stuck(instance, migration_preview)
@@ -238,12 +239,17 @@ class Migrations:
             return refused(Obstacle(ObstacleCode.OTHER_VERSION))
         if blockers := self.check(plan):
             return refused(*blockers)
-        migration_preview = preview_migration(self._tx, row, plan)
+        migration_preview = preview_migration(
+            self._tx, row, plan, (self._version_analysis(plan.source), self._version_analysis(plan.target))
+        )
         if migration_preview.verdict.moves:
             versions = self._load_both_processes(plan.source, plan.target)
             calls = partial(find_calls_with_decisions, self._tx, instance_id=row["id"])
-            bypassed = find_bypassed_decisions(
-                self._tx, row["id"], plan, versions, migration_preview.verdict.steps, calls=calls
+            returned_to = migration_preview.migrated.approvals.returned_to
+            onward_steps = [step for step in migration_preview.verdict.steps if step[1] not in returned_to]
+            bypassed = (
+                *find_bypassed_decisions(self._tx, row["id"], plan, versions, onward_steps, calls=calls),
+                *find_repeated_records(self._tx, versions[1], returned_to),
             )
             awaited = find_awaited_decisions(self._tx, row["id"], versions, migration_preview.verdict.steps)
             if blockers := (*bypassed, *awaited, *self._find_changed_calls(plan, migration_preview)):
@@ -258,7 +264,9 @@ class Migrations:
                 ),
                 resumes_at=tuple(dict.fromkeys(migration_preview.migrated.stuck.values())),
             )
-        return migration_preview.verdict, migration_preview
+        verdict = migration_preview.verdict
+        obstacles = (*migration_preview.migrated.approvals.undecided, *verdict.obstacles)
+        return replace(verdict, obstacles=obstacles), migration_preview
 
     def _version_analysis(self, definition_id: int) -> VersionAnalysis:
         """Return a version for the step forecast. All previews of this transaction share it."""

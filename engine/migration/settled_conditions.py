@@ -135,13 +135,8 @@ class SettledConditions:
                 return True
         return False
 
-    def _writes(self, element_id: str, names: set[str]) -> bool:
-        """Return whether an element may write one of the named variables.
-
-        An element with output mappings normally writes only their targets. Otherwise a user task with a form is assumed
-        to write its fields, `outcome` and `comment`. A user task without a form may write any variable, and a service
-        task any that is not protected.
-        """
+    def written_by(self, element_id: str) -> tuple[frozenset[str], bool]:
+        """Return the variables that an element is known to write, and whether it may write any others."""
         element = self._process.elements[element_id]
         if element_id not in self._written:
             # Output mappings hide an element's other results, unless `brings_all` is set.
@@ -151,7 +146,17 @@ class SettledConditions:
                 frozenset(path.partition(".")[0].strip() for path in paths if path),
                 results is None,
             )
-        written, may_write_any = self._written[element_id]
+        return self._written[element_id]
+
+    def _writes(self, element_id: str, names: set[str]) -> bool:
+        """Return whether an element may write one of the named variables.
+
+        An element with output mappings normally writes only their targets. Otherwise a user task with a form is assumed
+        to write its fields, `outcome` and `comment`. A user task without a form may write any variable, and a service
+        task any that is not protected.
+        """
+        element = self._process.elements[element_id]
+        written, may_write_any = self.written_by(element_id)
         host = self._process.elements[element.attached_to or element_id]
         is_automatic = element.work or (host.work and element.event_kind is EventKind.ERROR)
         if names & written:

@@ -17,6 +17,7 @@ from saanphaen.engine.interpreter.process import LoadedProcess
 from saanphaen.engine.interpreter.scheduler import RunningInstance
 from saanphaen.engine.interpreter.state_codec import load_head, write_parts
 from saanphaen.engine.interpreter.state_parts import StateParts
+from saanphaen.engine.migration.approval_choices import ApprovalCheck, ApprovalChoices, ApprovalOutcome
 from saanphaen.engine.migration.plan import Obstacle, TimeChoice
 from saanphaen.engine.migration.positions import TokenPosition, token_positions
 from saanphaen.engine.migration.route import Route
@@ -53,9 +54,14 @@ class MigratedState:
     evaluate: Evaluate | None = None
     # The element at which each stuck token can retry, by token ID.
     stuck: Mapping[str, str] = field(default_factory=dict)
+    redirected: tuple[tuple[str, str], ...] = ()  # The pairs in `steps` whose step is cancelled.
+    # Its open questions are not among the obstacles, so that a preview can still show the result without a return.
+    approvals: ApprovalOutcome = field(default_factory=ApprovalOutcome)
 
 
-def migrate(state: ProcessState, route: Route, context: StepContext) -> MigratedState:
+def migrate(
+    state: ProcessState, route: Route, context: StepContext, check: ApprovalCheck | None = None
+) -> MigratedState:
     """Migrate an instance's stored state to another version. This loads the state parts of all tokens."""
     parts = StateParts(state)
     old = RunningInstance(route.source, context, parts)
@@ -70,31 +76,65 @@ def migrate(state: ProcessState, route: Route, context: StepContext) -> Migrated
     write_parts(old)
     new = RunningInstance(route.target, context, parts)
     load_head(new)
+    choices = check and ApprovalChoices(new, route, check, partial(_evaluate_condition, new))
+    if choices is not None:
+        choices.apply(before, [step for step in placement.steps if step[0] in route.redirects])
+        if choices.obstacles:
+            return MigratedState(choices.obstacles, tuple(placement.steps))
+    approvals = choices.outcome if choices is not None else ApprovalOutcome()
     wait_update = WaitUpdate(new, route, placement.old_nodes)
     waits_updated = wait_update.update_waits()
     after = token_positions(new)  # The task that replaces a removed step still counts as ahead.
-    if not (waits_updated and wait_update.open_tasks(placement.replacement_token_ids)):
-        return MigratedState(wait_update.obstacles, tuple(placement.steps))
+    steps, redirected = _steps_after_returns(placement.steps, route, approvals, after)
+    replacement_ids = [token_id for token_id in placement.replacement_token_ids if token_id in new.index]
+    if not (waits_updated and wait_update.open_tasks(replacement_ids)):
+        return MigratedState(wait_update.obstacles, steps, approvals=approvals)
+    if choices is not None:
+        choices.start_steps()
+        if choices.obstacles:
+            return MigratedState(choices.obstacles, steps, approvals=approvals)
+    ahead = {
+        step for target in approvals.returned_to if check is not None for step in check.new.paths.following(target)
+    }
     process = LoadedProcess(new)
     effects = [*old.effects, *process.drain()]
     return MigratedState(
         obstacles=(),
-        steps=tuple(placement.steps),
-        passed_over=tuple(placement.passed_over),
+        steps=steps,
+        passed_over=tuple(step for step in placement.passed_over if step not in ahead),
         process=process,
         effects=effects,
         change=process.change(),
         retained_waits=wait_update.retained_waits,
         new_timers=wait_update.new_timers,
         old_task_waits=placement.old_task_waits,
-        needs_continuation=new.to_look or bool(new.moving) or (bool(placement.stuck) and not new.parked),
+        needs_continuation=new.to_look
+        or any(token.alive for token in (*new.moving, *new.work))
+        or (bool(placement.stuck) and not new.parked),
         old_positions=before,
         new_positions=after,
         element_map=route.places,
         visited_ids=route.entered,
         evaluate=partial(_evaluate_condition, new),
         stuck=placement.stuck,
+        redirected=redirected,
+        approvals=approvals,
     )
+
+
+def _steps_after_returns(
+    steps: Collection[tuple[str, str]], route: Route, approvals: ApprovalOutcome, positions: frozenset[TokenPosition]
+) -> tuple[tuple[tuple[str, str], ...], tuple[tuple[str, str], ...]]:
+    """Return the old and new ID of each current step, and those pairs among them whose step is cancelled."""
+    targets = dict(approvals.returns)
+    returned = []
+    for old_id, new_id in steps:
+        if new_id in targets:
+            target = targets[new_id]
+            returned.append((old_id, targets.get(target, target)))
+    current_ids = {position.element_id for position in positions}
+    kept = [step for step in steps if step[1] in current_ids or not approvals.returned_to]
+    return (*returned, *kept), (*returned, *(step for step in kept if step[0] in route.redirects))
 
 
 def _copy_renamed_answers(instance: RunningInstance, route: Route) -> None:

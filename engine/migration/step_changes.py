@@ -42,8 +42,8 @@ class VersionAnalysis:
         """
         self.process = process
         self.find_callee = called
-        self._all_paths = Paths(process, {})
-        self._conditions = SettledConditions(self._all_paths, form, reserved)
+        self.paths = Paths(process, {})
+        self._conditions = SettledConditions(self.paths, form, reserved)
         self._forecasts: dict[object, Forecast] = {}
 
     def forecast(self, positions: frozenset[TokenPosition], evaluate: Evaluate | None = None) -> Forecast:
@@ -51,13 +51,21 @@ class VersionAnalysis:
         settled = self._conditions.at(positions, evaluate) if evaluate else {}
         key = positions, tuple(settled.items())
         if key not in self._forecasts:
-            paths = Paths(self.process, settled) if settled else self._all_paths
-            self._forecasts[key] = Forecast(self._all_paths, paths, positions)
+            paths = Paths(self.process, settled) if settled else self.paths
+            self._forecasts[key] = Forecast(self.paths, paths, positions)
         return self._forecasts[key]
+
+    def open_paths(self, positions: frozenset[TokenPosition], evaluate: Evaluate) -> Paths:
+        """Return the paths that an instance's variables leave open."""
+        return Paths(self.process, self._conditions.at(positions, evaluate))
+
+    def declared_results(self, element_id: str) -> frozenset[str]:
+        """Return the variables that an element's form or settings say it writes."""
+        return self._conditions.written_by(element_id)[0]
 
     def from_start(self) -> Forecast:
         """Return the forecast for an instance that a call activity starts."""
-        starts = [self.process.elements[start_id] for start_id in self._all_paths.starts(self.process.id)]
+        starts = [self.process.elements[start_id] for start_id in self.paths.starts(self.process.id)]
         return self.forecast(
             frozenset(TokenPosition(start.id) for start in starts if not (start.events or start.instantiate))
         )

@@ -25,17 +25,23 @@ def command() -> None:
 @click.argument("process")
 @click.argument("source", type=_VERSION)
 @click.argument("target", type=_VERSION)
+@click.option("--go-back", "returns", metavar="STEP", multiple=True, help="Send instances back to this approval.")
+@click.option("--skip", "skips", metavar="STEP", multiple=True, help="Skip this approval or removed last step.")
 @click.option("--json", "as_json", is_flag=True, help="Print JSON.")
-def preview(*, process: str, source: int, target: int, as_json: bool) -> None:
+def preview(
+    *, process: str, source: int, target: int, returns: tuple[str, ...], skips: tuple[str, ...], as_json: bool
+) -> None:
     """Show what migrating from version SOURCE of PROCESS to version TARGET would do to each running instance.
 
     The command changes nothing. It assumes that running due dates are kept, that new timers start now, and that
-    an instance at a removed step goes to the step that the migration page suggests.
+    an instance at a removed step goes to the step that the migration page suggests. An instance that would pass an
+    approval, or end, needs a choice, which you can try with --go-back and --skip.
     """
     from saanphaen.web.cli.context import open_installation
 
     with open_installation() as engine:
-        verdicts = list(_verdicts(engine, engine.plan_migration(process, source, target)))
+        choices = dict.fromkeys(skips, "skip") | dict.fromkeys(returns, "go_back")
+        verdicts = list(_verdicts(engine, engine.plan_migration(process, source, target).edited(approvals=choices)))
     if as_json:
         print_as_json([_verdict_as_json(instance, verdict) for instance, verdict in verdicts])
         return
@@ -47,6 +53,8 @@ def preview(*, process: str, source: int, target: int, as_json: bool) -> None:
             print_line(f"  {obstacle.code}: {obstacle.message}")
         for step, destination in verdict.redirected:
             print_line(f"  redirected: {step} is cancelled, and {destination} starts")
+        for step in (*verdict.skipped, *verdict.final_steps):
+            print_line(f"  skipped: {step}")
         for change in verdict.changes:
             print_line(f"  {change.outlook}: {change.name} ({'/'.join((*change.calls, change.element_id))})")
 
@@ -69,5 +77,6 @@ def _verdict_as_json(instance: Instance, verdict: MigrationVerdict) -> dict[str,
         "moves": verdict.moves,
         "obstacles": [asdict(obstacle) for obstacle in verdict.obstacles],
         "redirected": dict(verdict.redirected),
+        "skipped": [*verdict.skipped, *verdict.final_steps],
         "changes": [asdict(change) for change in verdict.changes],
     }

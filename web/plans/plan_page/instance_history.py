@@ -18,6 +18,7 @@ from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.display.instance_history import iter_history_entries
 from saanphaen.web.core.text import labels
 from saanphaen.web.core.text.labels import shown_reason
+from saanphaen.web.core.text.migrations import describe_approval_choices
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.plans.plan_page.history import PlanEvent
 from saanphaen.workflows.core.form_values import rows, text
@@ -132,6 +133,7 @@ def migration_events(entries: Sequence[HistoryEntry], step_names: Mapping[str, s
             comment=shown_reason(text(entry.details, "reason")),
             remarks=[
                 _("From version %(old)s to version %(new)s", old=entry.details["from"], new=entry.details["to"]),
+                *describe_approval_choices(entry.details),
                 *(
                     _("Cancelled task: %(step)s", step=step_names[task])
                     for task in _cancelled_task_ids(entries, index)

@@ -26,6 +26,7 @@ from saanphaen.web.core.pagination import CursorPage, cursor_page
 from saanphaen.web.core.task_forms.process_variables import Excerpt, describe_variables
 from saanphaen.web.core.text import labels
 from saanphaen.web.core.text.formatting import date_time
+from saanphaen.web.core.text.migrations import describe_approval_choices
 from saanphaen.web.core.users.former_names import HistoricalNames
 from saanphaen.web.processes.repairs.values import InstanceValues
 from saanphaen.web.processes.text.expressions.instance_data import DescribedData, LabelledValue, describe_instance_data
@@ -263,7 +264,8 @@ def _describe_repair(details: Mapping[str, Any], lookups: _HistoryLookups) -> st
 
 
 def _describe_migration(details: Mapping[str, Any], _lookups: _HistoryLookups) -> str:
-    return str(_("From version %(old)s to version %(new)s", old=details.get("from"), new=details.get("to")))
+    versions = _("From version %(old)s to version %(new)s", old=details.get("from"), new=details.get("to"))
+    return " · ".join([str(versions), *describe_approval_choices(details)])
 
 
 _MANUAL_ACTION_DESCRIBERS: Final[Mapping[str, Callable[[Mapping[str, Any], _HistoryLookups], str]]] = {

@@ -11,15 +11,17 @@ from saanphaen.web.processes.inputs import ReasonForm
 
 STEP_FIELD_PREFIX: Final = "place:"
 DEADLINE_FIELD_PREFIX: Final = "time:"
+APPROVAL_FIELD_PREFIX: Final = "approval:"
 
 
 class MigrationChoices(Action):
-    """The target version, the new place of each step, and the handling of each deadline."""
+    """The target version, the new place of each step, and the handling of each deadline and approval."""
 
     to = Parameter(int)
     only = Code()  # the plan whose page has linked here
     places = ByKey(STEP_FIELD_PREFIX)
     times = ByKey(DEADLINE_FIELD_PREFIX)
+    approvals = ByKey(APPROVAL_FIELD_PREFIX)
 
     def carried_inputs(self) -> list[tuple[str, object]]:
         """Return the choices as inputs, which the next form must submit again."""
@@ -27,6 +29,7 @@ class MigrationChoices(Action):
             *((name, value) for name, value in (("to", self.to), ("only", self.only)) if value),
             *((STEP_FIELD_PREFIX + step, place) for step, place in self.places.items()),
             *((DEADLINE_FIELD_PREFIX + step, choice) for step, choice in self.times.items()),
+            *((APPROVAL_FIELD_PREFIX + step, choice) for step, choice in self.approvals.items()),
         ]
 
 

@@ -53,6 +53,13 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ObstacleCode.UNDOING: _l("At “%(step)s” something is being undone."),
     ObstacleCode.UNDO_CHANGED: _l("“%(step)s” is done, and the new version changes the step that reverses it."),
     ObstacleCode.EXPRESSION_FAILED: _l("For “%(step)s” the new version needs data that this case does not have."),
+    ObstacleCode.APPROVAL_UNDECIDED: _l("It would pass “%(step)s” without doing it. Choose to go back or to skip it."),
+    ObstacleCode.WOULD_END: _l(
+        "Without “%(step)s” the case may end at once. Choose to skip it, or choose another step."
+    ),
+    ObstacleCode.CANNOT_GO_BACK: _l(
+        "It cannot go back to “%(step)s” from where it is now. Skip that step, or leave the case on its version."
+    ),
     ObstacleCode.TIME_UNDECIDED: _l("Choose how to handle the deadline of “%(step)s”."),
     ObstacleCode.NOTHING_TO_KEEP: _l("The deadline of “%(step)s” is new or of a different type, so it cannot be kept."),
     ObstacleCode.HAS_FIRED: _l("The reminder “%(step)s” has already been triggered. It can be kept or restarted."),
@@ -94,6 +101,7 @@ _NEW: Final = _l("“%(step)s” (new)")
 _AGAIN: Final = _l("“%(step)s” (again)")
 _CANCELLED: Final = _l("leaves unfinished")
 _STARTS: Final = _l("continues at")
+_SKIPS: Final = _l("skips, on record")
 _RESUMES: Final = _l("is stuck, and will try again at")
 
 
@@ -133,7 +141,9 @@ def group_steps_by_outlook(
     starts = StepOutlookGroup(
         "starts", str(_STARTS), [f"“{new[target_id]}”" for _step_id, target_id in verdict.redirected]
     )
-    return [line for line in (cancelled, starts, resumes, *lines.values()) if line.steps]
+    skipped_names = [*(new[step] for step in verdict.skipped), *(old[step] for step in verdict.final_steps)]
+    skipped = StepOutlookGroup("skipped", str(_SKIPS), [f"“{name}”" for name in skipped_names])
+    return [line for line in (cancelled, starts, skipped, resumes, *lines.values()) if line.steps]
 
 
 def describe_obstacle(obstacle: Obstacle, old: Mapping[str, str], new: Mapping[str, str]) -> str:

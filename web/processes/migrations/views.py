@@ -21,6 +21,7 @@ from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from saanphaen.engine import (
+    ApprovalChoice,
     ElementKind,
     Instance,
     InstanceNotFound,
@@ -46,6 +47,7 @@ from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import requires_role
 from saanphaen.web.processes.blueprint import blueprint
 from saanphaen.web.processes.drafts.impact import count_running_instances
+from saanphaen.web.processes.migrations.approval_questions import ApprovalQuestion, approval_questions
 from saanphaen.web.processes.migrations.forms import (
     DEADLINE_FIELD_PREFIX,
     STEP_FIELD_PREFIX,
@@ -69,6 +71,7 @@ VERSIONS_SHOWN: Final = 50
 _UNMAPPED_STEP_OBSTACLES: Final = frozenset(
     {ObstacleCode.NO_PLACE, ObstacleCode.UNKNOWN_ELEMENT, ObstacleCode.KIND_CHANGED}
 )
+_QUESTIONS: Final = frozenset({ObstacleCode.TIME_UNDECIDED, ObstacleCode.APPROVAL_UNDECIDED, ObstacleCode.WOULD_END})
 _RUNNING_STATES: Final = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
 
 
@@ -110,6 +113,7 @@ class MigrationPage:
     versions: Sequence[ProcessDefinition]
     step_choices: Sequence[MigrationChoice] = ()
     deadline_choices: Sequence[MigrationChoice] = ()
+    approval_questions: Sequence[ApprovalQuestion] = ()
     verdicts: Sequence[PlanPreview] = ()
     unlisted_count: int = 0  # The number of plans on this version that are not shown.
     suggested: Sequence[tuple[str, str]] = ()  # the preselected fields, which the confirmation must send too
@@ -221,7 +225,12 @@ def _build_plan(
         for step, choice in form.times.items()
         if step in new.elements and choice in set(TimeChoice)
     }
-    return read.migrations.propose(source.id, target.id).edited(places, times)
+    approvals = {
+        step: choice
+        for step, choice in form.approvals.items()
+        if (step in new.elements or step in old.elements) and choice in set(ApprovalChoice)
+    }
+    return read.migrations.propose(source.id, target.id).edited(places, times, approvals)
 
 
 def _read_promises(
@@ -270,6 +279,7 @@ def _build_page(read: Reading, source: ProcessDefinition, form: MigrationChoices
         versions=others,
         step_choices=_step_choices((old, new), plan, steps, default_mapping=default_mapping, successors=successors),
         deadline_choices=_deadline_choices(new, plan, verdicts, form),
+        approval_questions=approval_questions(plan, verdicts, element_names(old), element_names(new)),
         verdicts=_describe_verdicts(
             read,
             instances,
@@ -367,7 +377,7 @@ def _describe_verdicts(
 
     def is_question(obstacle: Obstacle) -> bool:
         is_unplaced = obstacle.code is ObstacleCode.NO_PLACE and obstacle.element_id not in form.places
-        return is_unplaced or obstacle.code is ObstacleCode.TIME_UNDECIDED
+        return is_unplaced or obstacle.code in _QUESTIONS
 
     return [
         PlanPreview(

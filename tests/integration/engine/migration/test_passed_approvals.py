@@ -1,0 +1,179 @@
+"""A migration neither passes an approval nor ends an instance without a choice, and can be undone after either."""
+
+import pytest
+
+from saanphaen.engine import BatchedMigrations, MigrationState
+from tests.integration.engine.migrating import codes, plan
+from tests.support.engine.bpmn import process
+from tests.support.engine.soundness import check_invariants
+
+
+def line(*steps):
+    builder = process("p").start()
+    for step in steps:
+        builder.user_task(step)
+    return builder.end()
+
+
+def with_threshold(limit):
+    builder = process("p").start().user_task("draft").exclusive("size")
+    builder.flow_if(f"= amount > {limit}").user_task("review").exclusive("merge").user_task("sign").end()
+    return builder.at("size").otherwise().to("merge")
+
+
+def branches(*left):
+    builder = process("p").start().parallel("split")
+    for step in left:
+        builder.user_task(step)
+    builder.parallel("join").user_task("sign").end()
+    return builder.at("split").user_task("right").to("join")
+
+
+def nested(*steps):
+    builder = process("p").start()
+    inside = builder.inner().start("begin")
+    for step in steps:
+        inside.user_task(step)
+    return builder.sub("part", inside.end("done")).user_task("sign").end()
+
+
+def loop(*steps):
+    builder = process("p").start()
+    for step in steps:
+        builder.user_task(step)
+    builder.exclusive("signed").otherwise().end()
+    return builder.at("signed").flow_if("= again").to("draft")
+
+
+def start(driver, *done, **variables):
+    run = driver.start("p", variables, version=1).id
+    for step in done:
+        driver.complete(step, instance=run)
+    return run
+
+
+SHAPES = {
+    "a new step": (line("draft", "sign"), line("draft", "review", "sign"), ["draft"]),
+    "a moved step": (line("sign", "review"), line("review", "sign"), []),
+    "a lower threshold": (with_threshold(1000), with_threshold(100), ["draft"]),
+    "a new gateway": (line("draft", "sign"), with_threshold(100), ["draft"]),
+    "behind a join": (branches("left"), branches("left", "review"), ["left", "right"]),
+    "a finished sub-process": (nested("draft"), nested("review", "draft"), ["draft"]),
+    "a loop": (loop("draft", "sign"), loop("draft", "review", "sign"), ["draft"]),
+}
+
+
+@pytest.mark.parametrize("shape", SHAPES)
+@pytest.mark.parametrize(("choice", "step"), [("go_back", "review"), ("skip", "sign")])
+def test_a_passed_approval_needs_a_choice_that_can_be_undone(memory_driver, shape, choice, step):
+    driver, (old, new, done) = memory_driver, SHAPES[shape]
+    undecided = plan(driver, old, new)
+    run = start(driver, *done, amount=500, again=False)
+    signature = driver.task("sign")
+    assert driver.engine.migrate(undecided, run).undecided_approvals == ("review",)
+    assert driver.engine.instance(run).version == 1
+
+    chosen = undecided.edited(approvals={"review": choice})
+    assert driver.engine.migrate(chosen, run).obstacles == ()
+    driver.engine.run_due()
+    assert driver.open() == [step]
+
+    driver.engine.undo_migration(run)
+    assert driver.engine.tasks() == [signature]
+
+    assert driver.engine.migrate(chosen, run).moves
+    completed = []
+    while steps := driver.open():
+        completed.append(driver.complete(steps[0]).element_id)
+    assert (completed[0], completed[-1], driver.state(run)) == (step, "sign", "completed")
+    assert "right" not in completed
+    check_invariants(driver.engine)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "done"),
+    [
+        (line("draft", "sign"), line("draft", "review", "sign"), []),
+        (with_threshold(1000), with_threshold(800), ["draft"]),
+        (branches("left"), branches("left", "review"), ["right"]),
+    ],
+)
+def test_an_approval_that_is_ahead_or_off_the_way_needs_no_choice(memory_driver, old, new, done):
+    moving = plan(memory_driver, old, new)
+
+    assert codes(memory_driver, moving, start(memory_driver, *done, amount=500)) == []
+
+
+def test_the_path_that_the_instance_took_counts_although_its_variables_have_changed(memory_driver):
+    new = process("p").start().user_task("draft").exclusive("size").flow_if("= amount > 100").user_task("review")
+    new.user_task("audit").exclusive("merge").user_task("sign").end().at("size").otherwise().to("merge")
+    moving = plan(memory_driver, with_threshold(100), new)
+    large, small = start(memory_driver, "draft", "review", amount=500), start(memory_driver, "draft", amount=5)
+    memory_driver.engine.set_variables(large, {"amount": 5})
+    memory_driver.engine.set_variables(small, {"amount": 500})
+
+    assert [codes(memory_driver, moving, run) for run in (large, small)] == [["approval_undecided"], []]
+
+
+def test_a_branch_goes_back_from_its_join_while_the_other_keeps_its_task(memory_driver):
+    moving = plan(memory_driver, branches("left"), branches("left", "review"))
+    run = start(memory_driver, "left")
+    right = memory_driver.task("right")
+
+    assert memory_driver.engine.migrate(moving.edited(approvals={"review": "go_back"}), run).moves
+
+    assert memory_driver.complete("right").id == right.id
+    assert memory_driver.open() == ["review"]
+    memory_driver.complete("review")
+    assert memory_driver.open() == ["sign"]
+
+
+def test_a_skip_is_on_record_and_is_not_asked_again(memory_driver):
+    engine = memory_driver.engine
+    moving = plan(memory_driver, line("draft", "sign"), line("draft", "review", "sign"))
+    run = start(memory_driver, "draft")
+
+    engine.migrate(moving.edited(approvals={"review": "skip"}), run, actor="admin")
+
+    (entry,) = (entry for entry in engine.history(run) if entry.kind == "instance_migrated")
+    assert (entry.actor, entry.details["skipped"]) == ("admin", [["review", "review"]])
+    memory_driver.deploy(line("draft", "review", "audit", "sign"))
+    assert engine.try_migration(engine.plan_migration("p", 2, 3), run).undecided_approvals == ("audit",)
+
+
+def test_a_new_call_is_an_approval_and_a_running_call_cannot_be_left(memory_driver):
+    memory_driver.deploy(process("called").start().user_task("check").end())
+    old = process("p").start().call("sign", "called").end()
+    moving = plan(memory_driver, old, process("p").start().call("review", "called").call("sign", "called").end())
+    run = start(memory_driver)
+
+    assert codes(memory_driver, moving, run) == ["approval_undecided"]
+    assert codes(memory_driver, moving.edited(approvals={"review": "go_back"}), run) == ["cannot_go_back"]
+    assert codes(memory_driver, moving.edited(approvals={"review": "skip"}), run) == []
+
+
+def test_removing_the_last_step_ends_the_instance_only_on_record(memory_driver):
+    moving = plan(memory_driver, line("draft", "sign"), line("draft")).edited({"sign": "end"})
+    run = start(memory_driver, "draft")
+    assert codes(memory_driver, moving, run) == ["would_end"]
+
+    assert memory_driver.engine.migrate(moving.edited(approvals={"sign": "skip"}), run).final_steps == ("sign",)
+
+    memory_driver.engine.run_due()
+    assert memory_driver.state(run) == "completed"
+
+
+@pytest.mark.both_databases
+def test_a_batch_applies_the_choices_and_leaves_an_instance_that_needs_another(driver):
+    driver.plug(duties=[BatchedMigrations()])
+    moving = plan(driver, line("draft", "check", "sign"), line("draft", "review", "check", "audit", "sign"))
+    early, late = start(driver, "draft"), start(driver, "draft", "check")
+    with driver.engine.unit_of_work() as uow:
+        batch = uow.migration_batches.begin(moving.edited(approvals={"review": "skip"}))
+
+    driver.engine.run_due()
+
+    with driver.engine.reading() as read:
+        items = {item.instance_id: item for item in read.migration_batches.items(batch.id)}
+    assert (items[early].state, items[late].state) == (MigrationState.MOVED, MigrationState.STAYS)
+    assert [(obstacle.code, obstacle.to) for obstacle in items[late].obstacles] == [("approval_undecided", "audit")]

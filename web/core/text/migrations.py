@@ -1,0 +1,18 @@
+"""Texts for the history entries of a migration."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from flask_babel import gettext as _
+
+from saanphaen.web.core.text.translated_names import translated
+
+
+def describe_approval_choices(details: Mapping[str, Any]) -> list[str]:
+    """Name the approvals that a migration skipped, and those to which it sent the case back."""
+    return [
+        *(_("Skipped step: %(step)s", step=translated(name)) for _step, name in details.get("skipped", ())),
+        *(_("Went back to: %(step)s", step=translated(name)) for _step, name in details.get("returned_to", ())),
+    ]

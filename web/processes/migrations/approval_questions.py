@@ -1,0 +1,43 @@
+"""The migration page's questions about approvals that cases would pass, and about steps whose removal ends them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+
+from flask_babel import gettext as _
+
+from saanphaen.engine import ApprovalChoice, MigrationPlan, MigrationVerdict
+from saanphaen.web.processes.migrations.forms import APPROVAL_FIELD_PREFIX
+
+
+@dataclass(frozen=True, slots=True)
+class ApprovalQuestion:
+    """A field that chooses what the cases do about one step. The empty option leaves them on their version."""
+
+    field: str
+    text: str
+    chosen: str
+    options: Mapping[str, str]
+
+
+def approval_questions(
+    plan: MigrationPlan, verdicts: Iterable[MigrationVerdict], old: Mapping[str, str], new: Mapping[str, str]
+) -> list[ApprovalQuestion]:
+    """Return the open questions and those already answered. `old` and `new` are the step names of both versions."""
+    steps = dict.fromkeys((*plan.approvals, *(step for verdict in verdicts for step in verdict.undecided_approvals)))
+    questions = []
+    for step in steps:
+        options = {str(ApprovalChoice.SKIP): _("Skip it, and record my name in the history")}
+        if step in new:
+            text = _(
+                "Some cases are already past “%(step)s” and have not done it. What should they do?", step=new[step]
+            )
+            options = {str(ApprovalChoice.GO_BACK): _("Go back to it, and repeat the steps after it"), **options}
+        else:
+            text = _(
+                "Without “%(step)s”, the cases that wait there may end at once. What should they do?", step=old[step]
+            )
+        options[""] = _("Stay on their version")
+        questions.append(ApprovalQuestion(APPROVAL_FIELD_PREFIX + step, text, plan.approvals.get(step, ""), options))
+    return sorted(questions, key=lambda question: question.field)
