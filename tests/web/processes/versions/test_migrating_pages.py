@@ -235,3 +235,26 @@ def test_the_previewed_version_is_the_target_even_if_a_newer_one_follows(office:
     office.engine.run_due()
 
     assert office.engine.instance(run).version == 2
+
+
+@pytest.mark.parametrize(
+    ("choice", "step", "recorded"),
+    [("go_back", "check", "ย้อนกลับไปที่: ตรวจทานร่าง"), ("skip", "decide", "ข้ามขั้นตอน: ตรวจทานร่าง")],
+)
+def test_a_case_past_a_new_approval_waits_for_a_choice(office, admin, choice, step, recorded):
+    task = office.start()
+    office.engine.complete(task.id, {"title": "แผน"})
+    old, _new = deploy_longer(office)
+    address = f"/processes/{old}/migrate"
+
+    undecided = html.fromstring(admin.get(address).text)
+    assert not undecided.xpath("//input[@name='run']")
+    (form,) = undecided.xpath("//form[.//input[@name='approval:check']]")
+    form.fields["approval:check"] = choice
+    admin.post(address, confirmation(admin.get(address, query_string=form.form_values()).text))
+    office.engine.run_due()
+
+    assert [moved.element_id for moved in office.engine.tasks()] == [step]
+    assert recorded in admin.get(f"/processes/runs/{task.instance_id}").text
+    admin.post(f"/processes/runs/{task.instance_id}/undo-migration")
+    assert [(back.element_id, back.version) for back in office.engine.tasks()] == [("decide", 1)]
