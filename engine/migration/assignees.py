@@ -51,7 +51,8 @@ def _may_claim(instance: LockedInstance, change: TaskChange) -> bool:
     # Without a port, the assignee's groups are unknown. They stay eligible if every old candidate does.
     if ports.authority is None and ports.identity is None and old and old <= new:
         return True
-    task = task_view({**change.after, **_UNASSIGNED}, instance.deployed.definition)
+    # A task without candidates belongs to its assignee, so the policy has to see them.
+    task = task_view({**change.after, **_UNASSIGNED} if new else change.after, instance.deployed.definition)
     try:
         check_task(instance.tx, "claim", task, actor=Actor(change.before["assignee"]))
     except NotAuthorized:

@@ -28,7 +28,8 @@ Seen = Mapping[str, list[tuple[object, ...]]]
 
 
 def decided(driver: Driver, plan: MigrationPlan, run: Instance, choice: TimeChoice) -> MigrationPlan:
-    """Decide all times that run, also the unchanged ones, for which a dry run does not ask."""
+    """Decide all times that run, also the unchanged ones, for which a dry run does not ask. Skip `earlier`."""
+    plan = plan.edited(approvals={"earlier": "skip"})
     asked = driver.engine.try_migration(plan, run.id).obstacles
     assert {str(obstacle.code) for obstacle in asked} <= {"time_undecided"}, asked
     plan = plan.edited(times={obstacle.to: choice for obstacle in asked})

@@ -268,7 +268,7 @@ def test_a_join_is_found_again_behind_a_new_step(memory_driver: Driver) -> None:
     run = driver.start("p", version=1)
     driver.complete("a")
 
-    verdict = driver.engine.migrate(moving, run.id)
+    verdict = driver.engine.migrate(moving.edited(approvals={"checked": "skip"}), run.id)
 
     assert (verdict.moves, verdict.passed_over) == (True, ("checked",))
     driver.complete("b")

@@ -46,7 +46,7 @@ def obstacles_of(driver, run, plan, promise):
     ],
 )
 def test_an_instance_that_has_advanced_is_migrated_only_if_the_preview_holds(driver, new, completed, expected):
-    run, plan, promise = previewed(driver, chain("abcd"), chain(new))
+    run, plan, promise = previewed(driver, chain("abcd"), chain(new), approvals={"N": "skip"})
     for step in completed:
         driver.complete(step, instance=run)
 
@@ -125,8 +125,9 @@ def test_a_batch_checks_the_instances_that_have_a_promise(driver):
     driver.engine.run_due()
 
     with driver.engine.reading() as read:
-        stayed, moved = read.migration_batches.items(batch.id)
-    assert (stayed.state, moved.state) == (MigrationState.STAYS, MigrationState.MOVED)
+        stayed, unasked = read.migration_batches.items(batch.id)
+    assert (stayed.state, unasked.state) == (MigrationState.STAYS, MigrationState.STAYS)
+    assert [(obstacle.code, obstacle.to) for obstacle in unasked.obstacles] == [("approval_undecided", "N")]
     assert [(obstacle.code, obstacle.to) for obstacle in stayed.obstacles] == [("misses_step", "N")]
 
 

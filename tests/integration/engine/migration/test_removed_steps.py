@@ -107,4 +107,4 @@ def test_no_suggestion_skips_a_new_step_and_a_bad_due_date_is_an_obstacle(driver
     run = driver.engine.start("p", version=1).id
 
     assert codes(driver, moving, run) == ["no_place"]
-    assert codes(driver, moving.edited({"gone": "sign"}), run) == ["expression_failed"]
+    assert codes(driver, moving.edited({"gone": "sign"}), run) == ["approval_undecided", "expression_failed"]
