@@ -279,7 +279,7 @@ FINISHERS = {
 
 
 def migrate_to_newest(engine, instance_ids):
-    """Upgrade the shipped processes, and migrate the instances with the choices that the migration page suggests."""
+    """Upgrade the shipped processes, and migrate the instances as the page suggests, skipping passed approvals."""
     deploy_definitions(engine)
     for instance_id in instance_ids:
         instance = engine.instance(instance_id)
@@ -289,7 +289,8 @@ def migrate_to_newest(engine, instance_ids):
         newest = _newest_version(engine, process)
         with engine.unit_of_work() as uow:
             plan = uow.migrations.between(process, instance.version, newest)
-            plan, _verdict = uow.migrations.try_with_default_times(plan, instance_id)
+            plan, verdict = uow.migrations.try_with_default_times(plan, instance_id)
+            plan = plan.edited(approvals=dict.fromkeys(verdict.undecided_approvals, "skip"))
             obstacles = uow.migrations.try_out(plan, instance_id).obstacles
             new_times = (obstacle.to for obstacle in obstacles if obstacle.code is ObstacleCode.NOTHING_TO_KEEP)
             plan = plan.edited(times=dict.fromkeys(new_times, TimeChoice.RESTART))

@@ -13,7 +13,8 @@ def _run(story):
 
 
 def _preview(story, target=2):
-    verdict = story.engine.try_migration(story.engine.plan_migration(PLAN, 1, target), _run(story))
+    plan = story.engine.plan_migration(PLAN, 1, target).edited(approvals={"new": "skip"})
+    verdict = story.engine.try_migration(plan, _run(story))
     assert verdict.moves, verdict.obstacles
     (change,) = verdict.changes
     assert (change.element_id, change.is_new) == ("new", True)
