@@ -11,6 +11,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import partial
 from typing import Any, ParamSpec, TypeVar, cast
 
+from typing_extensions import override
+
 from saanphaen.engine.errors import AsyncCallback
 
 P = ParamSpec("P")
@@ -53,15 +55,19 @@ class SynchronousFunctions(Mapping[str, Callable[P, T]]):
         for key, function in functions.items():
             synchronous(f"{name}[{key!r}]", function)
 
+    @override
     def __getitem__(self, key: str) -> Callable[P, T]:
         return _checking_result(f"{self._name}[{key!r}]", self._functions[key])
 
+    @override
     def __contains__(self, key: object) -> bool:
         return key in self._functions
 
+    @override
     def __iter__(self) -> Iterator[str]:
         return iter(self._functions)
 
+    @override
     def __len__(self) -> int:
         return len(self._functions)
 

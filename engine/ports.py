@@ -7,6 +7,8 @@ from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final, Protocol, SupportsIndex, runtime_checkable
 
+from typing_extensions import override
+
 from saanphaen.engine.arguments import group_names
 
 if TYPE_CHECKING:
@@ -52,6 +54,7 @@ class Actor:
         if self.id == _SYSTEM_ID and (self.capacity or "") in SYSTEM_CAPACITIES:
             object.__setattr__(self, "capacity", "user")
 
+    @override
     def __reduce_ex__(self, protocol: SupportsIndex) -> str | tuple[Any, ...]:
         """Keep the identity of `SYSTEM` when it is copied or pickled."""
         return "SYSTEM" if self is SYSTEM else object.__reduce_ex__(self, protocol)

@@ -49,7 +49,7 @@ class _EndSearch:
         self._paths = paths
         self._must_terminate = must_terminate
         self._ending: set[str] = set()
-        elements = list(reversed(paths.process.elements.values()))
+        elements = list(paths.process.elements.values())[::-1]
         count = -1
         while count != len(self._ending):
             count = len(self._ending)

@@ -58,7 +58,7 @@ def load_taken_flows(tx: Transaction, instance_id: int) -> dict[str, int]:
     return {flow: row.seq for row in rows for flow in codec.loads(row.details).get("flows", ())}
 
 
-def _not_undone(migration_entries: Sequence[Row[Any]]) -> list[ColumnElement[bool]]:
+def _not_undone(migration_entries: Sequence[Row[*tuple[Any, ...]]]) -> list[ColumnElement[bool]]:
     """Return conditions that leave out the history between each migration and its undo."""
     return [
         ~_HISTORY_COLUMNS.seq.between(migration.seq, next_entry.seq)

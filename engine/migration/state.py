@@ -76,7 +76,7 @@ def migrate(
     write_parts(old)
     new = RunningInstance(route.target, context, parts)
     load_head(new)
-    choices = check and ApprovalChoices(new, route, check, partial(_evaluate_condition, new))
+    choices = None if check is None else ApprovalChoices(new, route, check, partial(_evaluate_condition, new))
     if choices is not None:
         choices.apply(before, [step for step in placement.steps if step[0] in route.redirects])
         if choices.obstacles:

@@ -19,6 +19,7 @@ from saanphaen.workflows.install import deploy_definitions, open_with
 from saanphaen.workflows.plans.consultation.parties import Party
 from tests.acceptance.story import Story
 from tests.support.clock import ManualClock
+from tests.support.engine.members import CapacityAsGroup
 from tests.support.speedups.database_cache import fill_once
 from tests.support.speedups.scenario_cache import known_ways, register_cacheable_engine
 
@@ -66,7 +67,14 @@ def days_between(_session: Session, start: dt.datetime, end: dt.datetime, _unit:
 def begun_story(database_url: str, folder: Path, **parts: Any) -> Iterator[Story]:
     """Open an engine with the shipped processes and these parts, and close it after the story."""
     clock = ManualClock()
-    open_engine = partial(open_with, database_url, clock=clock, parties=NoParties(), roles=ROLES, **parts)
+    open_engine = partial(
+        open_with,
+        database_url,
+        clock=clock,
+        parties=NoParties(),
+        roles=ROLES,
+        **{"identity": CapacityAsGroup()} | parts,
+    )
 
     def deploy() -> None:
         with closing(open_engine()) as first:

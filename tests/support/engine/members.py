@@ -1,4 +1,4 @@
-"""A user directory for tests in which people act under their bare names."""
+"""User directories for tests in which people act without naming their groups."""
 
 from collections.abc import Iterable
 
@@ -12,3 +12,10 @@ class Members:
 
     def groups_of(self, _session, actor, _at) -> frozenset[str]:
         return self._groups if actor.id in self._people else frozenset()
+
+
+class CapacityAsGroup:
+    """An identity provider that puts everybody in the group that their capacity names."""
+
+    def groups_of(self, _session, actor, _at) -> frozenset[str]:
+        return frozenset({actor.capacity})

@@ -7,7 +7,7 @@ from lxml import html
 
 def confirmation(page: str) -> dict[str, list[str]]:
     """Return what a browser sends when the administrator confirms a preview."""
-    (form,) = html.fromstring(page).xpath("//form[.//input[@name='seen']]")
+    (form,) = html.fromstring(page).xpath("//form[.//input[@name='shown']]")
     fields: dict[str, list[str]] = {}
     for name, value in form.form_values():
         fields.setdefault(name, []).append(value)
