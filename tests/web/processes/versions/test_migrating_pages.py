@@ -208,7 +208,7 @@ def test_a_case_that_passes_a_promised_step_stays_and_can_be_previewed_again(
     assert 'data-outlook="passed"' in second_preview
     visible_choices = "//select[@name='place:decide'][not(ancestor::details)]/option/@value"
     assert "check" in html.fromstring(second_preview).xpath(visible_choices)
-    admin.post(address, confirmation(second_preview))
+    admin.post(address, confirmation(admin.get(f"{link}&approval:check=skip").text))
     office.engine.run_due()
     assert office.engine.instance(hasty.instance_id).version == 2
 
