@@ -33,6 +33,7 @@ class OpenIdProvider:
         self.asked: dict[str, str] = {}
         self.is_down = False
         self.refuses = ""
+        self.silent_endpoint = ""  # It never answers, and waits until the client hangs up.
         self.key = ECKey.generate_key("P-256", {"kid": "1", "use": "sig", "alg": "ES256"})
         self.signs_with = self.key
         self._codes: dict[str, dict[str, str]] = {}
@@ -62,7 +63,9 @@ class OpenIdProvider:
 
     def _answer(self, handler: BaseHTTPRequestHandler, path: str, query: dict[str, str]) -> None:
         endpoint = path.removeprefix("/realms/office")
-        if self.is_down:
+        if endpoint == self.silent_endpoint:
+            handler.rfile.read()
+        elif self.is_down:
             _send_json(handler, {}, 503)
         elif endpoint == "/.well-known/openid-configuration":
             _send_json(handler, self._discovery_document())

@@ -108,6 +108,25 @@ def test_a_worker_keeps_its_connection_after_a_completion(api, house, waiters):
         assert answer(house, connection)[0] == status
 
 
+def test_the_job_of_a_worker_that_stays_silent_goes_to_another_after_its_timeout(api, house, waiters):
+    silent_token, other_token = api.token(), api.token()
+    silent = poll(house, silent_token)
+    waiters(1)
+    instance = start(api)
+    (job,) = answer(house, silent)[1]["jobs"]
+    completion = f"/v2/jobs/{job['jobKey']}/completion"
+    other = poll(house, other_token)
+    waiters(1)
+
+    api.product.clock.advance(seconds=ASK["timeout"] / 1000 + 1)
+
+    assert [taken["jobKey"] for taken in answer(house, other)[1]["jobs"]] == [job["jobKey"]]
+    for connection, token, status in ((silent, silent_token, 409), (other, other_token, 204)):
+        connection.sendall(request(token, completion, {"variables": {"status": status}}))
+        assert answer(house, connection)[0] == status
+    assert api.engine.variables(instance)["status"] == 204
+
+
 def test_a_poll_that_was_abandoned_in_the_queue_takes_no_job(api):
     start(api)
     assert api.client().post(ACTIVATION, json=ASK, environ_overrides={ABANDONED: lambda: True}).json == {"jobs": []}

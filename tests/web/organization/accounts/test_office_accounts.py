@@ -12,6 +12,7 @@ from saanphaen.engine import SYSTEM
 from saanphaen.web.cli.doctor import providers as doctor
 from saanphaen.web.cli.doctor.findings import Status
 from saanphaen.web.organization.accounts import identities, service
+from saanphaen.web.organization.accounts.authentication import openid_client, provider_status
 from saanphaen.web.organization.accounts.authentication.provider_status import CACHE_DURATION
 from saanphaen.web.organization.accounts.credentials import two_factor
 from saanphaen.web.organization.accounts.invites.invitees import count_invitees
@@ -202,6 +203,25 @@ def test_a_provider_that_is_down_or_refuses_is_told_in_words(site: Site) -> None
     site.clock.advance(seconds=CACHE_DURATION.seconds)
     site.provider.refuses = "access_denied"
     assert come(site.visitor()).status_code == 422
+
+
+@pytest.mark.parametrize("endpoint", ["/.well-known/openid-configuration", "/token", "/jwks"])
+def test_a_silent_provider_is_given_up_on_and_works_again_later(site, monkeypatch, endpoint):
+    site.tie(site.open_account())
+    browser = site.visitor()
+    site.provider.silent_endpoint = endpoint
+    monkeypatch.setattr(provider_status, "_TIMEOUT", 1)
+    monkeypatch.setattr(openid_client, "TIMEOUT_SECONDS", 1)
+
+    answer = come(browser) if endpoint in {"/token", "/jwks"} else browser.post("/sign-in/with/office")
+
+    assert answer.status_code == 503
+    assert 'name="password"' in answer.text
+    assert not is_in(browser)
+    site.provider.silent_endpoint = ""
+    site.clock.advance(seconds=CACHE_DURATION.seconds)
+    assert come(browser).status_code == 303
+    assert is_in(browser)
 
 
 def test_nobody_is_sent_to_a_provider_that_went_down_after_a_good_sign_in(site: Site) -> None:
