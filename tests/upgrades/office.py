@@ -104,7 +104,7 @@ def hold_meeting(office, meeting_id):
             record_attendance(uow, meeting_id, Attendance([member.seat for member in meeting.members], {}))
             for item in meeting.items:
                 resolve(uow, meeting_id, item.id, {"outcome": "note"})
-        meetings.close(uow, meeting_id, dt.time(12))
+        meetings.close(uow, meeting_id)
 
 
 def sign_minutes(office, meeting_id, outcome="sign"):

@@ -14,14 +14,14 @@ from werkzeug.wrappers import Response
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading, composition, directory, reading, transact
-from saanphaen.web.core.forms.date_ranges import UNTIL_TODAY
+from saanphaen.web.core.forms.date_ranges import ANY_PAST_DATE
 from saanphaen.web.core.forms.people_picker import whole_register
 from saanphaen.web.core.inputs import Action, ByKey, Code, Many, OneOf, Parameter, QueryOrAction, SearchText
 from saanphaen.web.core.pagination import cursor_page, int_cursor
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import requires_role
-from saanphaen.web.core.record_forms import Day, FilterForm
+from saanphaen.web.core.record_forms import FilterForm, PastDay
 from saanphaen.web.core.task_forms import Hits
 from saanphaen.web.core.task_panels.registry import TaskSubject
 from saanphaen.web.core.text.notifications import DELIVERY_STATES, MESSAGE_KINDS, describe_delivery_failure
@@ -57,7 +57,7 @@ class DayFilter(FilterForm):
 
     name_prefix = "v:"
 
-    day = Day(_l("Sent on this day"), required=False, within=UNTIL_TODAY)
+    day = PastDay(_l("Sent on this day"), required=False, within=ANY_PAST_DATE)
     typed_parts = ByKey("v:day:")
 
 

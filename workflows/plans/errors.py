@@ -309,3 +309,10 @@ class LetterRequired(DomainError):
 
     code = "letter_required"
     user_message = N_("Record the letter to complete this task.")
+
+
+class InvalidClosingTime(DomainError):
+    """The closing time is not a time after the start."""
+
+    code = "meeting_closing_time_invalid"
+    user_message = N_("Enter a closing time after the meeting's start, such as 12:30.")

@@ -18,8 +18,9 @@ from saanphaen.workflows.budget.project_changes.projects import find_project
 from saanphaen.workflows.budget.project_changes.proposals import ProjectEdit
 from saanphaen.workflows.budget.project_changes.queries import report_entries
 from saanphaen.workflows.budget.project_changes.values import BODIES, ProjectChangeStep
+from saanphaen.workflows.core.calendar.recorded_dates import DateOutOfOrder
 from saanphaen.workflows.plans.errors import LetterRequired
-from saanphaen.workflows.plans.paper_records.errors import BodyNotExternal, DateOutOfOrder
+from saanphaen.workflows.plans.paper_records.errors import BodyNotExternal
 from saanphaen.workflows.processes.definitions import bundle
 from tests.support.budget.ledger import DAY, MILLION, project_rows
 from tests.support.budget.project_changes import ANSWERS, CUT, ChangeOffice

@@ -44,5 +44,5 @@ def send(browser, *amounts, day=20, url=ENTRY, **values):
     """Fill in the entry form, with the amounts in its first rows."""
     (form,) = html.fromstring(browser.get(url).text).xpath("//main//form")
     typed = dict(zip(form.xpath(".//td/input/@name"), amounts, strict=False))
-    date = {"as_of:day": day, "as_of:month": 10, "as_of:year": 2568}
+    date = {"as_of:day": day, "as_of:month": 10, "as_of:year": 2569}
     return browser.post(form.action, dict(form.form_values()) | typed | named(date | values))

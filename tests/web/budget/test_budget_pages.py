@@ -82,7 +82,7 @@ def answer(browser, page, **more):
     [
         (["2,000,000,000"], {}, "2,000,000,000", 2_000_000_000),
         (["19,000,000", "19,000,000"], {}, "38,000,000", 38_000_000),
-        (["1,000"], {"as_of:year": 2559}, "2559", 1_000),
+        (["1,000"], {"as_of:year": 2568}, "2568", 1_000),
     ],
 )
 def test_an_implausible_letter_is_recorded_only_after_confirmation(office, amounts, values, quoted, baht):

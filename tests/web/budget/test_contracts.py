@@ -29,6 +29,7 @@ from saanphaen.workflows.budget.monitoring.schedule import Schedule, set_schedul
 from saanphaen.workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
 from saanphaen.workflows.budget.monitoring.year_end.errors import FiguresDisagree, ProjectIsShort
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import DateOutOfOrder
 from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.budget.progress import ReportOffice, report, request_now
 from tests.support.budget.year_end import YearEndOffice
@@ -217,7 +218,7 @@ def test_impossible_contracts_are_refused(office):
 
     with pytest.raises(errors.DuplicateContract):
         run(office, record_contract, project_id=1, terms=recorded)
-    with pytest.raises(errors.DatesOutOfOrder):
+    with pytest.raises(DateOutOfOrder):
         run(office, record_contract, project_id=1, terms=ends_before_it_is_signed)
     with pytest.raises(errors.SharesMismatch):
         run(office, record_contract, project_id=1, terms=shares_are_below_the_value)
@@ -279,7 +280,7 @@ def test_a_contract_that_both_linked_years_have_counts_once_and_says_so(office):
     run(office, record_contract, 1, Terms(8 * MILLION, january(4), number="20/2570", shares=shares))
     office.clock.set("2027-10-20T10:00:00+07:00")
     later = run(office, funded_year, office.unit, 2571, rows=highway("next", 10))
-    copy = run(office, record_contract, 2, Terms(4 * MILLION, january(4), number="๒๐/๒๕๗๐"))
+    copy = run(office, record_contract, 2, Terms(4 * MILLION, dt.date(2027, 10, 1), number="๒๐/๒๕๗๐"))
     run(office, set_schedule, later.id, 2, Schedule(continues_id=1))
     run(office, report, later, "next", spending={2: Spending(None, MILLION)})
 

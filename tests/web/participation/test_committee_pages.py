@@ -43,6 +43,7 @@ from tests.support.files.letters import docx_text
 from tests.support.files.pdf_text import bare
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
 from tests.support.pages.form_users import send_drawn_form
+from tests.support.pages.recorded_dates import message_at
 from tests.support.participation.committees import (
     SIX_SEATS,
     TODAY,
@@ -203,7 +204,19 @@ def test_the_notice_is_a_letter_on_the_letterhead(office):
     assert "Reason for cancelling the meeting:" in page
 
 
+def test_a_meeting_closes_no_later_than_now(office):
+    sitting, browser = MeetingInSession(office), office.browser("secretary")
+    office.clock.advance(minutes=45)
+
+    refused = OpenForm(browser, f"/meetings/{sitting.id}", "ends:time").send({"act": "close", "ends:time": "23:00"})
+
+    assert "ขณะนี้เวลา 10:15 น." in message_at(refused, "ends:time")
+    assert OpenForm(browser, refused, "ends:time").send({"act": "close", "ends:time": "10:15"}).status_code == 303
+    assert office.rows(Meeting)[0].ends == dt.time(10, 15)
+
+
 def test_returned_minutes_are_corrected_while_the_resolution_holds(office):
+    office.clock.advance(hours=3)
     sitting, browser = MeetingInSession(office), office.browser("secretary")
     meeting = f"/meetings/{sitting.id}"
     url = f"{meeting}/items/{sitting.item('คำขอ').id}"

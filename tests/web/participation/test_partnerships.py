@@ -1,5 +1,6 @@
 """The forms of partnerships, and what the public sees and offers."""
 
+import datetime as dt
 import io
 from contextlib import closing
 
@@ -14,7 +15,10 @@ from tests.acceptance.story import A_PDF
 from tests.support.budget.ledger import funded_year
 from tests.support.budget.project_changes import ChangeOffice
 from tests.support.budget.proposals import register_plan
+from tests.support.core.task_forms import date_fields
+from tests.support.pages.edit_forms import OpenForm
 from tests.support.pages.form_users import send_drawn_form
+from tests.support.pages.recorded_dates import message_at
 from tests.support.participation.partnerships import PARTNER, dated, deliver, fields, pledge, proposed, recorded
 
 PUBLIC = "/p/TH-55/support/project/water"
@@ -109,6 +113,24 @@ def test_an_edit_keeps_deliveries_and_shows_an_error_at_its_row(office):
     (one,) = office.rows(Commitment)
     assert (one.delivered, one.about, one.owner_code, bool(one.kept_on)) == (300_00, "road", "TH-55-A1", True)
     assert office.rows(Partnership)[0].is_public
+
+
+def test_a_delivery_follows_the_signature_also_after_a_correction(office):
+    with office.engine.unit_of_work() as uow:
+        made = recorded(uow, "TH-55", pledge(uow))
+    office.clock.advance(days=2)
+    planner, url = office.browser("planner"), f"/partnerships/{made.id}"
+    day_before, day_after = (date_fields("day", made.signed_on + dt.timedelta(days=days)) for days in (-1, 1))
+    same_day = date_fields("day", made.signed_on)
+
+    delivery = OpenForm(planner, f"{url}/commitments/{made.commitments[0].id}", "v:day:day")
+    early = delivery.send({"v:amount": "300", "v:reference": "ใบเสร็จ 1", **day_before})
+    assert "ก่อนวันที่ลงนาม" in message_at(early, "v:day:day")
+    assert OpenForm(planner, early, "v:day:day").send(same_day).status_code == 303
+
+    late = OpenForm(planner, f"{url}/edit").send({"v:reason": "พิมพ์ผิด", **day_after})
+    assert "หลังวันที่ส่งมอบครั้งแรก" in message_at(late, "v:day:day")
+    assert OpenForm(planner, late).send(day_before).status_code == 303
 
 
 def test_an_owner_records_help_in_kind_and_a_double_click_counts_once(office):

@@ -12,10 +12,10 @@ from sqlalchemy.orm import QueryableAttribute
 from typing_extensions import override
 
 from saanphaen.web.core.composition import Reading
-from saanphaen.web.core.forms.date_ranges import UNTIL_TODAY, limit_years_from_today
+from saanphaen.web.core.forms.date_ranges import ANY_PAST_DATE, limit_years_from_today
 from saanphaen.web.core.forms.people_picker import People, whole_register
 from saanphaen.web.core.inputs import Button, Code, QueryOrAction
-from saanphaen.web.core.record_forms import Choice, Day, FilterForm, Search
+from saanphaen.web.core.record_forms import Choice, FilterForm, PastDay, PlannedDay, Search
 from saanphaen.web.core.text.template_texts import language
 from saanphaen.workflows.core.calendar import moment_of
 from saanphaen.workflows.core.form_values import day, text
@@ -70,9 +70,9 @@ class AuditSearchForm(QueryOrAction, FilterForm):
     cycle = Choice[str](_l("Planning cycle"), required=False)
     person = Search(_l("Person"), required=False)
     act = Choice[str](_l("Action type"), required=False)
-    first = Day(_l("From date"), required=False, within=UNTIL_TODAY)
+    first = PastDay(_l("From date"), required=False, within=ANY_PAST_DATE)
     # The last day may be in the future, such as the end of this fiscal year.
-    last = Day(
+    last = PlannedDay(
         _l("To date"),
         required=False,
         within={"earliest": ["=first", limit_years_from_today(-60)], "latest": limit_years_from_today(1)},

@@ -29,8 +29,8 @@ from saanphaen.web.core.permissions.route_guards import requires_admin_or_audito
 from saanphaen.web.core.record_forms import (
     Checklist,
     Choice,
-    Day,
     Form,
+    PlannedDay,
     Search,
     Text,
 )
@@ -72,7 +72,7 @@ class AccountForm(Form):
     unit = Choice[str](FIELDS["unit"], hint=_l("The system sees this unit and those below it."))
     office = Search(_l("Use one office as the unit instead"), OFFICES, required=False)
     scopes = Checklist[str](FIELDS["scopes"])
-    last_day = Day(
+    last_day = PlannedDay(
         FIELDS["last_day"],
         within={"earliest": limit_years_from_today(0), "latest": {**limit_years_from_today(0), "days": MAX_DAYS}},
     )

@@ -18,6 +18,7 @@ from saanphaen.web.core.task_forms.field_tree import MAX_ROWS, FieldNode, Tree
 from saanphaen.web.core.task_forms.schema import UPLOAD
 from saanphaen.web.core.task_forms.values import MAX_DIGITS, value_to_inputs
 from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.web.processes.tasks.page_sections.older_forms import with_date_limits
 from saanphaen.web.processes.tasks.page_sections.panel_answers import keys_answered_before
 from saanphaen.web.processes.tasks.uploads import file_options
 from saanphaen.workflows.plans.process.completion import Submission
@@ -36,7 +37,7 @@ def read_submission(uow: UnitOfWork, task: Task, variables: Mapping[str, object]
     except FormSchemaError as error:
         raise StateConflict(f"The task's form cannot be checked. Deploy a corrected form. {error}") from error
     form = TaskForm(
-        schema,
+        with_date_limits(task.form_id, schema),
         evaluate=evaluate,
         today=bangkok_date(uow.now),
         days=task_reference_dates(uow, task),

@@ -13,14 +13,26 @@ from typing_extensions import override
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.budget.labels import continuation_question
 from saanphaen.web.core.composition import Reading
-from saanphaen.web.core.forms.date_ranges import ISSUED_DATE_LIMITS, limit_years_from_today
-from saanphaen.web.core.record_forms import Checkbox, Choice, Day, EditForm, Form, Group, LongText, Money, Text
+from saanphaen.web.core.forms.date_ranges import limit_years_from_today
+from saanphaen.web.core.record_forms import (
+    Checkbox,
+    Choice,
+    EditForm,
+    Form,
+    Group,
+    LongText,
+    Money,
+    PastDay,
+    PlannedDay,
+    Text,
+)
 from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.core.text.years import format_year
-from saanphaen.workflows.budget.contracts.commands import lock_contracts
+from saanphaen.workflows.budget.contracts.commands import latest_contract_event, lock_contracts
 from saanphaen.workflows.budget.contracts.errors import ContinuationUnknown
 from saanphaen.workflows.budget.contracts.shares import ProjectContracts
 from saanphaen.workflows.budget.ledger.contracts.values import Contract, ShareKey, Terms
+from saanphaen.workflows.core.calendar.recorded_dates import start_of_fiscal_year
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 from saanphaen.workflows.core.money import format_baht
@@ -32,12 +44,12 @@ class _TermsForm(Form):
     """The terms of a contract. Its shares are optional, because they can be proposed."""
 
     value = Money(_l("Contract value (baht)"), hint=_l("The whole contract, for all its years."))
-    signed_on = Day(_l("Date of signature"), within=ISSUED_DATE_LIMITS)
+    signed_on = PastDay(_l("Date of signature"))
     activity = Choice[str](_l("Activity"), required=False, empty="", one_of=True)
     number = Text(_l("Contract number"), limit=100, required=False)
     contractor = Text(_l("Contractor"), limit=300, required=False)
     is_company = Checkbox(_l("The contractor is a juristic person, whose name may be published"))
-    ends_on = Day(
+    ends_on = PlannedDay(
         _l("End of the contract"),
         required=False,
         within={"earliest": limit_years_from_today(-60), "latest": limit_years_from_today(10)},
@@ -53,7 +65,8 @@ class _TermsForm(Form):
             self.change("activity", choices={key.activity_uid: name for key, name in own.items()})
         else:
             self.omit("activity")
-        self.change("signed_on", hint=_including_totals(current))
+        self.change("signed_on", hint=_including_totals(current), after=[current.start_of_work])
+        self.change("signed_on", usually_after=[start_of_fiscal_year(current.fiscal_years[0])])
         if contract is None:
             self.change("value", reference=current.ledger.projects[current.project.id].budget)
         group = Group(_("Yearly shares"))
@@ -109,10 +122,9 @@ class AmendContractForm(_TermsForm, EditForm[Contract]):
 
     merges = False  # The shares must add up to the value.
 
-    changed_on = Day(
+    changed_on = PastDay(
         _l("Date of the amendment"),
         required=False,
-        within=ISSUED_DATE_LIMITS,
         hint=_l("Leave this empty to correct a typing mistake."),
         stored=False,
     )
@@ -146,7 +158,7 @@ class AmendContractForm(_TermsForm, EditForm[Contract]):
 class CancelContractForm(Form):
     """The cancellation of a contract. It suggests the amount that is known to be paid."""
 
-    changed_on = Day(_l("Date of the cancellation"), within=ISSUED_DATE_LIMITS)
+    changed_on = PastDay(_l("Date of the cancellation"))
     owed = Money(
         _l("Paid or still owed under this contract (baht)"),
         hint=_l("This amount stays in the project's total. The rest becomes free for a new contract."),
@@ -158,6 +170,7 @@ class CancelContractForm(Form):
         self._contract = contract
         self._paid = current.paid_shares(contract).total()
         super().__init__({"owed": self._paid or None})
+        self.change("changed_on", after=[latest_contract_event(contract)])
 
     @override
     def questions(self, _read: Reading, /) -> list[str]:

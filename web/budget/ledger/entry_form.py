@@ -19,18 +19,30 @@ from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.forms.confirm_questions import amount_question
 from saanphaen.web.core.inputs import Button, OneOf, Query
-from saanphaen.web.core.record_forms import Checkbox, Day, FieldSet, Form, Hidden, Money, Rows, Text
+from saanphaen.web.core.record_forms import (
+    Checkbox,
+    FieldSet,
+    Form,
+    Hidden,
+    Money,
+    PastDay,
+    Rows,
+    Text,
+)
 from saanphaen.web.core.task_forms import Field
 from saanphaen.web.core.task_forms.bound_form import FormError
-from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.core.text.value_messages import INVALID_AMOUNT
-from saanphaen.web.core.text.years import format_year
 from saanphaen.workflows.budget.ledger.command_support import MAX_TEXT
 from saanphaen.workflows.budget.ledger.errors import BudgetChanged, TotalMismatch
 from saanphaen.workflows.budget.ledger.follow_up import DOCUMENTS
 from saanphaen.workflows.budget.ledger.funds import last_transfer_id
 from saanphaen.workflows.budget.ledger.models import BudgetYear
-from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement
+from saanphaen.workflows.budget.ledger.statements import (
+    NewLine,
+    NewStatement,
+    earliest_statement_day,
+    usual_statement_day,
+)
 from saanphaen.workflows.budget.ledger.states import StatementKind
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.errors import DomainError
@@ -77,7 +89,7 @@ class EntryForm(Form):
 
     revision = Hidden(int)
     reference = Text(_l("Document number"), limit=300)
-    as_of = Day(_l("Document date"))
+    as_of = PastDay(_l("Document date"))
     stated_total = Money(_l("Total in the document (baht)"), required=False, signed=True)
     in_full = Checkbox(_l("Lines that I leave empty receive their full amount"))
     includes_transfers = Checkbox(INCLUDES_TRANSFERS)
@@ -89,7 +101,6 @@ class EntryForm(Form):
         from saanphaen.workflows.budget.ledger.typed.manual_entry import entry_rows
 
         query = EntryQuery()
-        self._fiscal_year = year.fiscal_year
         self.kind = query.kind
         self.previous, self.rows = entry_rows(read.session, year.id, self.kind)
         self.previous_id = self.previous.id if self.previous else 0
@@ -109,6 +120,13 @@ class EntryForm(Form):
         values = {"as_of": corrected.as_of, "reference": corrected.reference} if corrected else {}
         super().__init__({**values, "includes_transfers": self._included_all_transfers, "revision": self.previous_id})
         self.change("reference", required=self.is_letter)
+        today = day_of(read.now)
+        self.change(
+            "as_of",
+            after=[earliest_statement_day(self.kind, year.fiscal_year, today)],
+            usually_after=[usual_statement_day(self.kind, year.fiscal_year, today)],
+            stored_days=[corrected.as_of] if corrected else [],
+        )
         if not self._last_transfer_id:
             self.omit("includes_transfers")
         self._amounts: dict[str, int | None] = {}
@@ -139,7 +157,7 @@ class EntryForm(Form):
             self.add_error(
                 "in_full", _("Some recorded lines have no full amount. Clear this box and type the amounts.")
             )
-        for mistake in typing_mistakes(self._entered, day_of(read.now)):
+        for mistake in typing_mistakes(self._entered):
             self.show_refusal(mistake)
         if self.errors:
             return
@@ -168,18 +186,11 @@ class EntryForm(Form):
 
     @override
     def questions(self, read: Reading, /) -> list[str]:
-        from saanphaen.workflows.budget.ledger.typed.manual_entry import is_far_from_year, large_amounts
+        from saanphaen.workflows.budget.ledger.typed.manual_entry import large_amounts
 
         statement = self._entered
         large = large_amounts(read.session, self._year_id, self.rows, statement.lines, is_additive=self.is_letter)
-        questions = [amount_question(amount.line or _("Total"), amount.satang, amount.reference) for amount in large]
-        is_new_date = self.corrected is None or self.corrected.as_of != statement.as_of
-        if is_new_date and is_far_from_year(statement.as_of, self._fiscal_year):
-            values = {"date": long_date(statement.as_of), "year": format_year(self._fiscal_year)}
-            questions.append(
-                _("%(date)s is more than a year away from fiscal year %(year)s. Check the year.", **values)
-            )
-        return questions
+        return [amount_question(amount.line or _("Total"), amount.satang, amount.reference) for amount in large]
 
     def _last_movement(self, read: Reading) -> int:
         """Return the id of the last movement that the statement's amounts already include."""

@@ -15,7 +15,7 @@ from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
-from saanphaen.web.core.record_forms import Choice, Day, EditForm, Text
+from saanphaen.web.core.record_forms import Choice, EditForm, PlannedDay, Text
 from saanphaen.web.core.text.years import format_year
 from saanphaen.workflows.budget.ledger.models import YearProject
 from saanphaen.workflows.budget.ledger.permissions import readable_project
@@ -37,12 +37,12 @@ class ScheduleForm(EditForm[Schedule]):
     merges = False
 
     continues_id = Choice[int | None](_l("The same project in an earlier year"), required=False)
-    planned_end = Day(
+    planned_end = PlannedDay(
         _l("Planned end"),
         required=False,
         hint=_l("Only for work that spans years. Leave it empty for work that starts again every year."),
     )
-    extended_end = Day(_l("End after the extension"), required=False)
+    extended_end = PlannedDay(_l("End after the extension"), required=False)
     extension_letter = Text(_l("Number and date of the extension letter"), limit=300, required=False)
     reason = Text(_l("Reason, if you correct a date"), limit=MAX_REASON_LENGTH, required=False, stored=False)
 

@@ -22,9 +22,8 @@ from saanphaen.web.budget.monitoring.withdrawal_figures import year_figures, yea
 from saanphaen.web.budget.statements import labels
 from saanphaen.web.budget.statements.comparison import StatementComparison, statement_label
 from saanphaen.web.core.composition import Reading
-from saanphaen.web.core.forms.date_ranges import UNTIL_TODAY
 from saanphaen.web.core.inputs import Parameter, QueryOrAction
-from saanphaen.web.core.record_forms import Checkbox, Day, Form, Text
+from saanphaen.web.core.record_forms import Checkbox, Form, PastDay, Text
 from saanphaen.web.core.text.formatting import bangkok_date
 from saanphaen.web.core.text.imports.causes import notices, visible_warnings
 from saanphaen.web.core.text.imports.spreadsheets import describe_import_finding
@@ -35,6 +34,8 @@ from saanphaen.workflows.budget.ledger import imports
 from saanphaen.workflows.budget.ledger.command_support import writable_year
 from saanphaen.workflows.budget.ledger.funds import last_transfer_id
 from saanphaen.workflows.budget.ledger.lines import current_statements, load_statement_lines
+from saanphaen.workflows.budget.ledger.models import BudgetYear
+from saanphaen.workflows.budget.ledger.statements import earliest_statement_day, usual_statement_day
 from saanphaen.workflows.budget.ledger.states import StatementKind
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
 from saanphaen.workflows.imports.readers.findings import Code
@@ -55,13 +56,18 @@ class DetailsForm(Form):
 
     name_prefix = "v:"
 
-    as_of = Day(_l("Date of the document"), within=UNTIL_TODAY)
+    as_of = PastDay(_l("Date of the document"))
     reference = Text(_l("Reference number"), limit=300, required=False)
     includes_transfers = Checkbox(INCLUDES_TRANSFERS)
     shown = Parameter(str, default="")  # The effect that the preview showed.
 
-    def __init__(self, read: Reading, *, has_transfers: bool) -> None:
-        super().__init__({"as_of": bangkok_date(read.now), "includes_transfers": True})
+    def __init__(self, read: Reading, stored: StoredImport, *, has_transfers: bool) -> None:
+        today = bangkok_date(read.now)
+        super().__init__({"as_of": today, "includes_transfers": True})
+        kind = imports.stage_of(stored)
+        year = read.session.get_one(BudgetYear, int(stored.scope)).fiscal_year
+        self.change("as_of", after=[earliest_statement_day(kind, year, today)])
+        self.change("as_of", usually_after=[usual_statement_day(kind, year, today)])
         if not has_transfers:
             self.omit("includes_transfers")
 
@@ -135,7 +141,7 @@ class BudgetImporter(TableImporter):
             "replaces": replaces,
             "effect": effect,
             "is_unseen": self._details is not None and self._details.shown not in {"", effect},
-            "details_form": self._details or DetailsForm(read, has_transfers=has_transfers),
+            "details_form": self._details or DetailsForm(read, stored, has_transfers=has_transfers),
         }
         return ImportPage("budget/statements/preview.html", context | _findings_context(stored))
 
@@ -150,7 +156,7 @@ class BudgetImporter(TableImporter):
     def accepts_details(self, read: Reading, stored: StoredImport) -> bool:
         """Validate the preview's fields, which `apply` or the next `preview` then uses."""
         has_transfers = bool(last_transfer_id(read.session, self.year_id))
-        self._details = DetailsForm(read, has_transfers=has_transfers)
+        self._details = DetailsForm(read, stored, has_transfers=has_transfers)
         return self._details.validate() and self._details.shown in {"", self._effect(read, stored)}
 
     @override

@@ -22,6 +22,7 @@ from saanphaen.web.core.text.labels import BODIES, closed_up, label
 from saanphaen.web.core.text.periods import period_label
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.core.text.years import format_year, official_years
+from saanphaen.workflows.core.calendar.recorded_dates import DateAfterLaterEvent, DateOutOfOrder
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.form_values import as_day
 from saanphaen.workflows.imports.undo import ImportInUse
@@ -60,7 +61,12 @@ def specific_error_message(error: DomainError | EngineError) -> str:
         facts["step"] = facts["missing_step"]
     if error.code == "data_period_mismatch" and "nearest" in facts:
         facts["nearest"] = period_label(str(facts["nearest"]), str(facts["kind"]))
-    return _PLACEHOLDER.sub(lambda found: _format_fact(found[1], facts), _with_both_eras(user_message(error), facts))
+    message = _with_both_eras(user_message(error), facts)
+    if isinstance(error, DateOutOfOrder | DateAfterLaterEvent) and "event" in facts:
+        message = message.replace("%(event)s", _(str(facts["event"])))
+        if remedy := facts.get("remedy"):
+            message = f"{message} {_(str(remedy))}"
+    return _PLACEHOLDER.sub(lambda found: _format_fact(found[1], facts), message)
 
 
 def _with_both_eras(message: str, facts: Mapping[str, object]) -> str:

@@ -18,13 +18,10 @@ def limit_years_from_today(years: int, *, ask: bool = False) -> Mapping[str, obj
 
 WIDE_DATE_LIMITS: Final[DateRange] = {"earliest": limit_years_from_today(-60), "latest": limit_years_from_today(60)}
 """The limits for a date that may be far in the past or future."""
-ISSUED_DATE_LIMITS: Final[DateRange] = {
-    "earliest": [limit_years_from_today(-60), limit_years_from_today(-5, ask=True)],
-    "latest": TODAY,
-}
-"""The limits for the date of an order or announcement that has already been issued."""
-UNTIL_TODAY: Final[DateRange] = {"earliest": limit_years_from_today(-60), "latest": TODAY}
-"""The limits for a date in a search for past events."""
+PAST_DATE_LIMITS: Final[DateRange] = {"earliest": [limit_years_from_today(-60), limit_years_from_today(-5, ask=True)]}
+"""The usual limits of a `PastDay`, which adds today as the latest day."""
+ANY_PAST_DATE: Final[DateRange] = {"earliest": limit_years_from_today(-60)}
+"""The limits of a `PastDay` for which an old date is no sign of a mistake, as in a search."""
 DUE_DATE_LIMITS: Final[DateRange] = {
     "earliest": [limit_years_from_today(-5), limit_years_from_today(-1, ask=True)],
     "latest": [limit_years_from_today(10), limit_years_from_today(2, ask=True)],

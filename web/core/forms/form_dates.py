@@ -26,6 +26,8 @@ from saanphaen.workflows.plans.schedule.reference_dates import PLAN_DAY, PlanDay
 from saanphaen.workflows.processes.calendar_steps import CALENDAR_NAMES
 from saanphaen.workflows.processes.cycle_dates import CYCLE_DUE
 
+CASE_STARTED: Final = "case:started"
+"""The day on which a task's process instance started. The real request may be earlier, so its limits only ask."""
 _PLAN_DAYS: Final[dict[PlanDay, LazyString]] = {
     PlanDay.CIRCULAR: _l("the date of the circular that started the cycle"),
     PlanDay.NOTICE: _l("the first day for which a consultative meeting can be called"),
@@ -47,7 +49,7 @@ def reference_date_descriptions() -> dict[str, str]:
         f"{CYCLE_DUE}{code}": _("the due date of “%(step)s”", step=translated(name))
         for code, name in CALENDAR_NAMES.items()
     }
-    return plan_dates | due
+    return {CASE_STARTED: str(_("the day on which this matter was entered here"))} | plan_dates | due
 
 
 def task_reference_dates(read: Reading, task: Task, *, plans: Collection[str] = ()) -> Days:
@@ -75,6 +77,8 @@ class _TaskDateLookup:
         description = reference_date_descriptions().get(name)
         if description is None:
             return None
+        if name == CASE_STARTED:
+            return KnownDay(bangkok_date(self._read.instances.get(self._task.instance_id).started_at), description)
         if self._days is None:
             self._days = TaskMilestones(
                 self._read.session, self._task, today=bangkok_date(self._read.now), plans=self._plans

@@ -5,13 +5,13 @@ The recipe `docs/recipes/add-a-form.md` shows how to declare a form, handle it i
 
 from __future__ import annotations
 
+from saanphaen.web.core.record_forms.days import Day, PastDay, PlannedDay, TypedDay
 from saanphaen.web.core.record_forms.edit_form import EditForm, conflict_message
 from saanphaen.web.core.record_forms.field_set import FieldSet, FormField, Group, Rows
 from saanphaen.web.core.record_forms.fields import (
     Checkbox,
     Checklist,
     Choice,
-    Day,
     Lines,
     LongText,
     Money,
@@ -20,7 +20,6 @@ from saanphaen.web.core.record_forms.fields import (
     Search,
     Text,
     TimeOfDay,
-    TypedDay,
     WholeNumber,
 )
 from saanphaen.web.core.record_forms.form import FilterForm, Form, Saved
@@ -45,6 +44,8 @@ __all__ = [
     "Money",
     "Number",
     "Password",
+    "PastDay",
+    "PlannedDay",
     "RowId",
     "Rows",
     "Saved",

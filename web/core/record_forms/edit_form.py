@@ -6,7 +6,7 @@ value reveals who changed the field.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from collections.abc import Set as AbstractSet
 from functools import cached_property
 from http import HTTPStatus
@@ -173,6 +173,11 @@ class EditForm(Form, Generic[Record]):
             raise EditConflict(merge)
         self.values = values
         self._fields_changed_by_others = merge.preserved_keys
+
+    @override
+    def _schema_fields(self) -> Iterator[Field]:
+        self.fields |= {key: self.fields[key].editing([self._stored[key]]) for key in self._stored.keys() & self.fields}
+        return super()._schema_fields()
 
     @cached_property
     def _sent_versions(self) -> dict[str, str]:

@@ -116,6 +116,10 @@ class FormField(Generic[Value]):
             one_of=self.one_of,
         )
 
+    def editing(self, _stored: Sequence[Any], /) -> Self:
+        """Return the field for an edit form that shows these stored values. A field in rows has several."""
+        return self
+
     def to_input(self, value: Any) -> object:
         """Convert a stored value to one that the renderer shows."""
         return value
@@ -221,6 +225,13 @@ class Rows(FormField[list[Row]]):
         field = super().schema_field(numbers, name_prefix)
         cells = tuple(cell.schema_field(numbers, name_prefix) for cell in self.fields.values() if cell.control_type)
         return replace(field, children=cells, keep=(self.id_key,) if self.id_key else (), default=None)
+
+    @override
+    def editing(self, stored: Sequence[Any]) -> Self:
+        stored_rows = [row for value in stored for row in rows(value)]
+        field = copy.copy(self)
+        field.fields = {key: cell.editing([row.get(key) for row in stored_rows]) for key, cell in self.fields.items()}
+        return field
 
     @override
     def to_input(self, value: Any) -> object:

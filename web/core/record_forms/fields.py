@@ -1,4 +1,4 @@
-"""Defines the field types of declared forms, such as text, choice, date and money.
+"""Defines the field types of declared forms, such as text, choice and money. The dates are in `days`.
 
 `schema_field` describes a field for rendering and validation. `to_input` converts a stored value for display,
 `to_value` converts a valid answer back, and `in_words` formats a value for a message.
@@ -16,18 +16,13 @@ from flask_babel import gettext as _
 from typing_extensions import override
 
 from saanphaen.web.core.forms.confirm_questions import amount_question
-from saanphaen.web.core.forms.date_ranges import WIDE_DATE_LIMITS, DateRange
 from saanphaen.web.core.forms.page_forms import PEOPLE
 from saanphaen.web.core.record_forms.field_set import DisplayText, FieldOptions, FormField, Value
 from saanphaen.web.core.task_forms import Field, FieldType, Option
-from saanphaen.web.core.task_forms.date_limits import read_limits
 from saanphaen.web.core.task_forms.values import Wrong
-from saanphaen.web.core.text.formatting import long_date, short_date
-from saanphaen.web.core.text.value_messages import INVALID_AMOUNT, invalid_date_message
-from saanphaen.web.core.text.years import reader_year
+from saanphaen.web.core.text.value_messages import INVALID_AMOUNT
 from saanphaen.workflows.core.money import format_baht, is_implausible
 from saanphaen.workflows.core.thai import tidy
-from saanphaen.workflows.core.typed_values.dates import read_date
 from saanphaen.workflows.core.typed_values.numbers import parse_baht
 
 Code = TypeVar("Code")
@@ -249,68 +244,6 @@ class Search(FormField[str]):
     @override
     def to_value(self, answer: Any) -> object:
         return answer or ""
-
-
-class Day(FormField[Value]):
-    """A date in either era. A date outside the limits in `within` is rejected or must be confirmed."""
-
-    control_type = FieldType.DATETIME
-
-    @overload
-    def __init__(
-        self: Day[dt.date], label: DisplayText, *, within: DateRange = ..., **options: Unpack[FieldOptions]
-    ) -> None: ...
-    @overload
-    def __init__(
-        self: Day[dt.date | None],
-        label: DisplayText,
-        *,
-        required: bool,
-        within: DateRange = ...,
-        **options: Unpack[FieldOptions],
-    ) -> None: ...
-    def __init__(
-        self,
-        label: DisplayText,
-        *,
-        required: bool = True,
-        within: DateRange = WIDE_DATE_LIMITS,
-        **options: Unpack[FieldOptions],
-    ) -> None:
-        super().__init__(label, required=required, **options)
-        self.within = within
-
-    @override
-    def schema_field(self, numbers: Iterator[int], name_prefix: str) -> Field:
-        field = super().schema_field(numbers, name_prefix)
-        return replace(field, limits=read_limits(self.within), tells_day_off=self.within.get("dayOff") is True)
-
-    @override
-    def in_words(self, value: Any) -> str:
-        return long_date(value) if value else ""
-
-
-class TypedDay(FormField[dt.date]):
-    """A date in one input, in any usual spelling, for people who enter many records in a row."""
-
-    @override
-    def schema_field(self, numbers: Iterator[int], name_prefix: str) -> Field:
-        field = super().schema_field(numbers, name_prefix)
-        return replace(field, hint=field.hint or self._example(), parse=self._parse)
-
-    def _parse(self, text: str) -> dt.date:
-        day = read_date(text)
-        if day is None:
-            raise Wrong(invalid_date_message(str(self.label)))
-        return day
-
-    @staticmethod
-    def _example() -> str:
-        return str(_("For example %(date)s", date=f"25/12/{reader_year(2026)}"))
-
-    @override
-    def to_input(self, value: Any) -> object:
-        return short_date(value) if value else None
 
 
 class TimeOfDay(FormField[dt.time]):

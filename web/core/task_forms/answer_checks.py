@@ -16,6 +16,7 @@ from saanphaen.web.core.task_forms.date_limits import (
     TODAY,
     Days,
     KnownDay,
+    Limit,
     as_local_date,
     holiday_warning,
     limit_violations,
@@ -40,9 +41,9 @@ class AnswerChecker:
         form_field = node.field
         issues = []
         day = as_local_date(value) if form_field.limits or form_field.tells_day_off else None
-        if day is not None:
+        if day is not None and day not in form_field.stored_days:
             limits = {
-                replace(limit, message=self.render_message(limit.message, scope)): self._reference_day(limit.day, scope)
+                replace(limit, message=self.render_message(limit.message, scope)): self._reference_day(limit, scope)
                 for limit in form_field.limits
             }
             issues += list(limit_violations(limits, node.id, day, label=form_field.label))[:1]
@@ -61,8 +62,11 @@ class AnswerChecker:
             " ".join(issue.message for issue in issues), refuses=False, mark="".join(issue.mark for issue in issues)
         )
 
-    def _reference_day(self, name: str, scope: Mapping[str, object]) -> KnownDay | None:
+    def _reference_day(self, limit: Limit, scope: Mapping[str, object]) -> KnownDay | None:
         """Return the day from which a limit is counted. If it is unknown (None), the limit does not apply."""
+        if limit.known:
+            return limit.known
+        name = limit.day
         if name == TODAY:
             return KnownDay(self.today, _("today"))
         # A name that begins with "=" is an expression, often the key of another date field.

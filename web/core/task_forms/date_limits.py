@@ -22,6 +22,15 @@ MAX_OFFSET_DAYS: Final = _CENTURY * DAYS_PER_YEAR
 
 
 @dataclass(frozen=True, slots=True)
+class KnownDay:
+    """A reference day for limits. `description` describes it, and `refusal` replaces the standard error message."""
+
+    day: dt.date
+    description: str
+    refusal: str = ""
+
+
+@dataclass(frozen=True, slots=True)
 class Limit:
     """A lower or upper bound on a date, given as a reference day and an offset in days, which may be negative."""
 
@@ -31,18 +40,11 @@ class Limit:
     days: int = 0
     can_be_confirmed: bool = False  # Whether the user may confirm a date beyond the limit.
     message: str = ""  # The form's custom message for this rule.
+    known: KnownDay | None = None  # The reference day itself, if a declared form already has it.
 
 
 NOT_PAST: Final = (Limit(EARLIEST, TODAY),)
-
-
-@dataclass(frozen=True, slots=True)
-class KnownDay:
-    """A reference day for limits. `description` describes it, and `refusal` replaces the standard error message."""
-
-    day: dt.date
-    description: str
-    refusal: str = ""
+NOT_FUTURE: Final = (Limit(LATEST, TODAY),)
 
 
 @dataclass(frozen=True, slots=True)

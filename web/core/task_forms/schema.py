@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import json
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
@@ -87,6 +88,7 @@ class Field:
     text_kind: str = ""  # email, phone or password
     subtype: str = "date"  # For datetime fields: date, time or datetime.
     limits: tuple[Limit, ...] = ()  # The allowed range of a date.
+    stored_days: frozenset[dt.date] = frozenset()  # These stay valid outside the limits.
     # Whether the user must confirm a date on which offices are closed.
     tells_day_off: bool = False
     options: tuple[Option, ...] = ()

@@ -18,7 +18,16 @@ from typing_extensions import override
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading, current_access, directory
-from saanphaen.web.core.record_forms import Checkbox, Choice, Day, EditForm, Form, LongText, Text, WholeNumber
+from saanphaen.web.core.record_forms import (
+    Checkbox,
+    Choice,
+    EditForm,
+    Form,
+    LongText,
+    PlannedDay,
+    Text,
+    WholeNumber,
+)
 from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.data.labels import AGGREGATIONS, PERIOD_KINDS
@@ -122,7 +131,7 @@ class EditMeasureForm(MeasureFields, EditForm[Measure]):
     )
     discontinued = Checkbox(_LABELS["discontinued"])
     method = LongText(_LABELS["method"], limit=MAX_LENGTHS["method"], required=False, folded=True)
-    method_since = Day(
+    method_since = PlannedDay(
         _LABELS["method_since"],
         required=False,
         hint=_l("Values from before and after this day are not compared."),

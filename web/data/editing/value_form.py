@@ -14,9 +14,9 @@ from typing_extensions import override
 
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.forms.confirm_questions import OpenQuestions, Questions
-from saanphaen.web.core.forms.date_ranges import UNTIL_TODAY
+from saanphaen.web.core.forms.date_ranges import ANY_PAST_DATE
 from saanphaen.web.core.inputs import Code, Parameter, Query
-from saanphaen.web.core.record_forms import Choice, Day, Form, Hidden, Text
+from saanphaen.web.core.record_forms import Choice, Form, Hidden, PastDay, PlannedDay, Text
 from saanphaen.web.core.task_forms.checks import read_confirmed_marks
 from saanphaen.web.core.text.formatting import display_year
 from saanphaen.web.data import labels
@@ -55,8 +55,8 @@ class ValueForm(Form):
     value_status = Choice[str](_l("Status"), {**labels.STATUSES, **labels.MISSING_REASONS}, name="status")
     source = Text(_l("Data source"), limit=1000)
     url = Text(_l("Link to the source"), limit=2000, required=False, folded=True)
-    published_on = Day(_l("Publication date"), required=False, within=UNTIL_TODAY, folded=True)
-    expected_on = Day(_l("Expected date"), required=False, folded=True)
+    published_on = PastDay(_l("Publication date"), required=False, within=ANY_PAST_DATE, folded=True)
+    expected_on = PlannedDay(_l("Expected date"), required=False, folded=True)
     note = Text(_l("Note"), limit=1000, required=False, folded=True)
     shown = Hidden(str)  # the number that the form corrects
 

@@ -15,7 +15,7 @@ from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.forms.people_picker import People, people_in
 from saanphaen.web.core.inputs import RecordId
 from saanphaen.web.core.permissions.partner_masking import partner_mask_for
-from saanphaen.web.core.record_forms import Choice, Day, Form, LongText, Search, Upload
+from saanphaen.web.core.record_forms import Choice, Form, LongText, PlannedDay, Search, Upload
 from saanphaen.web.core.text import labels
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 from saanphaen.workflows.deadlines.conversation.commands import MAX_TEXT_LENGTH, add_comment, ask_colleague
@@ -117,7 +117,7 @@ class ColleagueAnswerForm(Form):
 class TimeRequestForm(TaskActionForm):
     """Gives the cause of a delay, and may ask for a later due date."""
 
-    until = Day(_l("New due date"), required=False, hint=_l("Leave it empty to give only the cause."))
+    until = PlannedDay(_l("New due date"), required=False, hint=_l("Leave it empty to give only the cause."))
     cause = Choice(_l("Cause"), labels.DELAY_CAUSES)
     text = LongText(_l("In your own words"), limit=MAX_TEXT_LENGTH, required=False, height=3)
 
@@ -130,7 +130,7 @@ class TimeAnswerForm(TaskActionForm):
     """Gives more time or, without its date, declines. `request_id` is the request that the page showed."""
 
     request_id = RecordId()
-    until = Day(_l("New due date"))
+    until = PlannedDay(_l("New due date"))
     text = LongText(_l("Note"), limit=MAX_TEXT_LENGTH, required=False, height=2)
 
     @property

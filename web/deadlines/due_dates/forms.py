@@ -15,12 +15,13 @@ from typing_extensions import override
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading
-from saanphaen.web.core.forms.date_ranges import DUE_DATE_LIMITS, ISSUED_DATE_LIMITS
+from saanphaen.web.core.forms.date_ranges import DUE_DATE_LIMITS
 from saanphaen.web.core.record_forms import (
     Choice,
-    Day,
     EditForm,
     LongText,
+    PastDay,
+    PlannedDay,
     Text,
 )
 from saanphaen.web.core.text.formatting import long_date
@@ -39,9 +40,7 @@ _ORDERS_BY_STATE: Final = {
     DeadlineState.MET: (OrderKind.EXTEND,),
     DeadlineState.MISSED: (OrderKind.EXTEND,),
 }
-_FIELD_BY_ERROR_REASON: Final = {name: name for name in ("number", "authority", "reason", "dated", "due")} | {
-    "far": "due"
-}
+_FIELD_BY_ERROR_REASON: Final = {name: name for name in ("number", "authority", "reason", "due")} | {"far": "due"}
 
 
 class OrderForm(EditForm[DeadlineView]):
@@ -51,7 +50,7 @@ class OrderForm(EditForm[DeadlineView]):
     name_prefix = "v:"
 
     act = Choice[str](_l("What the order does"), stored=False)
-    due = Day(
+    due = PlannedDay(
         _l("New due date"),
         required=False,
         hint=_l("Only needed for an extension."),
@@ -59,7 +58,7 @@ class OrderForm(EditForm[DeadlineView]):
         stored=False,
     )
     number = Text(_l("Number of the order"), limit=300, hint=_l("For example: ที่ นร 1100/ว 9"), stored=False)
-    dated = Day(_l("Date of the order"), within=ISSUED_DATE_LIMITS, stored=False)
+    dated = PastDay(_l("Date of the order"), stored=False)
     authority = Text(_l("Who decided it"), limit=300, hint=_l("For example: ก.น.บ., the governor"), stored=False)
     reason = LongText(
         _l("Reason"), limit=MAX_REASON_LENGTH, hint=_l("It is kept permanently and shown with the date."), stored=False
@@ -110,7 +109,6 @@ def _refusal_message(error: OrderRefused, deadline: DeadlineView) -> str:
     texts = {
         "due": _("Choose a day after %(date)s.", date=long_date(deadline.due)),
         "far": _("Choose a day up to %(date)s. One order extends by ten years at most.", date=furthest),
-        "dated": _("The order cannot be dated later than today."),
         "number": _("Enter the number of the order."),
         "authority": _("Enter who decided it."),
         "reason": _("Enter a reason."),

@@ -12,10 +12,10 @@ from typing_extensions import override
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading
-from saanphaen.web.core.forms.date_ranges import ISSUED_DATE_LIMITS, limit_years_from_today
+from saanphaen.web.core.forms.date_ranges import limit_years_from_today
 from saanphaen.web.core.inputs import Parameter
 from saanphaen.web.core.permissions.installation_scope import served_area_choices
-from saanphaen.web.core.record_forms import Choice, Day, EditForm, Form, LongText, Text, TimeOfDay
+from saanphaen.web.core.record_forms import Choice, EditForm, Form, LongText, PastDay, PlannedDay, Text, TimeOfDay
 from saanphaen.web.core.record_forms.field_set import DisplayText
 from saanphaen.web.core.text.formatting import short_date
 from saanphaen.web.core.text.labels import HOLIDAY_KINDS
@@ -58,7 +58,7 @@ class PreviewedForm(Form):
 class HolidayForm(PreviewedForm):
     """Adds a holiday, optionally replacing an existing one."""
 
-    date = Day(_l("Day"), within=_DATE_LIMITS)
+    date = PlannedDay(_l("Day"), within=_DATE_LIMITS)
     name = Text(_l("Name"), limit=MAX_TEXT_LENGTH)
     kind = Choice(_l("Kind"), {str(kind): HOLIDAY_KINDS[kind] for kind in HolidayKind if kind != HolidayKind.AWAITED})
     area = Choice[str](_l("Where"))
@@ -68,7 +68,7 @@ class HolidayForm(PreviewedForm):
         required=False,
         hint=_l("With its number and date. Leave it empty where it is not known."),
     )
-    announced_on = Day(_l("Announced on"), required=False, within=ISSUED_DATE_LIMITS)
+    announced_on = PastDay(_l("Announced on"), required=False)
     note = _note(_l("Reason for this change"), required=False)
 
     def __init__(self, existing: StoredHoliday | None = None, *, name: str = "") -> None:
@@ -129,7 +129,7 @@ class HoursForm(PreviewedForm):
     """Sets the working hours of one of `areas` from a day on."""
 
     area = Choice[str](_l("Where"))
-    valid_from = Day(_l("From"), within=_DATE_LIMITS)
+    valid_from = PlannedDay(_l("From"), within=_DATE_LIMITS)
     opens = TimeOfDay(_l("Opening time"))
     closes = TimeOfDay(_l("Closing time"))
     due_at = Choice(
@@ -162,7 +162,7 @@ class AnnouncedForm(EditForm[dt.date]):
     # Any concurrent edit is a conflict.
     merges = False
 
-    until = Day(_l("All holidays are announced until"), within=_DATE_LIMITS)
+    until = PlannedDay(_l("All holidays are announced until"), within=_DATE_LIMITS)
     note = _note(_l("Resolution or announcement"))
 
     def __init__(self, read: Reading) -> None:

@@ -21,16 +21,17 @@ from werkzeug.wrappers import Response
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading, directory, reading, transact
 from saanphaen.web.core.display.acting_orders import cover_gap_message_for_absentee
-from saanphaen.web.core.forms.date_ranges import ISSUED_DATE_LIMITS, limit_years_from_today
+from saanphaen.web.core.forms.date_ranges import limit_years_from_today
 from saanphaen.web.core.forms.people_picker import People, holders_of
 from saanphaen.web.core.inputs import Parameter, QueryOrAction
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.record_forms import (
-    Day,
     Form,
     LongText,
+    PastDay,
+    PlannedDay,
     Search,
     Text,
 )
@@ -99,14 +100,14 @@ class AbsenceForm(Form):
     html_id = "go"
 
     # A limit with `ask` only makes the user confirm an unusual date. "=start" refers to the field `start`.
-    start = Day(
+    start = PlannedDay(
         _l("First day"),
         within={
             "earliest": [limit_years_from_today(-60), limit_years_from_today(-1, ask=True)],
             "latest": [limit_years_from_today(10), limit_years_from_today(1, ask=True)],
         },
     )
-    end = Day(
+    end = PlannedDay(
         _l("Last day"),
         within={
             "earliest": "=start",
@@ -126,7 +127,7 @@ class AbsenceForm(Form):
         hint=_l("Colleagues may read it; for example: leave, training, field work."),
     )
     number = Text(_l("Number of the order"), limit=100, required=False, folded=True)
-    dated = Day(_l("Date of the order"), required=False, within=ISSUED_DATE_LIMITS, folded=True)
+    dated = PastDay(_l("Date of the order"), required=False, folded=True)
 
     def __init__(self, read: Reading, initial: Mapping[str, object] | None = None) -> None:
         super().__init__(initial)

@@ -13,7 +13,7 @@ from typing_extensions import override
 
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.record_forms import (
-    Day,
+    PlannedDay,
 )
 from saanphaen.web.core.task_forms import Field
 from saanphaen.web.core.task_forms.checks import Check
@@ -40,7 +40,7 @@ def date_check_variables(
     }
 
 
-class FirstDay(Day[dt.date]):
+class FirstDay(PlannedDay[dt.date]):
     """The field `start` of a term. Its form's initial values have to include the `date_check_variables`."""
 
     def translated_checks(self) -> list[Check]:
@@ -68,7 +68,7 @@ class TransferDay(FirstDay):
         return [*super().translated_checks(), Check("start < today", past)]
 
 
-class LastDay(Day[dt.date | None]):
+class LastDay(PlannedDay[dt.date | None]):
     """The field `end` of a term. Its form's initial values have to include the `date_check_variables`."""
 
     @override

@@ -22,7 +22,7 @@ from saanphaen.web.core.forms.date_ranges import limit_years_from_today
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
-from saanphaen.web.core.record_forms import Choice, Day, EditForm, LongText
+from saanphaen.web.core.record_forms import Choice, EditForm, LongText, PlannedDay
 from saanphaen.web.core.text.escalation import current_role_names, role_display_name
 from saanphaen.web.core.text.formatting import bangkok_date, long_date
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
@@ -98,7 +98,7 @@ class RuleForm(EditForm[SubstitutionRuleView]):
     name_prefix = "v:"
     merges = False
 
-    start = Day(
+    start = PlannedDay(
         _l("Effective from"),
         hint=_l("Existing orders and absences stay valid until they end."),
         within={"earliest": limit_years_from_today(-1), "latest": limit_years_from_today(5)},

@@ -22,10 +22,10 @@ from saanphaen.web.core.record_forms import (
     Checkbox,
     Checklist,
     Choice,
-    Day,
     EditForm,
     Form,
     LongText,
+    PlannedDay,
     Text,
     TimeOfDay,
     WholeNumber,
@@ -60,7 +60,7 @@ class ScheduleFields(Form):
     name_prefix = "v:"
 
     number = Text(_l("Meeting number"), limit=20, stored=False)
-    day = Day(_l("Day of the meeting"), within=DUE_DATE_LIMITS)
+    day = PlannedDay(_l("Day of the meeting"), within=DUE_DATE_LIMITS)
     starts = TimeOfDay(_l("Starting time"))
     place = Text(_l("Meeting place"), limit=MAX_LINE_LENGTH)
     reason = Text(_l("Reason for short notice or postponement"), limit=MAX_REASON_LENGTH, required=False)

@@ -14,17 +14,18 @@ from typing_extensions import override
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading
-from saanphaen.web.core.forms.date_ranges import DUE_DATE_LIMITS, ISSUED_DATE_LIMITS, limit_years_from_today
+from saanphaen.web.core.forms.date_ranges import DUE_DATE_LIMITS, limit_years_from_today
 from saanphaen.web.core.record_forms import (
     Checkbox,
     Choice,
-    Day,
     EditForm,
     FieldSet,
     Form,
     Hidden,
     LongText,
     Money,
+    PastDay,
+    PlannedDay,
     RowId,
     Rows,
     Text,
@@ -42,6 +43,7 @@ from saanphaen.workflows.participation.partnerships.choices import (
     follow_up_offices,
 )
 from saanphaen.workflows.participation.partnerships.command_support import Proof, lock_partnership
+from saanphaen.workflows.participation.partnerships.deliveries import signature_day
 from saanphaen.workflows.participation.partnerships.models import Commitment, Offer, Partnership
 from saanphaen.workflows.participation.partnerships.states import AgreementKind, State
 from saanphaen.workflows.participation.partnerships.terms import AgreementTerms, Pledge
@@ -61,7 +63,7 @@ class CommitmentRow(FieldSet):
     amount = Money(
         _l("Amount (baht)"), required=False, one_of=True, hint=_l("For help in kind, an estimate or nothing.")
     )
-    due_on = Day(_l("Delivery due"), within={**DUE_DATE_LIMITS, "latest": limit_years_from_today(30)})
+    due_on = PlannedDay(_l("Delivery due"), within={**DUE_DATE_LIMITS, "latest": limit_years_from_today(30)})
     about = Choice(
         _l("Issue or project"), required=False, empty="", hint=_l("For several projects, add a row for each share.")
     )
@@ -99,13 +101,13 @@ class AgreementFields(Form):
 
     title = Text(_l("Title of the agreement"), limit=1000)
     kind = Choice(_l("Kind of agreement"), KINDS)
-    day = Day(_l("Date of signature"), within=ISSUED_DATE_LIMITS)
+    day = PastDay(_l("Date of signature"))
     reference = Text(_l("Document and its number"), limit=300, required=False, one_of=True, hint=_PROOF_HINT)
     proof = Upload(_l("Scan or photograph"), required=False)
     commitments = Rows(_l("Partners' commitments"), CommitmentRow)
     is_public = Checkbox(_l("After the signature, show each partner's name, commitment and amounts on the public site"))
     purpose = LongText(_l("Purpose"), limit=4000, required=False, folded=True)
-    ends_on = Day(_l("End of the agreement"), required=False, folded=True)
+    ends_on = PlannedDay(_l("End of the agreement"), required=False, folded=True)
 
     def adapt(
         self,
@@ -205,7 +207,7 @@ class SignatureForm(Form):
 
     name_prefix = "v:"
 
-    day = Day(_l("Date of signature"), within=ISSUED_DATE_LIMITS)
+    day = PastDay(_l("Date of signature"))
     reference = Text(_l("Document and its number"), limit=300, required=False, one_of=True, hint=_PROOF_HINT)
     proof = Upload(_l("Scan or photograph"), required=False)
 
@@ -221,7 +223,7 @@ class DeliveryForm(Form):
 
     extent = Choice(_l("What was delivered"), {"all": _l("All that remains"), "part": _l("Only a part")}, radio=True)
     amount = Money(_l("Amount received (baht)"), required=True)
-    day = Day(_l("Date of delivery"), within=ISSUED_DATE_LIMITS)
+    day = PastDay(_l("Date of delivery"))
     reference = Text(_l("Document and its number"), limit=300, required=False, one_of=True, hint=_PROOF_HINT)
     proof = Upload(_l("Scan or photograph"), required=False)
     seen = Hidden(str)  # the commitment's hash, so that a colleague's delivery is not recorded again
@@ -229,6 +231,7 @@ class DeliveryForm(Form):
     def __init__(self, read: Reading, commitment: Commitment) -> None:
         owed = None if commitment.in_kind else commitment.amount - commitment.delivered
         super().__init__({"day": day_of(read.now), "amount": owed, "seen": commitment.content_hash})
+        self.change("day", after=[signature_day(commitment.partnership)])
         # Ask no confirmation, because the command refuses more than was promised.
         self.change("amount", asks=False)
         if not commitment.in_kind:

@@ -18,11 +18,11 @@ from saanphaen.web.core.inputs import Button, Code, Parameter, RecordId
 from saanphaen.web.core.record_forms import (
     Checkbox,
     Choice,
-    Day,
     EditForm,
     Form,
     Lines,
     LongText,
+    PlannedDay,
     Text,
     WholeNumber,
 )
@@ -134,7 +134,7 @@ class PeriodForm(SurveyForm):
     name_prefix = "v:"
     merges = False  # Saving opens the survey, so a colleague's closing day must not be merged in silently.
 
-    last_day = Day(
+    last_day = PlannedDay(
         _l("Last day for replies"), within={"earliest": limit_years_from_today(0), "latest": limit_years_from_today(2)}
     )
     close = Button()

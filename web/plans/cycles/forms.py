@@ -14,7 +14,7 @@ from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.forms.confirm_questions import Questions, read_answers
 from saanphaen.web.core.forms.date_ranges import DUE_DATE_LIMITS, DateRange, limit_years_from_today
 from saanphaen.web.core.inputs import Code, Many
-from saanphaen.web.core.record_forms import Choice, Day, Form, LongText, Text, WholeNumber
+from saanphaen.web.core.record_forms import Choice, Form, LongText, PlannedDay, Text, WholeNumber
 from saanphaen.web.core.record_forms.field_set import DisplayText, FormField
 from saanphaen.web.core.task_forms import Field, FieldType
 from saanphaen.web.core.task_forms.checks import Check
@@ -64,7 +64,7 @@ class CalendarDates(FormField[object]):
             refuses=True,
         )
         step = Text(_l("Step"), limit=300).schema_field(numbers, name_prefix)
-        due = Day(_l("Due date"), within=self.within, checks=[too_early]).schema_field(numbers, name_prefix)
+        due = PlannedDay(_l("Due date"), within=self.within, checks=[too_early]).schema_field(numbers, name_prefix)
         cells = (replace(step, key="label", shown=True), replace(due, key="due"))
         return replace(
             field, children=cells, source=f"={self.key}", fixed_rows=True, keep=("step", "after"), pasted=True
@@ -178,7 +178,7 @@ class ReschedulingForm(Form):
 
     step = Choice[str](_l("Step"))
     unit = Choice[str](_l("Applies to"))
-    due = Day(_l("New date"), within=DUE_DATE_LIMITS)
+    due = PlannedDay(_l("New date"), within=DUE_DATE_LIMITS)
     order_ref = Text(
         _l("Authorising order or resolution"),
         limit=300,

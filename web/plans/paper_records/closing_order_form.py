@@ -14,7 +14,7 @@ from saanphaen.web.core.composition import Reading, reading
 from saanphaen.web.core.forms.confirm_effects import MARK, sent_again
 from saanphaen.web.core.forms.date_ranges import limit_years_from_today
 from saanphaen.web.core.inputs import Code
-from saanphaen.web.core.record_forms import Day, LongText, Text
+from saanphaen.web.core.record_forms import LongText, PastDay, PlannedDay, Text
 from saanphaen.web.core.task_forms import told
 from saanphaen.web.core.task_forms.date_limits import TODAY
 from saanphaen.web.core.text.formatting import long_date
@@ -43,10 +43,12 @@ from saanphaen.workflows.plans.paper_records.recording import LETTER_DATE_FIELD
 class ClosingOrderForm(ApprovalForm):
     """The form for an order that shortens a comment period. An order on paper also has a date and a scan."""
 
-    last_day = Day(_l("New last day for opinions"), within={"earliest": TODAY, "latest": limit_years_from_today(1)})
+    last_day = PlannedDay(
+        _l("New last day for opinions"), within={"earliest": TODAY, "latest": limit_years_from_today(1)}
+    )
     reason = LongText(_l("Reason"), limit=MAX_REASON_LENGTH)
     document_number = Text(_l("Number of the order"), limit=MAX_NUMBER_LENGTH)
-    document_date = Day(_l("Date of the letter"), within=RECENT_PAST)
+    document_date = PastDay(_l("Date of the letter"), within=RECENT_PAST)
     scan = scan_field()
     confirmed_closing = Code(name=MARK)
 

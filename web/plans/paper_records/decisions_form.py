@@ -15,7 +15,7 @@ from flask_babel import lazy_gettext as _l
 from saanphaen.engine import Task
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.forms.date_ranges import limit_years_from_today
-from saanphaen.web.core.record_forms import Choice, Day, FormField, Group, LongText, Text
+from saanphaen.web.core.record_forms import Choice, FormField, Group, LongText, PastDay, PlannedDay, Text
 from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.core.text.labels import BODIES, label
 from saanphaen.web.core.text.translated_names import translated
@@ -52,9 +52,9 @@ class DecisionsForm(ApprovalForm):
     """A letter, with a section for each body that has not passed the plan yet."""
 
     document_number = Text(_l("Letter number"), limit=MAX_NUMBER_LENGTH)
-    document_date = Day(_l("Date of the letter"), within=RECENT_PAST)
+    document_date = PastDay(_l("Date of the letter"), within=RECENT_PAST)
     scan = scan_field()
-    fix_by = Day(
+    fix_by = PlannedDay(
         _l("Deadline for corrections"),
         required=False,
         within={"earliest": limit_years_from_today(-5), "latest": limit_years_from_today(2)},
@@ -88,7 +88,7 @@ class DecisionsForm(ApprovalForm):
         # `one_of` keeps a field that is only sometimes required from being labelled as optional.
         fields: dict[str, FormField[Any]] = {
             "outcome": Choice(_("Outcome"), outcomes, required=False, one_of=True),
-            "date": Day(_("Date of the decision"), required=False, within=RECENT_PAST, one_of=True),
+            "date": PastDay(_("Date of the decision"), required=False, within=RECENT_PAST, one_of=True),
             "meeting": Text(_("Meeting number"), limit=40, required=False),
             "observations": LongText(_("Observations, one per line"), limit=MAX_COPIED_TEXT_LENGTH, required=False),
             "reason": LongText(

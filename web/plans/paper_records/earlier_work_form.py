@@ -13,7 +13,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from saanphaen.web.core.composition import Reading
-from saanphaen.web.core.record_forms import Day, Group, Text, Upload
+from saanphaen.web.core.record_forms import Group, PastDay, Text, Upload
 from saanphaen.web.core.text.formatting import date_time, long_date
 from saanphaen.web.organization.approvals.descriptions import CommandDescription, describes
 from saanphaen.web.organization.approvals.forms import ApprovalForm, earlier_command
@@ -76,7 +76,9 @@ class EarlierWorkForm(ApprovalForm):
     def _add_section(self, stage: str) -> None:
         group = Group(_STAGE_LABELS[stage])
         # `one_of` keeps a field that is only sometimes required from being labelled as optional.
-        self.add(f"{stage}_date", Day(_("Actual date"), required=False, within=RECENT_PAST, one_of=True, group=group))
+        self.add(
+            f"{stage}_date", PastDay(_("Actual date"), required=False, within=RECENT_PAST, one_of=True, group=group)
+        )
         if stage in _FILE_LABELS:
             self.add(f"{stage}_file", Upload(_FILE_LABELS[stage], required=False, photographs=stage != "draft"))
         if stage == "committee":

@@ -15,14 +15,13 @@ from saanphaen.web.core.composition import current_or_new_reading
 from saanphaen.web.core.forms.date_ranges import DateRange, limit_years_from_today
 from saanphaen.web.core.http.uploads import largest_file
 from saanphaen.web.core.record_forms import FileField, Form, Upload
-from saanphaen.web.core.task_forms.date_limits import TODAY
 from saanphaen.web.core.text.formatting import long_date
 from saanphaen.workflows.core.files.kinds import SEALED_PDF
 from saanphaen.workflows.core.form_values import as_day, text
 from saanphaen.workflows.plans.paper_records.recording import LETTER_DATE_FIELD, LETTER_NUMBER_FIELD, Letter
 from saanphaen.workflows.plans.seals.verification import check_file
 
-RECENT_PAST: Final[DateRange] = {"earliest": limit_years_from_today(-5), "latest": TODAY}
+RECENT_PAST: Final[DateRange] = {"earliest": limit_years_from_today(-5)}
 """The allowed range for the date on a paper document."""
 MAX_NUMBER_LENGTH: Final = 80
 MAX_COPIED_TEXT_LENGTH: Final = 20_000

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 from itertools import count
+from typing import Final
 
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -16,9 +17,10 @@ from typing_extensions import override
 
 from saanphaen.engine import Task
 from saanphaen.web.core.composition import Reading, composition, directory, evaluate
-from saanphaen.web.core.forms.form_dates import task_reference_dates
+from saanphaen.web.core.forms.date_ranges import limit_years_from_today
+from saanphaen.web.core.forms.form_dates import CASE_STARTED, task_reference_dates
 from saanphaen.web.core.inputs import Parameter
-from saanphaen.web.core.record_forms import Day, FieldSet, FileField, LongText, Text
+from saanphaen.web.core.record_forms import FieldSet, FileField, LongText, PastDay, Text
 from saanphaen.web.core.task_forms import BoundForm, Field, TaskForm, parse_form, told
 from saanphaen.web.core.task_forms.schema import FormSchema, without_uploads
 from saanphaen.web.core.task_forms.translation import translated_form
@@ -31,11 +33,11 @@ from saanphaen.web.organization.approvals.forms import ApprovalForm, earlier_com
 from saanphaen.web.plans.paper_records.letter_fields import (
     MAX_COPIED_TEXT_LENGTH,
     MAX_NUMBER_LENGTH,
-    RECENT_PAST,
     letter_from_form,
     plan_url,
     scan_field,
 )
+from saanphaen.web.processes.tasks.page_sections.older_forms import with_date_limits
 from saanphaen.web.processes.tasks.page_sections.panel_answers import keys_answered_before
 from saanphaen.workflows.plans.documents.official_letters.facts import code_on_letters
 from saanphaen.workflows.plans.editions.lifecycle import get_document, get_edition
@@ -47,12 +49,16 @@ from saanphaen.workflows.plans.paper_records.recording import LETTER_DATE_FIELD,
 from saanphaen.workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply, TaskLetter
 from saanphaen.workflows.plans.paper_records.wet_signatures import RecordSignature
 
+_LONG_BEFORE_THE_CASE: Final = {"day": CASE_STARTED, "days": -60, "ask": True}
+
 
 class LetterFields(FieldSet):
     """The number and date of a letter, for a task whose own form lacks them."""
 
     document_number = Text(_l("Letter number"), limit=MAX_NUMBER_LENGTH)
-    document_date = Day(_l("Date of the letter"), within=RECENT_PAST)
+    document_date = PastDay(
+        _l("Date of the letter"), within={"earliest": [limit_years_from_today(-5), _LONG_BEFORE_THE_CASE]}
+    )
 
 
 class ClusterLetterFields(LetterFields):
@@ -142,7 +148,7 @@ def task_form(read: Reading, task: Task, kind: type[TaskLetter]) -> TaskForm:
     """Return the fields of a task together with those of a letter, whose scan replaces any upload fields."""
     own = FormSchema("letter", ())
     if task.form_id and kind is not RecordClusterLetter:
-        own = parse_form(read.deployments.form(task.definition_id, task.form_id))
+        own = with_date_limits(task.form_id, parse_form(read.deployments.form(task.definition_id, task.form_id)))
     own_keys = {field.key for field in own.walk()}
     letter = ClusterLetterFields() if kind is RecordClusterLetter else LetterFields()
     numbers = count(_last_index(own.fields) + 1)

@@ -18,13 +18,13 @@ from werkzeug.datastructures import FileStorage
 from werkzeug.wrappers import Response
 
 from saanphaen.web.core.composition import Reading, composition, file_store, reading
-from saanphaen.web.core.forms.date_ranges import UNTIL_TODAY
+from saanphaen.web.core.forms.date_ranges import ANY_PAST_DATE
 from saanphaen.web.core.http.uploads import describe_file_refusal
 from saanphaen.web.core.inputs import Parameter, Query
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import requires_role
-from saanphaen.web.core.record_forms import Choice, Day, FileField, Text, Upload
+from saanphaen.web.core.record_forms import Choice, FileField, PastDay, Text, Upload
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.core.text.years import format_years_in
 from saanphaen.web.imports.importer import TABLE_ENDINGS
@@ -102,7 +102,7 @@ class RegistrationForm(ApprovalForm):
 
     unit = Choice[str](_l("Plan of"))
     period = Text(_l("Plan period"), hint=_l("For example 2023-2027 or 2566-2570."), limit=40)
-    approved_on = Day(_l("Approval date"), within=UNTIL_TODAY)
+    approved_on = PastDay(_l("Approval date"), within=ANY_PAST_DATE)
     letter = Text(_l("Number of the approval letter"), limit=MAX_LETTER_NUMBER_LENGTH)
     scan = Upload(_l("Scan of the approval letter"))
     supersedes = Choice(

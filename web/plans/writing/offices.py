@@ -20,7 +20,7 @@ from saanphaen.web.core.composition import Reading, directory, reading
 from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.forms.date_ranges import limit_years_from_today
 from saanphaen.web.core.inputs import Parameter
-from saanphaen.web.core.record_forms import Choice, Day, EditForm, LongText
+from saanphaen.web.core.record_forms import Choice, EditForm, LongText, PlannedDay
 from saanphaen.web.core.task_forms.date_limits import TODAY
 from saanphaen.web.core.task_panels.slots import Contribution
 from saanphaen.web.plans.checks.display import build_finding_views, is_own_plan
@@ -49,7 +49,7 @@ class AssignmentForm(EditForm[Mapping[str, object]]):
     merges = False  # Saving starts a new task.
 
     position = Choice[str](_l("Office that writes it"))
-    due = Day(_l("To be written by"), within=_DUE_DATE_RANGE)
+    due = PlannedDay(_l("To be written by"), within=_DUE_DATE_RANGE)
     note = LongText(_l("Instructions for the office"), limit=2000, required=False)
     # the assigned position that the user agrees to replace
     instead_of = Parameter(str)

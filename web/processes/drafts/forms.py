@@ -12,7 +12,7 @@ from saanphaen.engine import Draft, DraftState
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.forms.date_ranges import limit_years_from_today
 from saanphaen.web.core.inputs import Flag, Many, Parameter
-from saanphaen.web.core.record_forms import Choice, Day, Form, LongText, Text
+from saanphaen.web.core.record_forms import Choice, Form, LongText, PlannedDay, Text
 from saanphaen.web.core.task_forms.date_limits import TODAY
 from saanphaen.web.core.text.formatting import bangkok_date
 from saanphaen.workflows.core.calendar import BANGKOK
@@ -58,7 +58,7 @@ class ProposalForm(Form):
         limit=MAX_REASON_LENGTH,
         hint=_l("The approver reads this first. It is kept with the version permanently."),
     )
-    effective = Day(
+    effective = PlannedDay(
         _l("Effective date (leave empty to take effect on approval)"),
         required=False,
         within={"earliest": TODAY, "latest": [limit_years_from_today(10), limit_years_from_today(1, ask=True)]},

@@ -20,7 +20,7 @@ from saanphaen.web.core.composition import Reading, evaluate, evaluate_typed_fee
 from saanphaen.web.core.forms.date_ranges import limit_years_from_today
 from saanphaen.web.core.inputs import Action, Button, Code, Flag, Parameter, Query, QueryOrAction
 from saanphaen.web.core.permissions.installation_scope import served_area_choices
-from saanphaen.web.core.record_forms import Choice, Day, FieldSet, Form, Rows, Text
+from saanphaen.web.core.record_forms import Choice, FieldSet, Form, PlannedDay, Rows, Text
 from saanphaen.web.core.task_forms import (
     BoundForm,
     Control,
@@ -131,7 +131,7 @@ class VariablesForm(Form):
 class TrialStartForm(VariablesForm):
     """Starts a test run."""
 
-    day = Day(
+    day = PlannedDay(
         _l("The process starts on"),
         within={"earliest": limit_years_from_today(-10), "latest": limit_years_from_today(10)},
     )
@@ -156,7 +156,7 @@ class AdvanceTimeForm(Form):
 
     name_prefix = "v:"
 
-    day = Day(_l("Advance to this date"), within={"earliest": TODAY, "latest": limit_years_from_today(10)})
+    day = PlannedDay(_l("Advance to this date"), within={"earliest": TODAY, "latest": limit_years_from_today(10)})
 
     def __init__(self, trial_run: Trial) -> None:
         super().__init__()

@@ -19,7 +19,6 @@ from saanphaen.workflows.administration.exchange.submissions import InvalidSubmi
 from saanphaen.workflows.administration.service_accounts.authentication import Caller
 from saanphaen.workflows.budget.ledger.command_support import lock_year
 from saanphaen.workflows.budget.ledger.errors import BudgetNotFound
-from saanphaen.workflows.budget.ledger.follow_up import first_day
 from saanphaen.workflows.budget.ledger.permissions import readable_project, readable_year
 from saanphaen.workflows.budget.monitoring.reports.form_input import find_report_problems
 from saanphaen.workflows.budget.monitoring.reports.queries import all_progress
@@ -34,6 +33,7 @@ from saanphaen.workflows.budget.monitoring.reports.status import (
     reported_statuses,
 )
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import start_of_fiscal_year, why_not_record_date
 from saanphaen.workflows.organization.approvals.models import ApprovalRequest
 
 # What the sender must do about each problem code of `find_report_problems`.
@@ -81,7 +81,7 @@ class SubmitProgress(Submission):
     def validate(self, uow: UnitOfWork, caller: Caller, skipped: Collection[int]) -> str:
         access = budget_access(caller)
         year = readable_year(uow.session, self.year_id, access, require_full_access=False)
-        if not first_day(year) <= self.as_of <= day_of(uow.now):
+        if why_not_record_date(self.as_of, day_of(uow.now), start_of_fiscal_year(year.fiscal_year), field="asOf"):
             raise InvalidSubmission("asOf: State a day between the start of the fiscal year and today.")
         unreported = {
             progress.project.id: progress.status

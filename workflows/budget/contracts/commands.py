@@ -11,7 +11,6 @@ from sqlalchemy import select
 from saanphaen.engine import NotAuthorized, UnitOfWork
 from saanphaen.workflows.budget.contracts.errors import (
     ContractCancelled,
-    DatesOutOfOrder,
     DuplicateContract,
     OwedOutOfRange,
     ProjectNotFunded,
@@ -36,9 +35,15 @@ from saanphaen.workflows.budget.ledger.states import LedgerAction
 from saanphaen.workflows.budget.monitoring.reports.recording import ensure_may_report, schedule_task_update
 from saanphaen.workflows.budget.monitoring.reports.status import accepts_reports
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import (
+    EventDay,
+    ensure_not_after,
+    ensure_not_before,
+    ensure_recorded_date,
+)
 from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
 from saanphaen.workflows.core.database.entry_notes.errors import NothingToWithdraw
-from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.errors import N_, DomainError
 
 
 def why_not_record_contract(
@@ -96,10 +101,10 @@ def amend_contract(
     shares = terms.shares or current.propose(terms.value, changed_on or terms.signed_on, replaces=contract)
     terms = replace(terms, shares=shares)
     _check_terms(uow, current, terms, contract)
-    if on and not max(terms.signed_on, contract.terms.signed_on) <= on <= day_of(uow.now):
-        raise DatesOutOfOrder(field="changed_on")
-    if any(version.changed_on and version.changed_on < terms.signed_on for version in contract.versions):
-        raise DatesOutOfOrder(field="signed_on")
+    if on:
+        ensure_recorded_date(on, day_of(uow.now), _signature(terms), _signature(contract.terms), field="changed_on")
+    first_change = min(filter(None, (version.changed_on for version in contract.versions)), default=None)
+    ensure_not_after(terms.signed_on, EventDay(first_change, N_("the date of the first amendment")), field="signed_on")
     reason = checked_text(reason, "reason", required=True)
     return _append(uow, current, contract, terms, LedgerAction.CONTRACT_AMENDED, changed_on=changed_on, reason=reason)
 
@@ -108,8 +113,7 @@ def cancel_contract(uow: UnitOfWork, project_id: int, contract_id: int, owed: in
     """Reduce a contract's shares to what was paid or is still owed, and return the version's id."""
     current = lock_contracts(uow, project_id)
     contract = _changeable_contract(uow, current, contract_id)
-    if not (contract.versions[-1].changed_on or contract.terms.signed_on) <= on <= day_of(uow.now):
-        raise DatesOutOfOrder(field="changed_on")
+    ensure_recorded_date(on, day_of(uow.now), latest_contract_event(contract), field="changed_on")
     check_amount(owed, "owed")
     if not current.paid_shares(contract, on).total() <= owed <= contract.terms.value:
         raise OwedOutOfRange(field="owed")
@@ -134,6 +138,16 @@ def withdraw_contract_version(uow: UnitOfWork, project_id: int, version_id: int,
     terms = replace(contract.terms, shares={})
     with follow_up.asking_again(uow, uow.session.get_one(BudgetYear, year_id)):
         _append(uow, current, contract, terms, LedgerAction.CONTRACT_WITHDRAWN, withdraws_id=version_id, reason=reason)
+
+
+def latest_contract_event(contract: Contract) -> EventDay:
+    """Return a contract's latest amendment, or else its signature. A cancellation cannot precede it."""
+    changed_on = contract.versions[-1].changed_on
+    return EventDay(changed_on, N_("the date of the latest amendment")) if changed_on else _signature(contract.terms)
+
+
+def _signature(terms: Terms) -> EventDay:
+    return EventDay(terms.signed_on, N_("the date of signature"))
 
 
 def _get_project(uow: UnitOfWork, project_id: int) -> YearProject:
@@ -161,10 +175,9 @@ def _check_terms(uow: UnitOfWork, current: ProjectContracts, terms: Terms, repla
     check_amount(terms.value, "value")
     if not terms.value:
         raise InvalidEntry(field="value")
-    if terms.signed_on > day_of(uow.now):
-        raise InvalidEntry(field="signed_on")
-    if terms.ends_on and terms.ends_on < terms.signed_on:
-        raise DatesOutOfOrder(field="ends_on")
+    stored = replaces.terms.signed_on if replaces else None
+    ensure_recorded_date(terms.signed_on, day_of(uow.now), current.start_of_work, field="signed_on", stored=stored)
+    ensure_not_before(terms.ends_on, _signature(terms), field="ends_on")
     known_uids = {key.activity_uid for key in (*current.payers, *(replaces.keys if replaces else ()))}
     for key, amount in terms.shares.items():
         check_amount(amount, "value")

@@ -26,13 +26,6 @@ class ContinuationUnknown(DomainError):
     user_message = N_("Does this contract continue next year?")
 
 
-class DatesOutOfOrder(DomainError):
-    """A contract would end or change before it was signed, or be cancelled before its last amendment."""
-
-    code = "contract_dates_out_of_order"
-    user_message = N_("This date does not fit the contract's other dates. Check the day and the year.")
-
-
 class DuplicateContract(DomainError):
     """The project has a contract with this number, or one without a number that has the same terms."""
 

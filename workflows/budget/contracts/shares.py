@@ -15,7 +15,7 @@ from saanphaen.workflows.budget.ledger.contracts.committed import ActivitySpendi
 from saanphaen.workflows.budget.ledger.contracts.values import Contract, ShareKey
 from saanphaen.workflows.budget.ledger.errors import BudgetNotFound, InvalidEntry
 from saanphaen.workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
-from saanphaen.workflows.budget.ledger.spans import load_spans
+from saanphaen.workflows.budget.ledger.spans import load_spans, start_of_work
 
 MAX_YEARS: Final = 5
 
@@ -46,7 +46,9 @@ class ProjectContracts:
         self.unit = year.unit
         self.project = project
         self.fiscal_years = range(year.fiscal_year, year.fiscal_year + MAX_YEARS)
-        linked = load_spans(session, [year.id], all_links=True).linked.get(project.id, ())
+        spans = load_spans(session, [year.id], all_links=True)
+        self.start_of_work = start_of_work(spans, project.id, year.fiscal_year)
+        linked = spans.linked.get(project.id, ())
         self.year_ids = {other.id: other.year_id for other in linked}  # By the id of each linked project.
         years = {other.id: other.fiscal_year for other in linked if other.fiscal_year in self.fiscal_years}
         years[project.id] = year.fiscal_year

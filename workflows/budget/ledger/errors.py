@@ -29,22 +29,6 @@ class LetterNumberMissing(InvalidEntry):
     user_message = N_("Enter the letter's number with its digits.")
 
 
-class DatedInFuture(InvalidEntry):
-    """A document or its figures are dated after today."""
-
-    code = "budget_dated_in_future"
-    fields = ("as_of",)
-    user_message = N_("The document's date cannot be in the future.")
-
-
-class DatedBeforeYear(InvalidEntry):
-    """Spending or progress is dated before its fiscal year."""
-
-    code = "budget_dated_before_year"
-    fields = ("as_of",)
-    user_message = N_("This date is before the fiscal year begins.")
-
-
 class NoLines(InvalidEntry):
     """A typed statement has no amount."""
 

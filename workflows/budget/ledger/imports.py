@@ -26,11 +26,14 @@ from saanphaen.workflows.budget.ledger.models import LedgerStatement
 from saanphaen.workflows.budget.ledger.statements import (
     NewLine,
     NewStatement,
+    earliest_statement_day,
     find_duplicate_statement,
     record_statement,
 )
 from saanphaen.workflows.budget.ledger.states import Expense, StatementKind
 from saanphaen.workflows.budget.readers.budget.reader import BudgetLine, read_budget
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_date
 from saanphaen.workflows.core.fiscal_years import to_common_year
 from saanphaen.workflows.imports.codec import build, dump, parse
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
@@ -175,8 +178,10 @@ def apply_statement(
     session = uow.session
     year_id = int(stored.scope)
     stage = stage_of(stored)
-    writable_year(uow, year_id)
+    year = writable_year(uow, year_id)
     require_ready(stored)
+    today = day_of(uow.now)
+    ensure_recorded_date(as_of, today, earliest_statement_day(stage, year.fiscal_year, today), field="as_of")
     related = related_statements(session, year_id, stage)
     lines = paired_lines(session, stored, related)
     new_statement = NewStatement(stage, as_of, lines, reference, stored.name, stored.sha256 or "")

@@ -10,16 +10,23 @@ from __future__ import annotations
 import datetime as dt
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cache
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from sqlalchemy import Executable, bindparam, case, literal, select
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.budget.ledger.models import BudgetYear, ContractVersion, YearProject, contract_end
 from saanphaen.workflows.budget.ledger.states import ProjectState
-from saanphaen.workflows.core.fiscal_years import fiscal_year
+from saanphaen.workflows.core.calendar.recorded_dates import EventDay, start_of_fiscal_year
+from saanphaen.workflows.core.errors import N_
+from saanphaen.workflows.core.fiscal_years import fiscal_year, fiscal_year_start
+
+_MAX_UNRECORDED_YEARS: Final = 10
+_EARLIER_WORK: Final = N_(
+    "If the work began in an earlier year, a planner first enters its planned end under “Years and planned end”."
+)
 
 
 class LinkedYear(NamedTuple):
@@ -122,3 +129,16 @@ def _find_spans(years: tuple[LinkedYear, ...]) -> Iterator[Span]:
             count += sum(year.fiscal_year <= fiscal_year(end) for year in years[1:])
             yield Span(years[:count], original_end, end, first.extension_letter if end > original_end else "")
         years = years[count:]
+
+
+def start_of_work(spans: Spans, project_id: int, year: int, *, worked_on: dt.date | None = None) -> EventDay:
+    """Return the first day on which the work of a project in this fiscal year can have been contracted or visited.
+
+    Work that has a planned end spans years, so it may have begun on paper, before the first year in the ledger.
+    """
+    span = spans.work.get(project_id)
+    if span and span.years[0].planned_end:
+        first_day = fiscal_year_start(span.years[0].fiscal_year - _MAX_UNRECORDED_YEARS)
+        return EventDay(first_day, N_("the earliest possible start of the work"))
+    start = start_of_fiscal_year(span.years[0].fiscal_year if span else year, worked_on=worked_on)
+    return replace(start, remedy=_EARLIER_WORK)

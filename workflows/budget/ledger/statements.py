@@ -37,12 +37,15 @@ from saanphaen.workflows.budget.ledger.models import BudgetYear, LedgerStatement
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
 from saanphaen.workflows.budget.ledger.shares import Shares, append_shares
 from saanphaen.workflows.budget.ledger.states import Expense, LedgerAction, StatementKind
+from saanphaen.workflows.core.calendar.recorded_dates import EventDay, start_of_fiscal_year
 from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
 from saanphaen.workflows.core.database.entry_notes.errors import NothingToWithdraw
 from saanphaen.workflows.core.database.ids import is_valid_id
-from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.errors import N_, DomainError
+from saanphaen.workflows.core.fiscal_years import fiscal_year_start
 
 MAX_LINES: Final = 10_000
+_ENACTMENT_PERIOD: Final = dt.timedelta(days=61)  # August and September
 
 
 @dataclass(frozen=True, slots=True)
@@ -238,3 +241,17 @@ def _pairing_keys(lines: Sequence[NewLine]) -> list[str]:
             key = f"{stem}-{counts[stem]}"
         keys.append(key)
     return keys
+
+
+def earliest_statement_day(kind: StatementKind, year: int, today: dt.date) -> EventDay:
+    """Return the first possible date of a statement. Only spending cannot be dated in the year of preparation."""
+    if kind == StatementKind.SPENDING:
+        return start_of_fiscal_year(year, worked_on=today)
+    return start_of_fiscal_year(year, worked_on=min(today, fiscal_year_start(year - 1)))
+
+
+def usual_statement_day(kind: StatementKind, year: int, today: dt.date) -> EventDay:
+    """Return the day before which an act or allotment of a year that has begun probably has a mistyped year."""
+    start = fiscal_year_start(year)
+    is_bounded = kind in {StatementKind.ACT, StatementKind.ALLOTMENT} and start <= today
+    return EventDay(start - _ENACTMENT_PERIOD if is_bounded else None, N_("the usual time of the year's budget act"))

@@ -7,6 +7,7 @@ that route is approved.
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Mapping
 from functools import partial
 from typing import Final
@@ -28,13 +29,15 @@ from saanphaen.workflows.budget.project_changes.proposals import ensure_not_pend
 from saanphaen.workflows.budget.project_changes.queries import change_decisions_by_step, is_paper_decision
 from saanphaen.workflows.budget.project_changes.values import BODIES, ChangeState, ProjectChangeStep
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import EventDay, ensure_recorded_date, start_of_fiscal_year
 from saanphaen.workflows.core.database.command_context import Context
 from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.core.errors import N_
 from saanphaen.workflows.core.form_values import day, text
 from saanphaen.workflows.organization.approvals.requests import expire
 from saanphaen.workflows.organization.positions.capacities import Directory
 from saanphaen.workflows.plans.errors import LetterRequired
-from saanphaen.workflows.plans.paper_records.errors import DateInFuture, DateOutOfOrder, PaperIncomplete
+from saanphaen.workflows.plans.paper_records.errors import PaperIncomplete
 from saanphaen.workflows.plans.paper_records.recording import (
     LETTER_DATE_FIELD,
     LETTER_NUMBER_FIELD,
@@ -73,9 +76,10 @@ def record_decision(
         capacity=uow.actor.capacity or "",
         recorded_at=uow.now,
     )
-    _validate_decision(uow, decision)
+    _validate_decision(decision)
+    ensure_decision_date(uow, change, step, decision.dated)
     if decision.outcome == APPROVE:
-        _ensure_order(uow.session, change, decision)
+        _ensure_order(uow.session, change, step)
         funding.ensure_current(uow, change)
     uow.session.add(decision)
     if decision.outcome in _REFUSALS:
@@ -85,6 +89,23 @@ def record_decision(
     return decision
 
 
+def ensure_decision_date(uow: Context, change: ProjectChange, step: ProjectChangeStep, dated: dt.date) -> None:
+    """Refuse a date in the future, before the change's fiscal year, or before the decision of an earlier step.
+
+    The request may have been made on paper before it was entered, so its form only asks about a date before that.
+    """
+    year = uow.session.get_one(BudgetYear, change.year_id)
+    decisions = change_decisions_by_step(uow.session, change.id)
+    earlier_days = [decisions[other].dated for other in _earlier_steps(change, step, decisions) if other in decisions]
+    ensure_recorded_date(
+        dated,
+        day_of(uow.now),
+        start_of_fiscal_year(year.fiscal_year, worked_on=day_of(change.recorded_at)),
+        EventDay(max(earlier_days, default=None), N_("the date of the latest decision")),
+        field=LETTER_DATE_FIELD,
+    )
+
+
 def _lock_change(uow: Context, change: ProjectChange) -> BudgetYear:
     """Lock the change's budget year, reload the change and return the year."""
     year = lock_year(uow, change.year_id)
@@ -92,7 +113,7 @@ def _lock_change(uow: Context, change: ProjectChange) -> BudgetYear:
     return year
 
 
-def _validate_decision(uow: Context, decision: ChangeDecision) -> None:
+def _validate_decision(decision: ChangeDecision) -> None:
     for field, value in (
         (LETTER_NUMBER_FIELD, decision.reference),
         (LETTER_DATE_FIELD, decision.dated),
@@ -100,8 +121,6 @@ def _validate_decision(uow: Context, decision: ChangeDecision) -> None:
     ):
         if not value:
             raise PaperIncomplete(field=field)
-    if decision.dated > day_of(uow.now):
-        raise DateInFuture(field=LETTER_DATE_FIELD)
     if decision.outcome in _REFUSALS and not decision.comment:
         raise InvalidEntry(field="comment")
 
@@ -132,15 +151,10 @@ def _first_unapproved_step(
     return None
 
 
-def _ensure_order(session: Session, change: ProjectChange, decision: ChangeDecision) -> None:
-    """Refuse an approval if an earlier step is not approved or has a later date."""
-    step = ProjectChangeStep(decision.step)
+def _ensure_order(session: Session, change: ProjectChange, step: ProjectChangeStep) -> None:
+    """Refuse an approval if an earlier step is not approved."""
     if missing := _first_unapproved_step(session, change, step):
         raise DecisionMissing(step=str(missing), missing_step=CONTRACT.title(ACTIONS_BY_STEP[missing]))
-    decisions = change_decisions_by_step(session, change.id)
-    for earlier in _earlier_steps(change, step, decisions):
-        if decision.dated < decisions[earlier].dated:
-            raise DateOutOfOrder(field=LETTER_DATE_FIELD, limit=decisions[earlier].dated)
 
 
 def _missing_approval(session: Session, change: ProjectChange, action: Action) -> Action | None:

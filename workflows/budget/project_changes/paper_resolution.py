@@ -9,7 +9,12 @@ from typing_extensions import override
 from saanphaen.engine import Task, TaskNotActive, UnitOfWork
 from saanphaen.workflows.budget.ledger.models import BudgetYear
 from saanphaen.workflows.budget.project_changes.approval_routes import position_for_change_step
-from saanphaen.workflows.budget.project_changes.decisions import CHANGE, change_step_of_task, record_decision
+from saanphaen.workflows.budget.project_changes.decisions import (
+    CHANGE,
+    change_step_of_task,
+    ensure_decision_date,
+    record_decision,
+)
 from saanphaen.workflows.budget.project_changes.errors import ChangeClosed
 from saanphaen.workflows.budget.project_changes.models import ProjectChange
 from saanphaen.workflows.budget.project_changes.values import BODIES, ProjectChangeStep
@@ -37,6 +42,7 @@ class RecordChangeDecision(TaskLetter):
         recording.ensure_position(uow, planner_of(unit))
         if step != ProjectChangeStep.COMMITTEE and planner_of(unit) not in task.candidate_groups:
             recording.ensure_external(uow, position_for_change_step(step, unit), field=recording.LETTER_NUMBER_FIELD)
+        ensure_decision_date(uow, change, step, self.letter.dated)
         return ApprovalTarget(unit, recording.task_request_subject(task.id), task.business_key or "")
 
     @override

@@ -30,6 +30,7 @@ from saanphaen.workflows.core.calendar import (
     resume_period,
     was_overdue_on_arrival,
 )
+from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_date
 from saanphaen.workflows.deadlines.due_dates.counting_rules import store_calculations
 from saanphaen.workflows.deadlines.due_dates.errors import OrderRefused
 from saanphaen.workflows.deadlines.due_dates.listener import deadline_event_row
@@ -182,8 +183,7 @@ def _check_order_and_load_deadline(uow: UnitOfWork, task_id: str, order: Order, 
     missing = next((name for name in ("number", "authority", "reason") if not getattr(order, name).strip()), None)
     if missing is not None:
         raise OrderRefused(f"Expected an order with its {missing}, but there is none.", why=missing)
-    if order.dated > day_of(uow.now):
-        raise OrderRefused(f"Expected an order that has been made, but it is dated {order.dated}.", why="dated")
+    ensure_recorded_date(order.dated, day_of(uow.now), field="dated")
     uow.tasks.check(action, uow.tasks.get(task_id))
     row = uow.session.execute(select(TaskDeadline.__table__).where(_DEADLINE.task_id == int(task_id))).first()
     if row is None:

@@ -166,13 +166,6 @@ class OutcomeWouldChange(DomainError):
     )
 
 
-class InvalidClosingTime(DomainError):
-    """The closing time is not a time after the start."""
-
-    code = "meeting_closing_time_invalid"
-    user_message = N_("Enter a closing time after the meeting's start, such as 12:30.")
-
-
 class NotWaiting(DomainError):
     """This matter was decided, withdrawn or put on an agenda in the meantime."""
 

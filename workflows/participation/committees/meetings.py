@@ -16,6 +16,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.core.calendar import day_of, read_calendar
+from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_time
 from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
 from saanphaen.workflows.core.errors import ensure_possible
 from saanphaen.workflows.core.fiscal_years import to_buddhist_year
@@ -25,7 +26,6 @@ from saanphaen.workflows.organization.geography import areas_or_nation
 from saanphaen.workflows.organization.structure.installation_scope import planner_of
 from saanphaen.workflows.participation.committees.agenda import order_pack, validate_text
 from saanphaen.workflows.participation.committees.errors import (
-    InvalidClosingTime,
     InvalidNumber,
     InvalidSeats,
     PostponementUnexplained,
@@ -43,6 +43,7 @@ from saanphaen.workflows.participation.committees.seats import (
     refresh_holders,
 )
 from saanphaen.workflows.participation.stakeholders.permissions import access_of
+from saanphaen.workflows.plans.errors import InvalidClosingTime
 from saanphaen.workflows.plans.models import Decision, Document
 from saanphaen.workflows.plans.rules.meeting_numbers import meeting_number
 from saanphaen.workflows.processes.contracts import Action
@@ -153,6 +154,8 @@ def close(uow: UnitOfWork, meeting_id: int, ends: dt.time | None = None) -> str 
         meeting = lock_meeting_at_step(uow, meeting_id, HOLD)
         if ends <= meeting.starts:
             raise InvalidClosingTime(field="ends")
+        if ends != meeting.ends:
+            ensure_recorded_time(meeting.day, ends, uow.now, field="ends")
         meeting.ends = ends
     return _complete_step(uow, meeting_id, HOLD)
 

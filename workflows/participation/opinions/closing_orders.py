@@ -14,6 +14,8 @@ from typing import TYPE_CHECKING, Final
 from typing_extensions import override
 
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import EventDay, ensure_recorded_date
+from saanphaen.workflows.core.errors import N_
 from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
 from saanphaen.workflows.organization.approvals.models import ApprovalRequest
 from saanphaen.workflows.participation.opinions.early_closing import ClosingOrder, check_order, shorten_comment_period
@@ -50,8 +52,8 @@ class RecordClosingOrder(Command):
         if not wet_signatures_allowed(uow.session, document, uow.now):
             raise WetSignaturesOff
         check_order(round_, self._order, uow.now)
-        opened = day_of(round_.consultation.window_opens_at or uow.now)
-        recording.ensure_date(uow, self.letter.dated, earliest=opened, field=LETTER_DATE_FIELD)
+        opened = EventDay(day_of(round_.consultation.window_opens_at or uow.now), N_("the first day for opinions"))
+        ensure_recorded_date(self.letter.dated, day_of(uow.now), opened, field=LETTER_DATE_FIELD)
         recording.ensure_new_letter(
             uow, document, self.letter, kind=PaperRecordKind.WET_SIGNATURE, sender=document.unit
         )

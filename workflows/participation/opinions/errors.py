@@ -138,10 +138,10 @@ class NothingChosen(DomainError):
 
 
 class ManualEntryRefused(DomainError):
-    """Expected a channel, a sector and a date in the last two years, but the fact `field` is invalid; correct it."""
+    """Expected a channel, a sector and a date, but the fact `field` is invalid; correct it."""
 
     code = "keying_refused"
-    user_message = N_("Choose a channel and a sector, and enter a date within the last two years, such as 14/11/2026.")
+    user_message = N_("Choose a channel and a sector, and enter a date, such as 14/11/2026.")
 
 
 class OpinionChanged(DomainError):

@@ -7,14 +7,12 @@ from dataclasses import asdict, dataclass
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.budget.ledger.command_support import checked_text
-from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.database.command_context import Context
 from saanphaen.workflows.organization.approvals.commands import Attachment
 from saanphaen.workflows.participation.partnerships.errors import ProofMissing
 from saanphaen.workflows.participation.partnerships.models import Partnership, PartnershipEvent, ProofFile
 from saanphaen.workflows.participation.partnerships.permissions import access_of
 from saanphaen.workflows.participation.partnerships.queries import readable_partnership
-from saanphaen.workflows.plans.paper_records.errors import DateInFuture
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,8 +39,6 @@ def lock_partnership(uow: UnitOfWork, partnership_id: int) -> Partnership:
 
 def store_proof(uow: UnitOfWork, partnership: Partnership, proof: Proof, *, is_agreement: bool) -> ProofFile | None:
     """Check a proof and record its file. A corrected agreement keeps its earlier proof."""
-    if proof.day > day_of(uow.now):
-        raise DateInFuture(field="day")
     has_file = proof.file or (is_agreement and partnership.signed_on and not partnership.reference)
     if not checked_text(proof.reference, "reference") and not has_file:
         raise ProofMissing(field="reference")

@@ -12,8 +12,15 @@ from sqlalchemy import select
 
 from saanphaen.engine import SYSTEM, NotAuthorized, UnitOfWork
 from saanphaen.workflows.budget.ledger.command_support import checked_text
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import (
+    EventDay,
+    ensure_not_after,
+    ensure_not_before,
+    ensure_recorded_date,
+)
 from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
-from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.errors import N_, DomainError
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.permissions import PlanningOfficeAccess
 from saanphaen.workflows.participation.partnerships import offers, tasks
@@ -30,7 +37,6 @@ from saanphaen.workflows.participation.partnerships.process import AGREEMENT, CL
 from saanphaen.workflows.participation.partnerships.queries import day_text, describe_terms
 from saanphaen.workflows.participation.partnerships.states import SIGNED_STATES, UNSIGNED_STATES, State
 from saanphaen.workflows.participation.partnerships.terms import AgreementTerms, write_terms
-from saanphaen.workflows.plans.paper_records.errors import DateOutOfOrder
 
 AGREEMENT_ENTRY: Final = "partnership"
 
@@ -198,10 +204,13 @@ def _lock_for_editing(uow: UnitOfWork, partnership_id: int, *states: State) -> P
 
 
 def _write_signature(uow: UnitOfWork, partnership: Partnership, signature: Proof) -> None:
-    if partnership.decided_on and signature.day < partnership.decided_on:
-        raise DateOutOfOrder(field="day", limit=partnership.decided_on)
-    if partnership.ends_on and partnership.ends_on < signature.day:
-        raise DateOutOfOrder(field="ends_on", limit=signature.day)
+    resolution = EventDay(partnership.decided_on, N_("the date of the committee's resolution"))
+    ensure_recorded_date(signature.day, day_of(uow.now), resolution, field="day", stored=partnership.signed_on)
+    deliveries = (delivery for commitment in partnership.commitments for delivery in commitment.deliveries)
+    delivered_on = min((delivery.delivered_on for delivery in deliveries if not delivery.withdrawn), default=None)
+    first_delivery = EventDay(delivered_on, N_("the date of the first delivery"))
+    ensure_not_after(signature.day, first_delivery, field="day", stored=partnership.signed_on)
+    ensure_not_before(partnership.ends_on, EventDay(signature.day, N_("the date of signature")), field="ends_on")
     store_proof(uow, partnership, signature, is_agreement=True)
     partnership.reference = checked_text(signature.reference, "reference")
     partnership.signed_on = signature.day

@@ -9,7 +9,10 @@ from typing import Final
 
 from saanphaen.engine import NotAuthorized, UnitOfWork
 from saanphaen.workflows.budget.ledger.command_support import checked_text
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import EventDay, ensure_recorded_date
 from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
+from saanphaen.workflows.core.errors import N_
 from saanphaen.workflows.core.money import format_thai_baht
 from saanphaen.workflows.organization.permissions import PlanningOfficeAccess
 from saanphaen.workflows.participation.partnerships.command_support import (
@@ -50,6 +53,11 @@ def find_delivery(
     raise PartnershipNotFound
 
 
+def signature_day(partnership: Partnership) -> EventDay:
+    """Return the signature of an agreement, which no delivery can precede."""
+    return EventDay(partnership.signed_on, N_("the date of signature"))
+
+
 def deliver(
     uow: UnitOfWork,
     partnership_id: int,
@@ -69,6 +77,7 @@ def deliver(
         raise PartnershipChanged
     amount = commitment.amount - commitment.delivered if part is None else part
     check_value(amount, in_kind=commitment.in_kind)
+    ensure_recorded_date(proof.day, day_of(uow.now), signature_day(partnership), field="day")
     file = store_proof(uow, partnership, proof, is_agreement=False)
     reference = checked_text(proof.reference, "reference")
     delivery = PartnerDelivery(

@@ -17,6 +17,7 @@ from saanphaen import engine
 from saanphaen.engine import InstanceState, UnitOfWork
 from saanphaen.workflows.budget.ledger.command_support import checked_text
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_date
 from saanphaen.workflows.core.database.handler_context import ActorContext
 from saanphaen.workflows.core.form_values import day, text
 from saanphaen.workflows.organization.assignees import PARTNERSHIP
@@ -25,7 +26,6 @@ from saanphaen.workflows.participation.partnerships.errors import InvalidTerms, 
 from saanphaen.workflows.participation.partnerships.models import Partnership, PartnershipEvent
 from saanphaen.workflows.participation.partnerships.queries import day_text
 from saanphaen.workflows.participation.partnerships.states import UNSIGNED_STATES, State
-from saanphaen.workflows.plans.paper_records.errors import DateInFuture
 from saanphaen.workflows.processes.bindings.binding import ActionEffects, Binding
 from saanphaen.workflows.processes.contracts import Action, Contract, FixedRole, Ground, Reason, Required
 
@@ -118,8 +118,7 @@ def _record_resolution(acting: ActorContext, partnership: Partnership, event: en
     comment = text(answers, "comment")
     if resolution is None or dated is None:
         raise InvalidTerms(field="document_date" if resolution else "outcome")
-    if dated > day_of(acting.now):
-        raise DateInFuture(field="document_date")
+    ensure_recorded_date(dated, day_of(acting.now), field="document_date")
     if resolution != State.APPROVED and not comment:
         raise InvalidTerms(field="comment")
     if partnership.signed_on is None:  # the date is the earliest day for the signature

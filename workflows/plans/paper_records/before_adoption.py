@@ -19,6 +19,9 @@ from sqlalchemy import select, update
 from typing_extensions import override
 
 from saanphaen.engine import Task
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import EventDay, ensure_recorded_date
+from saanphaen.workflows.core.errors import N_
 from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
 from saanphaen.workflows.organization.approvals.models import ApprovalRequest
 from saanphaen.workflows.organization.bodies import DecisionOutcome
@@ -195,7 +198,8 @@ class RecordEarlierWork(Command):
             # A survey runs in parallel with the collection and analysis of data.
             start = dates.get("work_plan") or dates.get("review_decision")
             earliest = start if done_stage.stage == "survey" else max(dates.values(), default=None)
-            recording.ensure_date(uow, done_stage.done_on, earliest=earliest, field=f"{done_stage.stage}_date")
+            earlier_stage = EventDay(earliest, N_("the date of an earlier stage"))
+            ensure_recorded_date(done_stage.done_on, day_of(uow.now), earlier_stage, field=f"{done_stage.stage}_date")
             if done_stage.done_on >= adoption_date:
                 raise NotBeforeAdoption(field=f"{done_stage.stage}_date", limit=adoption_date)
             if done_stage.file is None and done_stage.stage in STAGES_REQUIRING_FILE:

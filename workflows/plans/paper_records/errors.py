@@ -25,20 +25,6 @@ class EvidenceMissing(DomainError):
     user_message = N_("This stage needs evidence. Attach the file.")
 
 
-class DateInFuture(DomainError):
-    """Expected a date up to today. Check the day and the year."""
-
-    code = "date_in_future"
-    user_message = N_("This date is in the future. Check the day and the year.")
-
-
-class DateOutOfOrder(DomainError):
-    """Expected a date on or after that of the previous event, which the fact `limit` gives."""
-
-    code = "date_out_of_order"
-    user_message = N_("This date is before the previous event, on %(limit)s. Check both dates.")
-
-
 class NotBeforeAdoption(DomainError):
     """Expected a date before the adoption date, which the fact `limit` gives. Do later work in its task."""
 

@@ -17,6 +17,9 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from saanphaen.engine import HandlerContext
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import EventDay, ensure_not_before, ensure_recorded_date
+from saanphaen.workflows.core.errors import N_
 from saanphaen.workflows.core.form_values import mapping, number, rows, text
 from saanphaen.workflows.core.hooks import Hook
 from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
@@ -30,7 +33,6 @@ from saanphaen.workflows.plans.errors import LetterRequired, ObservationRequired
 from saanphaen.workflows.plans.models import IS_CURRENT_DECISION, Cycle, CycleUnit, Decision, Document, PaperRecordKind
 from saanphaen.workflows.plans.paper_records import recording
 from saanphaen.workflows.plans.paper_records.errors import (
-    DateOutOfOrder,
     OutcomeNotPossible,
     PaperIncomplete,
     PlanMovedOn,
@@ -111,21 +113,20 @@ class RecordDecisions(Command):
         recording.ensure_position(uow, planner_group_of(document))
         recording.ensure_new_letter(uow, document, self.letter, kind=PaperRecordKind.EXTERNAL_DECISION, sender=NATION)
         remaining_bodies = remaining_review_bodies(document)
-        earliest = _last_event_date(uow, document)
+        earliest = EventDay(_last_event_date(uow, document), N_("the date of the submission or the latest decision"))
         if not self.decisions:
             raise PaperIncomplete(field=f"{remaining_bodies[0]}_outcome")
         for decision in self.decisions:
             _check_decision(uow, document, decision, remaining_bodies)
-            recording.ensure_date(uow, decision.decided_on, earliest=earliest, field=f"{decision.body}_date")
+            ensure_recorded_date(decision.decided_on, day_of(uow.now), earliest, field=f"{decision.body}_date")
             remaining_bodies = (
                 remaining_bodies[remaining_bodies.index(decision.body) + 1 :]
                 if decision.outcome in ADVANCING_OUTCOMES
                 else []
             )
-            earliest = decision.decided_on
-        recording.ensure_date(uow, self.letter.dated, earliest=earliest, field=LETTER_DATE_FIELD)
-        if self.fix_by is not None and self.fix_by < self.letter.dated:
-            raise DateOutOfOrder(field="fix_by", limit=self.letter.dated)
+            earliest = EventDay(decision.decided_on, N_("the date of the latest decision"))
+        ensure_recorded_date(self.letter.dated, day_of(uow.now), earliest, field=LETTER_DATE_FIELD)
+        ensure_not_before(self.fix_by, EventDay(self.letter.dated, N_("the date of the letter")), field="fix_by")
         if any(decision.outcome in CONSENTING_OUTCOMES for decision in self.decisions):
             ensure_intact(uow.session, document, number(task.variables, "edition"))
         return recording.task_approval_target(task, document)

@@ -29,8 +29,6 @@ from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.plans.models import Document, PaperRecord, PaperRecordKind, PlanStep
 from saanphaen.workflows.plans.paper_records.errors import (
     BodyNotExternal,
-    DateInFuture,
-    DateOutOfOrder,
     LetterRecordedAlready,
     PaperIncomplete,
     PlanMovedOn,
@@ -88,14 +86,6 @@ def ensure_external(uow: UnitOfWork, position: str, *, field: str) -> None:
         uow.session, [position], uow.now
     ):
         raise BodyNotExternal(field=field)
-
-
-def ensure_date(uow: UnitOfWork, date: dt.date, *, earliest: dt.date | None, field: str) -> None:
-    """Refuse a date in the future or before the previous event."""
-    if date > day_of(uow.now):
-        raise DateInFuture(field=field)
-    if earliest is not None and date < earliest:
-        raise DateOutOfOrder(field=field, limit=earliest)
 
 
 def ensure_new_letter(

@@ -13,6 +13,8 @@ from typing import TYPE_CHECKING, Any, Final
 from typing_extensions import override
 
 from saanphaen.engine import Task, TaskFilter
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_date
 from saanphaen.workflows.core.form_values import mapping, text
 from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
 from saanphaen.workflows.organization.approvals.models import ApprovalRequest
@@ -68,7 +70,7 @@ class RecordReply(TaskLetter):
         if (task.process_id, task.element_id) not in AGENCY_REPLY_STEPS:
             raise PlanMovedOn
         recording.ensure_position(uow, planner_group_of(document))
-        recording.ensure_date(uow, self.letter.dated, earliest=None, field=LETTER_DATE_FIELD)
+        ensure_recorded_date(self.letter.dated, day_of(uow.now), field=LETTER_DATE_FIELD)
         sender = unit_of(task.candidate_groups)
         recording.ensure_new_letter(uow, document, self.letter, kind=PaperRecordKind.AGENCY_REPLY, sender=sender)
         return recording.task_approval_target(task, document)
@@ -100,7 +102,7 @@ class RecordClusterLetter(TaskLetter):
         recording.ensure_position(uow, planner_group_of(document))
         if find_document(uow.session, plan_key(text(task.variables, "cycle"), external_unit)) is not None:
             raise BodyNotExternal(field=LETTER_NUMBER_FIELD)
-        recording.ensure_date(uow, self.letter.dated, earliest=None, field=LETTER_DATE_FIELD)
+        ensure_recorded_date(self.letter.dated, day_of(uow.now), field=LETTER_DATE_FIELD)
         recording.ensure_new_letter(uow, document, self.letter, kind=kind, sender=sender)
         if not text(self.answers, "projects"):
             raise PaperIncomplete(field="projects")

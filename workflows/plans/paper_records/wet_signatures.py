@@ -16,7 +16,8 @@ from typing_extensions import override
 
 from saanphaen.engine import Actor, NotAuthorized, Task
 from saanphaen.workflows.core.calendar import day_of
-from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.calendar.recorded_dates import EventDay, ensure_recorded_date
+from saanphaen.workflows.core.errors import N_, DomainError
 from saanphaen.workflows.core.form_values import text
 from saanphaen.workflows.organization.approvals.commands import ApprovalTarget
 from saanphaen.workflows.organization.approvals.models import ApprovalRequest
@@ -65,7 +66,8 @@ class RecordSignature(TaskLetter):
             raise refusal
         days = TaskMilestones(uow.session, task, today=day_of(uow.now))
         earliest = max(filter(None, map(days.of, _DATES_BEFORE_SIGNATURE)), default=None)
-        recording.ensure_date(uow, self.letter.dated, earliest=earliest, field=LETTER_DATE_FIELD)
+        decision = EventDay(earliest, N_("the date of the latest decision"))
+        ensure_recorded_date(self.letter.dated, day_of(uow.now), decision, field=LETTER_DATE_FIELD)
         if self.outcome != DecisionOutcome.RETURN:  # a returned letter never got a number
             recording.ensure_new_letter(
                 uow, document, self.letter, kind=PaperRecordKind.WET_SIGNATURE, sender=document.unit

@@ -14,7 +14,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from saanphaen import engine
-from saanphaen.workflows.core.form_values import as_day, code, day, number, rows, text
+from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_time
+from saanphaen.workflows.core.form_values import as_day, code, day, number, rows, text, time_of_day
 from saanphaen.workflows.organization.bodies import DecisionOutcome
 from saanphaen.workflows.plans.consultation.consultations import find_consulted_edition, set_consulted_edition
 from saanphaen.workflows.plans.data_requests.inputs import ACCEPT, is_signed
@@ -39,7 +40,13 @@ from saanphaen.workflows.plans.editions.required_files import (
     UNIT_DECISION_STEPS,
     SendingStep,
 )
-from saanphaen.workflows.plans.errors import CalendarRefused, InputTooLate, LetterRequired, NoticeTooShort
+from saanphaen.workflows.plans.errors import (
+    CalendarRefused,
+    InputTooLate,
+    InvalidClosingTime,
+    LetterRequired,
+    NoticeTooShort,
+)
 from saanphaen.workflows.plans.handover.omitted_files import BEFORE_SIGNATURE
 from saanphaen.workflows.plans.handover.ranked_list_sealing import validate_or_seal_ranked_list
 from saanphaen.workflows.plans.handover.seal_on_send import (
@@ -227,6 +234,18 @@ def _check_notice_period(session: Session, event: engine.events.TaskCompleted, n
         )
 
 
+def _check_meeting_times(_session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
+    """Refuse times of today's meeting that have not come yet, and a meeting that ends before it begins."""
+    times = {field: time_of_day(event.variables, field) for field in ("began_at", "ended_at")}
+    today = as_day(now)
+    for field, time in times.items():
+        if time and day(event.variables, "held_on") == today:
+            ensure_recorded_time(today, time, now, field=field)
+    began_at, ended_at = times.values()
+    if began_at and ended_at and ended_at <= began_at:
+        raise InvalidClosingTime(field="ended_at")
+
+
 def _attest_invitation(session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
     """Record in the audit log on which edition an invitation was signed or returned. No `Decision` stores this."""
     document = _find_plan(session, event)
@@ -268,6 +287,7 @@ _CHECKS: Mapping[tuple[str, str], Callable[[Session, engine.events.TaskCompleted
     ("planning-cycle", "adopt_criteria"): _check_calendar,
     ("cluster-plan", "settle_addendum"): _check_addendum,
     ("consultation", "plan_meeting"): _check_notice_period,
+    ("consultation", "hold_meeting"): _check_meeting_times,
     ("consultation", SIGN_INVITATION_STEP): _attest_invitation,
     RECORD_LETTER: _require_letter,
 }

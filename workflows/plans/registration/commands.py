@@ -17,6 +17,7 @@ from typing_extensions import override
 
 from saanphaen.engine import SYSTEM, describe_subjects
 from saanphaen.workflows.core.calendar.local_time import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_date
 from saanphaen.workflows.core.files.kinds import DOCX, ODT, PDF
 from saanphaen.workflows.core.fiscal_years import fiscal_year
 from saanphaen.workflows.core.letter_numbers import is_blank_letter_number, is_same_letter
@@ -132,8 +133,7 @@ class RegisterPlan(Command):
 
     def _check_date(self, uow: UnitOfWork) -> None:
         """Require a date before the adoption, and within the plan's period or the three fiscal years before it."""
-        if self.approved_on > day_of(uow.now):
-            raise errors.ApprovalInFuture(field="approved_on")
+        ensure_recorded_date(self.approved_on, day_of(uow.now), field="approved_on")
         if self.approved_on >= adopted_on(uow.session, self.unit, uow.now):
             raise errors.ApprovalAfterAdoption(field="approved_on")
         if not self.period.first - _YEARS_AHEAD <= fiscal_year(self.approved_on) <= self.period.last:

@@ -32,13 +32,6 @@ class PeriodTaken(DomainError):
     )
 
 
-class ApprovalInFuture(DomainError):
-    """Expected an approval date in the past. Enter the date that the letter gives."""
-
-    code = "registration_future"
-    user_message = N_("The approval date is in the future. Enter the date that the letter gives.")
-
-
 class ApprovalAfterAdoption(DomainError):
     """Expected an approval before the unit adopted the installation. A later one belongs to a planning cycle."""
 

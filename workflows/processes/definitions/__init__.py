@@ -34,6 +34,12 @@ def form(form_id: str) -> bytes | None:
     return form_file.read_bytes() if form_file is not None else None
 
 
+def any_form(form_id: str) -> bytes | None:
+    """Like `form`, but also search the processes outside the planning cycle and the building blocks."""
+    form_file = next((file for file in _FOLDER.rglob("*.form") if file.stem == form_id), None)
+    return form_file.read_bytes() if form_file is not None else None
+
+
 def building_block_files(name: str) -> dict[str, bytes]:
     """Return the files of a building block for other processes: its diagram first, then its forms."""
     return _files(_FOLDER / "pieces", name)

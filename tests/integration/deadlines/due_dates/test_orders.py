@@ -7,6 +7,7 @@ import datetime as dt
 import pytest
 
 from saanphaen.workflows.core.calendar import day_of, end_of
+from saanphaen.workflows.core.calendar.recorded_dates import DateInFuture
 from saanphaen.workflows.deadlines.due_dates import DeadlineEventKind, DeadlineState
 from saanphaen.workflows.deadlines.due_dates.errors import OrderRefused
 from saanphaen.workflows.deadlines.due_dates.extensions import Order, Orders
@@ -122,7 +123,6 @@ def test_a_timer_that_stands_for_the_due_date_follows_the_clock(clockwork: Clock
         ("number", "pause", (), {"number": " "}),
         ("authority", "pause", (), {"authority": ""}),
         ("reason", "pause", (), {"reason": ""}),
-        ("dated", "pause", (), {"dated": dt.date(2026, 1, 6)}),
         ("due", "extend", (dt.date(2026, 1, 19),), {}),
         ("far", "extend", (dt.date(2569, 1, 30),), {}),
         ("running", "resume", (), {}),
@@ -138,4 +138,13 @@ def test_an_order_that_lacks_something_changes_nothing(
         order(clockwork, act, *arguments, what=Order(**words))  # type: ignore[arg-type]
 
     assert refused.value.facts["why"] == why
+    assert len(clockwork.clock().history) == 1
+
+
+def test_an_order_of_tomorrow_changes_nothing(clockwork: Clockwork) -> None:
+    clockwork.begin()
+
+    with pytest.raises(DateInFuture):
+        order(clockwork, "pause", what=Order(number="1", dated=dt.date(2026, 1, 6), authority="ก.น.บ.", reason="x"))
+
     assert len(clockwork.clock().history) == 1

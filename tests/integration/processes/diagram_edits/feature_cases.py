@@ -143,7 +143,7 @@ class MeetingCase(Case):
             self.answer()
             return
         with self.office.work(self.person) as uow:
-            meetings.close(uow, self.id, dt.time(12))
+            meetings.close(uow, self.id)
 
     def sign_minutes(self):
         self.answer("sign" if self.done["sign_minutes"] else self.route)

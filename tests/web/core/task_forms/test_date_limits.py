@@ -17,6 +17,7 @@ from werkzeug.test import TestResponse
 
 from saanphaen import web
 from saanphaen.engine import compile_expression
+from saanphaen.web.core.record_forms import Day
 from saanphaen.web.core.task_forms import BoundForm, FieldType, TaskForm, parse_form
 from saanphaen.web.core.task_forms.answer_checks import AnswerChecker
 from saanphaen.web.core.task_forms.date_limits import Days, KnownDay
@@ -138,6 +139,20 @@ def test_no_page_makes_a_date_field_without_limits() -> None:
     ]
 
     assert free == ["field_types.py"], "the editor's new field, which its author gives limits"
+
+
+def test_a_declared_date_says_whether_it_has_happened():
+    with pytest.raises(TypeError, match="PastDay"):
+        Day("Date")
+
+
+@pytest.mark.parametrize("form_id", ["change-opinion", "change-decision", "change-transfer", "partnership-decision"])
+def test_a_running_case_asks_about_a_date_before_its_start(form_id):
+    stored = max(Path(__file__).parents[3].glob(f"fixtures/releases/1.1.0/files/*/{form_id}.form"))
+
+    limits = [limit for field in upgraded_form_schema(form_id, stored.read_bytes()).walk() for limit in field.limits]
+
+    assert [limit.can_be_confirmed for limit in limits if limit.day == "case:started"] == [True]
 
 
 def test_every_shipped_date_has_an_earliest_and_a_latest_day() -> None:

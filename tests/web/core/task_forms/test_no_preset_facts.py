@@ -13,6 +13,7 @@ from saanphaen.workflows.plans.models import Attendance
 from saanphaen.workflows.processes import definitions
 from tests.support.core.entry_tables import KNOWN, evaluate, table
 from tests.support.core.task_forms import TODAY, date_fields, form, typed
+from tests.support.pages.recorded_dates import message_at
 from tests.support.plans.task_steps import PLANNER, begin, filled, to_the_draft
 from tests.support.product import Product
 
@@ -90,3 +91,23 @@ def test_attendance_is_recorded_only_when_every_invitee_is_marked(sqlite_url, tm
         with product.engine.reading() as read:
             recorded = read.session.scalars(select(Attendance.presence).order_by(Attendance.id)).all()
         assert recorded == ["absent", "attended"]
+
+
+def test_the_times_of_todays_minutes_have_passed_and_are_in_order(sqlite_url, tmp_path):
+    with closing(Product(sqlite_url, tmp_path)) as product:
+        key = to_the_draft(product)
+        product.act(key, "draft", {"edition": 1})
+        product.act(key, "plan_meeting", {"meeting_date": product.day(10), "place": "ศาลา", "invitations": []})
+        product.act(key, "sign_invitation", {}, "sign")
+        product.clock.advance(days=10)
+        planner, task = begin(product, key, "hold_meeting", PLANNER)
+        url = f"/tasks/{task}/complete"
+        page = planner.get(f"/tasks/{task}")
+        answers = date_fields("held_on", product.day()) | {"v:summary": "สรุป", "v:began_at:time": "6:00"}
+
+        for ended_at, message in (("23:00", "เวลานี้ยังมาไม่ถึง"), ("5:00", "12:30")):
+            page = planner.post(url, filled(page.text) | answers | {"v:ended_at:time": ended_at})
+            assert message in message_at(page, "v:ended_at:time")
+
+        planner.confirm(url, filled(page.text) | {"v:ended_at:time": "7:00"})
+        assert "hold_meeting" not in product.open(key)

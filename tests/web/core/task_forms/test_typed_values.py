@@ -8,7 +8,8 @@ from random import Random
 import pytest
 
 from saanphaen.web.budget.monitoring.spending.forms import Percent
-from saanphaen.web.core.record_forms.fields import Money, Number, TypedDay, WholeNumber
+from saanphaen.web.core.record_forms.days import TypedDay
+from saanphaen.web.core.record_forms.fields import Money, Number, WholeNumber
 from saanphaen.web.core.task_forms import process_variables
 from saanphaen.web.core.task_forms.values import Wrong, read_value
 from saanphaen.web.core.text.value_messages import INVALID_AMOUNT, INVALID_YEAR

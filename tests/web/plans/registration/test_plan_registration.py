@@ -230,7 +230,7 @@ def test_the_command_names_the_wrong_option(product, cli):
     for option, value, message in (
         ("approved_on", "2565-04-05", "Write 2022-04-05"),
         ("approved_on", "2022-02-30", "ISO date"),
-        ("approved_on", "2099-01-01", "registration_future"),
+        ("approved_on", "2099-01-01", "date_in_future"),
         ("approved_on", "2026-03-02", "registration_after_adoption"),
         ("approved_on", "0001-01-01", "registration_dates_out_of_order"),
         ("period", "2570-2566", "registration_period"),

@@ -19,14 +19,26 @@ from werkzeug.wrappers import Response
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.budget.action_plans.overview.page import visible_action_plan
 from saanphaen.web.core.composition import Reading, reading
-from saanphaen.web.core.forms.date_ranges import UNTIL_TODAY
-from saanphaen.web.core.record_forms import Choice, Day, EditForm, Form, LongText, Money, Text, Upload
+from saanphaen.web.core.record_forms import (
+    Choice,
+    EditForm,
+    Form,
+    LongText,
+    Money,
+    PastDay,
+    PlannedDay,
+    Text,
+    Upload,
+)
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.core.text.value_messages import INVALID_YEAR
 from saanphaen.web.organization.approvals.forms import earlier_command, send_for_confirmation
 from saanphaen.workflows.budget.action_plans.ministries.answers import RecordAnswer, answer_history
 from saanphaen.workflows.budget.action_plans.ministries.models import MinistryAnswer
 from saanphaen.workflows.budget.action_plans.ministries.objections import RecordObjection, RecordObjectionWithdrawal
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import EventDay
+from saanphaen.workflows.core.errors import N_
 from saanphaen.workflows.core.fiscal_years import to_buddhist_year
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 from saanphaen.workflows.core.typed_values.years import parse_year
@@ -63,7 +75,7 @@ class AnswerForm(EditForm[Sequence[MinistryAnswer]]):
         _l("Reason"), limit=MAX_REASON_LENGTH, required=False, hint=_l("Needed if the ministry declines."), stored=False
     )
     letter = Text(_l("Letter number"), limit=100, stored=False)
-    dated = Day(_l("Letter date"), within=UNTIL_TODAY, stored=False)
+    dated = PastDay(_l("Letter date"), stored=False)
     scan = Upload(_l("Scan of the letter (optional)"), required=False)
 
     def __init__(self, read: Reading, document: Document, request: RankedProject) -> None:
@@ -71,6 +83,8 @@ class AnswerForm(EditForm[Sequence[MinistryAnswer]]):
         self._document_id = document.id
         self._project = request.uid
         self.change("amount", reference=request.satang)
+        submitted_on = day_of(document.submitted_at) if document.submitted_at else None
+        self.change("dated", usually_after=[EventDay(submitted_on, N_("the day on which the plan was submitted"))])
 
     @override
     def state_of(self, earlier: Sequence[MinistryAnswer], /) -> object:
@@ -128,9 +142,9 @@ class ObjectionForm(Form):
         limit=MAX_REASON_LENGTH,
         hint=_l("The agency gets a task to reply. If it has no account, the planning office does."),
     )
-    due_on = Day(_l("Reply due"))
+    due_on = PlannedDay(_l("Reply due"))
     letter = Text(_l("Letter number"), limit=100)
-    dated = Day(_l("Letter date"), within=UNTIL_TODAY)
+    dated = PastDay(_l("Letter date"))
     file = Upload(_l("Scan of the letter"))
 
     def __init__(self, read: Reading, unit: str, *, on_paper: bool) -> None:
@@ -150,7 +164,7 @@ class ReplyForm(Form):
     result = Choice(_l("Outcome"), REPLIES, radio=True)
     reason = LongText(_l("Summary of the letter"), limit=MAX_REASON_LENGTH)
     letter = Text(_l("Letter number"), limit=100)
-    dated = Day(_l("Letter date"), within=UNTIL_TODAY)
+    dated = PastDay(_l("Letter date"))
     file = Upload(
         _l("Scan of the letter"), required=False, hint=_l("Needed for a withdrawal, which a second person confirms.")
     )

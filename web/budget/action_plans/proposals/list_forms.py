@@ -14,7 +14,7 @@ from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.forms.date_ranges import limit_years_from_today
 from saanphaen.web.core.inputs import ByKey, Code, Many, Parameter, Query, SearchText
-from saanphaen.web.core.record_forms import Day, Form, Text
+from saanphaen.web.core.record_forms import Form, PlannedDay, Text
 from saanphaen.web.core.task_forms.date_limits import TODAY
 from saanphaen.workflows.budget.action_plans.proposals.answers import decline_proposals, return_proposals
 from saanphaen.workflows.budget.action_plans.proposals.editing import (
@@ -72,7 +72,7 @@ class BulkChangeForm(TickedProjectsForm):
         one_of=True,
         attributes={"list": "ministries"},
     )
-    due = Day(
+    due = PlannedDay(
         _l("Due date, if you return them"),
         required=False,
         one_of=True,

@@ -24,7 +24,6 @@ from saanphaen.engine import UnitOfWork
 from saanphaen.web.budget.layout import load_readable_year, load_writable_year
 from saanphaen.web.budget.monitoring.withdrawal_figures import year_figures, year_undo_warnings
 from saanphaen.web.core.composition import Reading, current_access, reading, trying
-from saanphaen.web.core.forms.date_ranges import UNTIL_TODAY
 from saanphaen.web.core.http.downloads import download_sheet
 from saanphaen.web.core.http.request_limits import takes_files
 from saanphaen.web.core.inputs import Action, ByKey, Parameter, Query
@@ -32,7 +31,7 @@ from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
 from saanphaen.web.core.permissions.route_guards import requires_role, signed_in
-from saanphaen.web.core.record_forms import Day, Form
+from saanphaen.web.core.record_forms import Form, PastDay
 from saanphaen.web.core.text.imports.causes import notices, visible_warnings
 from saanphaen.web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
 from saanphaen.web.imports import flow, pages
@@ -87,7 +86,7 @@ class SheetForm(Form):
 
     name_prefix = "v:"
 
-    as_of = Day(_l("Date of the figures"), within=UNTIL_TODAY)
+    as_of = PastDay(_l("Date of the figures"))
     budgets = Parameter(str, default="")
     confirmed = Parameter(str, default="")
     shown = Parameter(str, default="")

@@ -45,6 +45,7 @@ PROBLEMS: Final = {
         "If you confirm, your figure counts. A contract signed after 30 September needs the planners' exception."
     ),
     "no_payment_date": _l("Enter a day between the start of the fiscal year and today."),
+    "end_before_year": _l("This date is before the fiscal year began. Is the year right?"),
     "older_payment": _l("Newer amounts are on record and stay in force. Is this date right?"),
     "very_small": _l("This is very little for this budget. Is it the full amount in baht?"),
     "over_total": _l("This is more than the paid and committed money together. Is it right?"),

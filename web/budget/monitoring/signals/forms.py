@@ -13,7 +13,7 @@ from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.forms.date_ranges import limit_years_from_today
 from saanphaen.web.core.inputs import Code, OneOf, Parameter, Query
-from saanphaen.web.core.record_forms import Choice, Day, Form, LongText, Text
+from saanphaen.web.core.record_forms import Choice, Form, LongText, PlannedDay, Text
 from saanphaen.web.core.task_forms.date_limits import TODAY
 from saanphaen.workflows.budget.ledger.models import BudgetYear
 from saanphaen.workflows.budget.monitoring.signals import commands
@@ -48,9 +48,9 @@ class DecisionForm(Form):
 
     to = Choice[str](_l("Who follows up"), radio=True)
     instruction = LongText(_l("Instruction"), limit=2000, required=False)
-    due_on = Day(_l("Due date"), within=_WITHIN_A_YEAR)
+    due_on = PlannedDay(_l("Due date"), within=_WITHIN_A_YEAR)
     reason = LongText(_l("Reason"), limit=MAX_REASON_LENGTH)
-    until = Day(_l("Show it again on"), within=_WITHIN_A_YEAR)
+    until = PlannedDay(_l("Show it again on"), within=_WITHIN_A_YEAR)
     topic = Choice[str](_l("Topic"))
     project = Text(_l("Project"), limit=300)
     # The number of decisions that the page showed.

@@ -17,14 +17,14 @@ from saanphaen.engine import UnitOfWork
 from saanphaen.web.budget.monitoring.visits.labels import VERDICTS
 from saanphaen.web.core.composition import Reading, directory, present_user
 from saanphaen.web.core.error_pages.user_messages import user_message
-from saanphaen.web.core.forms.date_ranges import ISSUED_DATE_LIMITS, limit_years_from_today
+from saanphaen.web.core.forms.date_ranges import limit_years_from_today
 from saanphaen.web.core.inputs import Button, Code, Parameter
-from saanphaen.web.core.record_forms import Choice, Day, EditForm, Form, LongText, Text
+from saanphaen.web.core.record_forms import Choice, EditForm, Form, LongText, PastDay, PlannedDay, Text
 from saanphaen.web.core.task_forms.date_limits import TODAY
 from saanphaen.workflows.budget.ledger.command_support import MAX_TEXT
 from saanphaen.workflows.budget.ledger.models import YearProject
 from saanphaen.workflows.budget.monitoring.visits.checks import project_checks
-from saanphaen.workflows.budget.monitoring.visits.commands import NewVisit, editable_visit
+from saanphaen.workflows.budget.monitoring.visits.commands import NewVisit, earliest_visit_day, editable_visit
 from saanphaen.workflows.budget.monitoring.visits.errors import CheckNotOpen
 from saanphaen.workflows.budget.monitoring.visits.models import Visit
 from saanphaen.workflows.budget.monitoring.visits.photos import MAX_CAPTION
@@ -39,7 +39,7 @@ class VisitFields(Form):
 
     name_prefix = "v:"
 
-    visited_on = Day(_l("Date of the visit"), within=ISSUED_DATE_LIMITS)
+    visited_on = PastDay(_l("Date of the visit"))
     visitors = Text(_l("Who visited"), limit=1000)
     finding = LongText(_l("What was found"), limit=MAX_TEXT)
     verdict = Choice[str](
@@ -81,6 +81,7 @@ class NewVisitForm(VisitFields):
         person = present_user().actor.id
         name = directory().names_of(read.session, {person}).get(person)
         super().__init__({"visited_on": day_of(read.now), "visitors": name})
+        self.change("visited_on", after=[earliest_visit_day(read.session, project, day_of(read.now))])
         self.omit_verdict_unless_due(read, project)
 
 
@@ -89,6 +90,7 @@ class CorrectVisitForm(VisitFields, EditForm[Visit]):
 
     def __init__(self, read: Reading, project: YearProject, visit: Visit) -> None:
         super().__init__(visit)
+        self.change("visited_on", after=[earliest_visit_day(read.session, project, day_of(read.now))])
         self.omit_verdict_unless_due(read, project, has_verdict=bool(visit.verdict))
 
     @override
@@ -106,7 +108,9 @@ class FollowUpForm(Form):
     name_prefix = "v:"
 
     reason = LongText(_l("What the owner must do"), limit=MAX_REASON_LENGTH)
-    due_on = Day(_l("Due date"), within={"earliest": {"day": TODAY, "days": 1}, "latest": limit_years_from_today(1)})
+    due_on = PlannedDay(
+        _l("Due date"), within={"earliest": {"day": TODAY, "days": 1}, "latest": limit_years_from_today(1)}
+    )
 
     def __init__(self, read: Reading, unit: str) -> None:
         super().__init__({"due_on": proposed_due_day(read.session, unit, read.now, dt.timedelta(weeks=2))})

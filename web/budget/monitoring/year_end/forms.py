@@ -15,7 +15,7 @@ from typing_extensions import override
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading
-from saanphaen.web.core.record_forms import Day, EditForm, LongText, Money
+from saanphaen.web.core.record_forms import EditForm, LongText, Money, PlannedDay
 from saanphaen.workflows.budget.ledger.balances import YearPosition, load_year_position
 from saanphaen.workflows.budget.ledger.command_support import lock_year
 from saanphaen.workflows.budget.ledger.follow_up import carry_over_limits
@@ -32,7 +32,7 @@ class ExtensionForm(EditForm[Settlement]):
     name_prefix = "v:"
     merges = False  # The letter justifies the date, so concurrent edits are not merged.
 
-    until = Day(_l("Last day of the carry-over"))
+    until = PlannedDay(_l("Last day of the carry-over"))
     reason = LongText(_l("The Finance Ministry's letter"), limit=MAX_REASON_LENGTH, stored=False)
 
     def __init__(self, read: Reading, year: BudgetYear) -> None:

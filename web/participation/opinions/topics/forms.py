@@ -17,7 +17,15 @@ from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.forms.date_ranges import limit_years_from_today
 from saanphaen.web.core.inputs import Action, Button, Code, Parameter
-from saanphaen.web.core.record_forms import Choice, Day, EditForm, Form, LongText, Text, conflict_message
+from saanphaen.web.core.record_forms import (
+    Choice,
+    EditForm,
+    Form,
+    LongText,
+    PlannedDay,
+    Text,
+    conflict_message,
+)
 from saanphaen.web.core.record_forms.field_set import declared_fields
 from saanphaen.web.core.task_forms.date_limits import TODAY
 from saanphaen.web.core.text.labels import DISPOSITIONS
@@ -185,7 +193,7 @@ class AssignmentForm(EditForm[OpinionGroup]):
     name_prefix = "v:"
 
     position = Choice[str](_l("Responding office"), stored=False)
-    due = Day(
+    due = PlannedDay(
         _l("To be answered by"),
         hint=_l("This date applies to all topics assigned to this office."),
         within={"earliest": TODAY, "latest": limit_years_from_today(1)},

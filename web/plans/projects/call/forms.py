@@ -11,14 +11,14 @@ from typing_extensions import override
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.forms.date_ranges import limit_years_from_today
 from saanphaen.web.core.inputs import Button, Many
-from saanphaen.web.core.record_forms import Checklist, Choice, Day, Form, LongText
+from saanphaen.web.core.record_forms import Checklist, Choice, Form, LongText, PlannedDay
 from saanphaen.web.core.task_forms.date_limits import TODAY
 
 
 class InvitationForm(Form):
     """Asks which offices propose projects, and by when. Those without an invitation are ticked."""
 
-    due = Day(_l("Due date"), within={"earliest": TODAY, "latest": limit_years_from_today(2)})
+    due = PlannedDay(_l("Due date"), within={"earliest": TODAY, "latest": limit_years_from_today(2)})
     note = LongText(_l("Instructions for the office"), limit=2000, required=False)
     offices = Checklist[str](_l("Offices"))
 

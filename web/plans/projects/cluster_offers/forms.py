@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from flask_babel import lazy_gettext as _l
 
 from saanphaen.web.core.inputs import Button, Code, Many, Parameter
-from saanphaen.web.core.record_forms import Checkbox, Choice, Day, Form, LongText, Text
+from saanphaen.web.core.record_forms import Checkbox, Choice, Form, LongText, PlannedDay, Text
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
 from saanphaen.workflows.plans.content.objects.funders import CLUSTER_SOURCE
 from saanphaen.workflows.plans.content.offers.answering import MAX_FUNDER_LENGTH, OfferReply
@@ -57,7 +57,7 @@ class ReplyForm(Form):
     reason = LongText(
         _l("Reason (shown to the sender)"), limit=MAX_REASON_LENGTH, required=False, one_of=True, height=3
     )
-    due = Day(_l("Revision due"), required=False, one_of=True)
+    due = PlannedDay(_l("Revision due"), required=False, one_of=True)
     funder = Text(_l("Who should fund it"), limit=MAX_FUNDER_LENGTH, required=False, one_of=True)
     to_cluster = Checkbox(
         _l("Propose it to the cluster instead"),

@@ -13,9 +13,9 @@ from typing_extensions import override
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.forms.date_ranges import DateRange, limit_years_from_today
 from saanphaen.web.core.inputs import Button
-from saanphaen.web.core.record_forms import Choice, Day, Form, LongText, Text
+from saanphaen.web.core.record_forms import Choice, Form, LongText, PastDay, PlannedDay, Text
 from saanphaen.web.core.task_forms import Field
-from saanphaen.web.core.task_forms.date_limits import TODAY, Days
+from saanphaen.web.core.task_forms.date_limits import Days
 from saanphaen.web.core.task_forms.decisions import OBSERVATIONS
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.workflows.core.errors import DomainError
@@ -52,9 +52,9 @@ class CorrectionForm(Form):
 
     decision: Choice[str] = Choice(_l("Outcome decided"))
     meeting_no = MeetingNumber(_l("Number of the meeting"), limit=40)
-    meeting_date = Day(_l("Day of the resolution"))
+    meeting_date = PastDay(_l("Day of the resolution"))
     observations = LongText(_l("Observations (one per line)"), limit=20_000, required=False)
-    fix_by = Day(
+    fix_by = PlannedDay(
         _l("Remarks are to be answered by"),
         required=False,
         within={"earliest": limit_years_from_today(-5), "latest": limit_years_from_today(1)},
@@ -78,7 +78,8 @@ class CorrectionForm(Form):
         self._days = days
         self.change("decision", choices={code: translated(label) for code, label in outcome_labels.items()})
         self.change("meeting_no", task_field=task_fields.get("meeting_no"))
-        self.change("meeting_date", within=_resolution_date_limits(recorded.body))
+        self.change("meeting_date", within=_resolution_date_limits(recorded.body), stored_days=[recorded.meeting_date])
+        self.change("fix_by", stored_days=[recorded.fix_by])
         self.omit(*{"meeting_no", "meeting_date", OBSERVATIONS}.difference(task_fields))
         if "fix_by" not in task_fields or recorded.outcome != DecisionOutcome.DEFER:
             self.omit("fix_by")
@@ -107,12 +108,9 @@ class WithdrawalForm(Form):
 
 
 def _resolution_date_limits(body: str) -> DateRange:
-    """Return the earliest and latest dates on which a body can have passed its resolution."""
+    """Return the earliest dates on which a body can have passed its resolution."""
     # The limits refer to dates in the plan's history. A limit with `ask` only needs confirmation.
     before = [f"{PLAN_DAY}{day}" for day in PRECEDING_MILESTONES.get(body, ())]
     edition = f"{PLAN_DAY}{PlanDay.EDITION}"
     uploaded = [{"day": edition, "days": -MAX_DAYS_BEFORE_EDITION}, {"day": edition, "ask": True}]
-    return {
-        "earliest": [*before, *uploaded, limit_years_from_today(-5), limit_years_from_today(-1, ask=True)],
-        "latest": TODAY,
-    }
+    return {"earliest": [*before, *uploaded, limit_years_from_today(-5), limit_years_from_today(-1, ask=True)]}

@@ -11,6 +11,7 @@ from dataclasses import replace
 from functools import lru_cache
 from typing import Final
 
+from saanphaen.web.core.forms.form_dates import CASE_STARTED
 from saanphaen.web.core.task_forms import FieldType, parse_form
 from saanphaen.web.core.task_forms.date_limits import NOT_PAST
 from saanphaen.web.core.task_forms.schema import Field, FormSchema
@@ -28,7 +29,7 @@ def upgraded_form_schema(form_id: str, content: bytes) -> FormSchema:
     Raises:
         FormSchemaError: The stored form cannot be shown.
     """
-    stored = _with_date_limits(form_id, parse_form(content))
+    stored = with_date_limits(form_id, parse_form(content))
     if form_id != _MINUTES_FORM_ID or (shipped := definitions.form(form_id)) is None:
         return stored
     current = {field.key: field for field in parse_form(shipped).walk()}
@@ -55,18 +56,25 @@ def _without_presets(field: Field, current: Mapping[str, Field]) -> Field:
     return replace(field, children=tuple(_without_presets(child, current) for child in field.children))
 
 
-def _with_date_limits(form_id: str, stored: FormSchema) -> FormSchema:
-    """Copy the shipped form's date limits to a stored form that has only the built-in limits of form-js.
+def with_date_limits(form_id: str, stored: FormSchema) -> FormSchema:
+    """Copy the shipped form's date limits to a stored form, unless an administrator has set limits in it.
 
     Limits that name a variable are left out, because an older instance may use that name for something else.
     """
     dates = _date_fields(stored)
-    is_older = dates and all(field.limits in {(), NOT_PAST} for field in dates)
-    shipped = definitions.form(form_id) if is_older else None
-    if shipped is None:
+    if not dates or (shipped := definitions.any_form(form_id)) is None:
         return stored
     shipped_fields = {field.key: field for field in _date_fields(parse_form(shipped))}
+    if not all(_has_older_limits(field, shipped_fields.get(field.key)) for field in dates):
+        return stored
     return replace(stored, fields=tuple(_with_shipped_limits(field, shipped_fields) for field in stored.fields))
+
+
+def _has_older_limits(field: Field, shipped: Field | None) -> bool:
+    """Return whether a field has only the built-in limits of form-js, or the shipped ones without the case's start."""
+    shipped_limits = shipped.limits if shipped else ()
+    earlier_limits = tuple(limit for limit in shipped_limits if limit.day != CASE_STARTED)
+    return field.limits in {(), NOT_PAST} or field.limits == earlier_limits != shipped_limits
 
 
 def _date_fields(schema: FormSchema) -> list[Field]:
@@ -77,5 +85,6 @@ def _date_fields(schema: FormSchema) -> list[Field]:
 def _with_shipped_limits(field: Field, shipped_fields: Mapping[str, Field]) -> Field:
     if field.type is not FieldType.DATETIME or field.key not in shipped_fields:
         return replace(field, children=tuple(_with_shipped_limits(child, shipped_fields) for child in field.children))
-    limits = field.limits + tuple(limit for limit in shipped_fields[field.key].limits if not limit.day.startswith("="))
+    added = (limit for limit in shipped_fields[field.key].limits if not limit.day.startswith("="))
+    limits = tuple(dict.fromkeys((*field.limits, *added)))
     return replace(field, limits=limits, tells_day_off=shipped_fields[field.key].tells_day_off)

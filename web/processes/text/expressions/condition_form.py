@@ -19,7 +19,7 @@ from flask_babel import lazy_gettext as _l
 
 from saanphaen.engine import ElementKind, Step, Way, walk_from
 from saanphaen.web.core.composition import Reading
-from saanphaen.web.core.record_forms import Checkbox, Choice, Day, FormField, Group, Number, Text
+from saanphaen.web.core.record_forms import Checkbox, Choice, FormField, Group, Number, PlannedDay, Text
 from saanphaen.web.core.task_forms import BoundForm
 from saanphaen.web.core.task_forms.numbers import with_commas
 from saanphaen.web.core.text.formatting import bangkok_date, long_date
@@ -271,7 +271,7 @@ def _value_field(value: KnownValue, clause: Clause, hide: str) -> FormField[Any]
     if value.kind == "yes-no":
         return Choice(label, {_YES: _("yes"), "false": _("no")}, required=False, hide=hide)
     if value.kind == "date":
-        return Day(label, required=False, hide=hide)
+        return PlannedDay(label, required=False, hide=hide)
     if value.kind == "number":
         return Number(label, required=False, unit=value.unit, hide=hide)
     return Text(label, limit=300, required=False, hide=hide)

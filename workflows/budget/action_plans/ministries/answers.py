@@ -18,6 +18,8 @@ from typing_extensions import override
 from saanphaen.workflows.budget.action_plans.ministries.errors import EntryMissing, InvalidFunding
 from saanphaen.workflows.budget.action_plans.ministries.models import MinistryAnswer
 from saanphaen.workflows.budget.action_plans.screening.submission import get_submission
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_date
 from saanphaen.workflows.core.money import MAX_SATANG
 from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
 from saanphaen.workflows.organization.approvals.models import ApprovalRequest
@@ -25,7 +27,7 @@ from saanphaen.workflows.plans.content.annual.ranked_list import RankedProject, 
 from saanphaen.workflows.plans.editions.lifecycle import planner_group_of
 from saanphaen.workflows.plans.errors import PlanNotFound
 from saanphaen.workflows.plans.models import Cycle, Document
-from saanphaen.workflows.plans.paper_records.recording import ensure_date, ensure_position
+from saanphaen.workflows.plans.paper_records.recording import ensure_position
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
@@ -76,7 +78,7 @@ class RecordAnswer(Command):
         }
         if missing := next((name for name, value in required_fields.items() if not value), None):
             raise EntryMissing(field=missing)
-        ensure_date(uow, self.dated, earliest=None, field="dated")
+        ensure_recorded_date(self.dated, day_of(uow.now), field="dated")
         year = uow.session.get_one(Cycle, document.cycle_id).fiscal_year
         limits = (("amount", self.satang, 1, MAX_SATANG), ("year", self.fiscal_year, year, year + _MAX_YEARS_AHEAD))
         for name, value, minimum, maximum in limits:

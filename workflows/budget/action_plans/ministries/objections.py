@@ -19,7 +19,9 @@ from saanphaen import engine
 from saanphaen.workflows.budget.action_plans.ministries.errors import EntryMissing, ObjectionOpen
 from saanphaen.workflows.budget.action_plans.ministries.models import AgencyPlan, Objection
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import EventDay, ensure_not_before, ensure_recorded_date
 from saanphaen.workflows.core.database.handler_context import ActorContext
+from saanphaen.workflows.core.errors import N_
 from saanphaen.workflows.core.form_values import text
 from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
 from saanphaen.workflows.organization.approvals.models import ApprovalRequest
@@ -32,8 +34,8 @@ from saanphaen.workflows.organization.roles import UnitKind, group
 from saanphaen.workflows.organization.units import cluster_members_at, get_unit
 from saanphaen.workflows.plans.editions.lifecycle import planner_group_of, signer_of
 from saanphaen.workflows.plans.models import Document
-from saanphaen.workflows.plans.paper_records.errors import DateOutOfOrder, PlanMovedOn
-from saanphaen.workflows.plans.paper_records.recording import ensure_date, ensure_position
+from saanphaen.workflows.plans.paper_records.errors import PlanMovedOn
+from saanphaen.workflows.plans.paper_records.recording import ensure_position
 from saanphaen.workflows.processes.bindings.binding import ActionEffects, Binding
 from saanphaen.workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
 from saanphaen.workflows.processes.final_steps import Dependent, built_on
@@ -41,6 +43,7 @@ from saanphaen.workflows.processes.final_steps import Dependent, built_on
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
 
+_OBJECTION_DATE: Final = N_("the date of the objection")
 REPLY: Final = Action("objection.reply", "answer_objection", outcomes=("adjusted", "explained"))
 _REPLY_STEP_REASON: Final = Reason(
     Ground.RECORD,
@@ -149,9 +152,8 @@ class RaiseObjection(_CommandWithFile):
         if not self.reason.strip():
             raise EntryMissing(field="reason")
         dated = self.dated or day_of(uow.now)
-        ensure_date(uow, dated, earliest=None, field="dated")
-        if self.due_on < dated:
-            raise DateOutOfOrder(field="due_on", limit=dated)
+        ensure_recorded_date(dated, day_of(uow.now), field="dated")
+        ensure_not_before(self.due_on, EventDay(dated, _OBJECTION_DATE), field="due_on")
         return ApprovalTarget(document.unit, _objection_subject(plan.id), get_unit(uow.session, plan.office).name_th)
 
     @override
@@ -212,7 +214,7 @@ class RecordObjectionReply(_CommandWithFile):
             if not value:
                 raise EntryMissing(field=name)
         objection = self._require_open_objection(uow)
-        ensure_date(uow, self.dated, earliest=objection.dated, field="dated")
+        ensure_recorded_date(self.dated, day_of(uow.now), EventDay(objection.dated, _OBJECTION_DATE), field="dated")
         return ApprovalTarget(document.unit, _reply_subject(objection), get_unit(uow.session, plan.office).name_th)
 
     @override

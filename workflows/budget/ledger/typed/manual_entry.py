@@ -6,7 +6,6 @@ its own amounts, whereas the ledger stores the cumulative totals.
 
 from __future__ import annotations
 
-import datetime as dt
 import hashlib
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
@@ -19,7 +18,6 @@ from saanphaen.workflows.budget.ledger.command_support import writable_year
 from saanphaen.workflows.budget.ledger.errors import (
     AlreadyRecorded,
     BudgetChanged,
-    DatedInFuture,
     LetterNumberMissing,
     NoLines,
     TotalMismatch,
@@ -27,13 +25,19 @@ from saanphaen.workflows.budget.ledger.errors import (
 from saanphaen.workflows.budget.ledger.follow_up import DOCUMENTS, lock_year_process
 from saanphaen.workflows.budget.ledger.lines import AssignedLine
 from saanphaen.workflows.budget.ledger.models import LedgerStatement
-from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, RecordedStatement, record_statement
+from saanphaen.workflows.budget.ledger.statements import (
+    NewLine,
+    NewStatement,
+    RecordedStatement,
+    earliest_statement_day,
+    record_statement,
+)
 from saanphaen.workflows.budget.ledger.states import Expense, ProjectState, ScreeningOutcome, StatementKind
 from saanphaen.workflows.budget.ledger.typed.repeated_letters import repeats_counted_letter
 from saanphaen.workflows.budget.ledger.years import activities_of
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_date
 from saanphaen.workflows.core.errors import DomainError
-from saanphaen.workflows.core.fiscal_years import fiscal_year_end, fiscal_year_start
 from saanphaen.workflows.core.letter_numbers import letter_number_key
 from saanphaen.workflows.core.money import is_implausible
 
@@ -90,11 +94,6 @@ def large_amounts(
     return suspicious
 
 
-def is_far_from_year(day: dt.date, fiscal_year: int) -> bool:
-    """Return whether a document's date is more than a year before or after its fiscal year."""
-    return not fiscal_year_start(fiscal_year - 1) <= day <= fiscal_year_end(fiscal_year + 1)
-
-
 def entry_rows(session: Session, year_id: int, kind: StatementKind) -> tuple[LedgerStatement | None, list[EntryRow]]:
     """Return the current statement of a kind, and the rows of its entry form.
 
@@ -123,12 +122,10 @@ def entry_rows(session: Session, year_id: int, kind: StatementKind) -> tuple[Led
     return position.statements.get(kind), list(rows.values())
 
 
-def typing_mistakes(typed: NewStatement, today: dt.date) -> Iterator[DomainError]:
+def typing_mistakes(typed: NewStatement) -> Iterator[DomainError]:
     """Yield all that is wrong with a typed statement itself, so that a form can show it at once."""
     if _is_letter(typed) and not letter_number_key(typed.reference):
         yield LetterNumberMissing()
-    if typed.as_of > today:
-        yield DatedInFuture()
     total = sum(line.amount for line in typed.lines)
     if not typed.lines:
         yield NoLines()
@@ -142,10 +139,13 @@ def record_typed_statement(uow: UnitOfWork, year_id: int, typed: NewStatement, *
     `seen_id` is the id of the current statement of this kind from which the user started, or 0.
     """
     lock_year_process(uow, year_id)
-    writable_year(uow, year_id)
-    for mistake in typing_mistakes(typed, day_of(uow.now)):
+    year = writable_year(uow, year_id)
+    for mistake in typing_mistakes(typed):
         raise mistake
     previous, rows = entry_rows(uow.session, year_id, typed.kind)
+    today = day_of(uow.now)
+    earliest = earliest_statement_day(typed.kind, year.fiscal_year, today)
+    ensure_recorded_date(typed.as_of, today, earliest, field="as_of", stored=previous.as_of if previous else None)
     if seen_id != (previous.id if previous else 0):
         raise BudgetChanged
     return record_statement(uow, year_id, statement_to_record(uow.session, previous, rows, typed))

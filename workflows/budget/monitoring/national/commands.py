@@ -18,7 +18,6 @@ from sqlalchemy import select
 
 from saanphaen.engine import NotAuthorized
 from saanphaen.workflows.budget.ledger.command_support import checked_text
-from saanphaen.workflows.budget.ledger.errors import InvalidEntry
 from saanphaen.workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
 from saanphaen.workflows.budget.monitoring.national.figures import (
     EXPENSES,
@@ -30,9 +29,9 @@ from saanphaen.workflows.budget.monitoring.national.figures import (
 from saanphaen.workflows.budget.monitoring.national.models import SpendingReport, TargetEntry, UnitSpending
 from saanphaen.workflows.budget.monitoring.national.targets import MONTHS, TargetSlot, load_spending_targets
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_date, start_of_fiscal_year
 from saanphaen.workflows.core.database.command_context import Context
 from saanphaen.workflows.core.errors import N_, DomainError, NothingToChange
-from saanphaen.workflows.core.fiscal_years import fiscal_month_end
 from saanphaen.workflows.organization.geography import NATION
 from saanphaen.workflows.organization.models import Unit
 from saanphaen.workflows.organization.roles import group
@@ -63,11 +62,6 @@ def lock_scope(uow: Context, scope: str) -> None:
     uow.session.execute(select(Unit.code).filter_by(code=scope).with_for_update(key_share=True))
 
 
-def is_possible_date(as_of: dt.date, fiscal_year: int, now: dt.datetime) -> bool:
-    """Return whether a report's date lies between the start of its fiscal year and today."""
-    return fiscal_month_end(fiscal_year, 0) < as_of <= day_of(now)
-
-
 def record_report(
     uow: Context,
     scope: str,
@@ -80,8 +74,7 @@ def record_report(
 ) -> SpendingReport | None:
     """Add a report, which supersedes the scope's other reports of that date. Return None for a duplicate."""
     lock_scope(uow, scope)
-    if not is_possible_date(as_of, fiscal_year, uow.now):
-        raise InvalidEntry(field="as_of")
+    ensure_recorded_date(as_of, day_of(uow.now), start_of_fiscal_year(fiscal_year), field="as_of")
     session = uow.session
     sha256 = hashlib.sha256(json.dumps([(code, astuple(units[code])) for code in sorted(units)]).encode()).hexdigest()
     same_day = (

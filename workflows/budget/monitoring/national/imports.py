@@ -10,8 +10,10 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from saanphaen.engine import UnitOfWork
-from saanphaen.workflows.budget.monitoring.national.commands import is_possible_date, record_report
+from saanphaen.workflows.budget.monitoring.national.commands import record_report
 from saanphaen.workflows.budget.monitoring.national.figures import NationalReport, SpendingFigures
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import start_of_fiscal_year, why_not_record_date
 from saanphaen.workflows.core.fiscal_years import to_buddhist_year
 from saanphaen.workflows.imports.codec import build, dump, parse
 from saanphaen.workflows.imports.models import StoredImport
@@ -45,7 +47,8 @@ def read_report(
     file = read_spending(content, sheet_name=sheet_name, money_unit=money_unit, as_of=as_of, with_hidden=with_hidden)
     if file.as_of is None or file.fiscal_year is None:
         raise invalid_report_error("no_date")
-    if not is_possible_date(file.as_of, to_buddhist_year(file.fiscal_year), now):
+    year_start = start_of_fiscal_year(to_buddhist_year(file.fiscal_year))
+    if why_not_record_date(file.as_of, day_of(now), year_start, field="as_of"):
         raise invalid_report_error("date")
     is_incomplete = scope == NATION and "missing_units" in file.notices
     if is_incomplete or scope not in {NATION, *(line.unit for line in file.lines)}:

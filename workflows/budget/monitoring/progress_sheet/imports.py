@@ -20,7 +20,6 @@ from typing_extensions import override
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.workflows.budget.ledger.command_support import lock_year
-from saanphaen.workflows.budget.ledger.errors import DatedBeforeYear, DatedInFuture
 from saanphaen.workflows.budget.ledger.follow_up import lock_year_process
 from saanphaen.workflows.budget.ledger.imports import mask_except_codes
 from saanphaen.workflows.budget.ledger.lines import AssignedLine, Portion
@@ -53,8 +52,9 @@ from saanphaen.workflows.budget.monitoring.reports.sheet_progress import (
 from saanphaen.workflows.budget.monitoring.reports.status import reports_in_force
 from saanphaen.workflows.budget.readers.progress.records import ProgressLine
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import start_of_fiscal_year, why_not_record_date
 from saanphaen.workflows.core.errors import DomainError
-from saanphaen.workflows.core.fiscal_years import fiscal_year_start, to_common_year
+from saanphaen.workflows.core.fiscal_years import to_common_year
 from saanphaen.workflows.imports.codec import build, dump, parse
 from saanphaen.workflows.imports.errors import PreviewOutdated
 from saanphaen.workflows.imports.models import StoredImport
@@ -143,10 +143,8 @@ def lock_scope(uow: UnitOfWork, scope: str) -> None:
 
 def why_not_import_sheet(preview: SheetPreview, today: dt.date) -> DomainError | None:
     """Return why a sheet cannot be imported with the date that the planner has given it."""
-    if preview.answers.as_of > today:
-        return DatedInFuture()
-    is_early = preview.has_figures and preview.answers.as_of < fiscal_year_start(preview.fiscal_year)
-    return DatedBeforeYear() if is_early else None
+    after = [start_of_fiscal_year(preview.fiscal_year)] if preview.has_figures else []
+    return why_not_record_date(preview.answers.as_of, today, *after, field="as_of")
 
 
 def apply_sheet(uow: UnitOfWork, stored: StoredImport, answers: PreviewAnswers) -> SheetRecord:

@@ -24,6 +24,7 @@ from saanphaen.workflows.budget.monitoring.reports.queries import ProjectProgres
 from saanphaen.workflows.budget.monitoring.reports.recording import NewReport
 from saanphaen.workflows.budget.monitoring.reports.states import Milestone, ReportSource
 from saanphaen.workflows.budget.monitoring.reports.status import COMPLETE, HALFWAY, ReportedStatus
+from saanphaen.workflows.core.calendar.recorded_dates import start_of_fiscal_year, why_not_record_date
 from saanphaen.workflows.core.fiscal_years import fiscal_year
 from saanphaen.workflows.core.form_values import mapping, text
 from saanphaen.workflows.core.typed_values.dates import read_date
@@ -125,9 +126,19 @@ def _read_update(reply: ReportFormReply, row: ProjectProgress, values: Mapping[s
     has_contract = row.money.committed or row.money.paid or any(map(any, money.spending.values()))
     if values["milestone"] == Milestone.CONTRACTED and has_money_inputs and not (has_contract or money.problems):
         problems[input_name(row.activities[0], "total")] = "no_contract"
+    if _is_newly_finished_before_its_year(report, row):
+        reply.questions[row.project.id, "expected_end"] = "end_before_year"
     reply.reports.append(_with_payment_date(reply, row, report, values["paid_on"]))
     reply.problems |= {(row.project.id, name): code for name, code in problems.items() if code}
     reply.questions |= {(row.project.id, name): code for name, code in money.questions.items()}
+
+
+def _is_newly_finished_before_its_year(report: NewReport, row: ProjectProgress) -> bool:
+    """Return whether a newly entered actual end precedes the fiscal year. Only continued work can have ended then."""
+    end = report.expected_end
+    is_new = row.status is None or row.status.expected_end != end
+    is_early = end is not None and fiscal_year(end) < fiscal_year(min(row.ledger.last_day, report.as_of))
+    return report.milestone == Milestone.FINISHED and is_new and is_early
 
 
 def _with_payment_date(reply: ReportFormReply, row: ProjectProgress, report: NewReport, typed: str) -> NewReport:
@@ -135,7 +146,8 @@ def _with_payment_date(reply: ReportFormReply, row: ProjectProgress, report: New
     if not typed:
         return report
     day = read_date(typed[:100])
-    if day is None or day > report.as_of or fiscal_year(day) < fiscal_year(row.ledger.last_day):
+    year_start = start_of_fiscal_year(fiscal_year(row.ledger.last_day))
+    if day is None or why_not_record_date(day, report.as_of, year_start, field="paid_on"):
         reply.problems[row.project.id, "paid_on"] = "no_payment_date"
         return report
     figures = (activity.figure for activity in row.activities if activity.id in report.spending)

@@ -23,6 +23,7 @@ from saanphaen.workflows.budget.ledger.permissions import (
     readable_project,
     readable_year,
 )
+from saanphaen.workflows.budget.ledger.spans import load_spans, start_of_work
 from saanphaen.workflows.budget.monitoring.reports.recording import may_report
 from saanphaen.workflows.budget.monitoring.reports.tasks import staffed_positions
 from saanphaen.workflows.budget.monitoring.signals.commands import is_planner_or_leader, require_date_within_next_year
@@ -32,6 +33,7 @@ from saanphaen.workflows.budget.monitoring.visits.models import Visit
 from saanphaen.workflows.budget.monitoring.visits.states import UsageVerdict
 from saanphaen.workflows.budget.monitoring.visits.tasks import VISIT
 from saanphaen.workflows.core.calendar.local_time import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import EventDay, ensure_recorded_date
 from saanphaen.workflows.core.database.entry_notes.commands import note_withdrawal
 from saanphaen.workflows.core.database.ids import is_valid_id
 from saanphaen.workflows.core.files.erasure import erase_files
@@ -103,7 +105,7 @@ def record_visit(uow: UnitOfWork, year_id: int, project_id: int, new: NewVisit) 
     site = load_project_site(uow.session, year_id, project_id, budget_access_of(uow))
     site.require_edit()
     lock_year(uow, year_id)
-    values = {"project_id": project_id, **_validated_values(uow, new)}
+    values = {"project_id": project_id, **_validated_values(uow, site, new)}
     if existing_id := uow.session.scalar(
         select(Visit.id).filter_by(**values, recorded_by=uow.actor.id, withdrawn=False)
     ):
@@ -117,7 +119,7 @@ def record_visit(uow: UnitOfWork, year_id: int, project_id: int, new: NewVisit) 
 def correct_visit(uow: UnitOfWork, year_id: int, visit_id: int, new: NewVisit) -> bool:
     """Replace a visit's details, and record who changed them. Return whether anything changed."""
     site, visit = editable_visit(uow, year_id, visit_id)
-    values = _validated_values(uow, new)
+    values = _validated_values(uow, site, new, visit.visited_on)
     if all(getattr(visit, name) == value for name, value in values.items()):
         return False
     if (new.visited_on, bool(new.verdict)) != (visit.visited_on, bool(visit.verdict)):
@@ -162,9 +164,18 @@ def assign_follow_up(uow: UnitOfWork, year_id: int, visit_id: int, request: str,
     return True
 
 
-def _validated_values(uow: UnitOfWork, new: NewVisit) -> dict[str, object]:
-    if new.visited_on > day_of(uow.now):
-        raise InvalidEntry(field="visited_on")
+def earliest_visit_day(session: Session, project: YearProject, today: dt.date) -> EventDay:
+    """Return the first day on which a project can have been visited."""
+    year = session.get_one(BudgetYear, project.year_id)
+    return start_of_work(load_spans(session, [year.id]), project.id, year.fiscal_year, worked_on=today)
+
+
+def _validated_values(
+    uow: UnitOfWork, site: Site, new: NewVisit, stored_day: dt.date | None = None
+) -> dict[str, object]:
+    today = day_of(uow.now)
+    earliest = earliest_visit_day(uow.session, site.project, today)
+    ensure_recorded_date(new.visited_on, today, earliest, field="visited_on", stored=stored_day)
     if new.verdict not in ("", *UsageVerdict):
         raise InvalidEntry(field="verdict")
     texts = {name: checked_text(getattr(new, name), name, required=True) for name in ("visitors", "finding")}

@@ -13,6 +13,8 @@ from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.calendar import OFFICE_OPENS, day_of, moment_of
+from saanphaen.workflows.core.calendar.recorded_dates import EventDay, ensure_recorded_date
+from saanphaen.workflows.core.errors import N_
 from saanphaen.workflows.core.personal_data.masking import NAME_PLACEHOLDER, SCREENING
 from saanphaen.workflows.core.personal_data.patterns import NAME, THREAT
 from saanphaen.workflows.imports.readers.values.opinion_hashes import digest_of
@@ -240,11 +242,14 @@ def _validate_entry(
     validity = {
         "way": entry.way in MANUAL_ENTRY_CHANNELS,
         "sector": entry.sector in {"", *Sector},
-        "day": entry.day is not None and today - _MAX_AGE <= entry.day <= today,
+        "day": entry.day is not None,
     }
     for field, is_valid in validity.items():
         if not is_valid and (before is None or getattr(before, field) != getattr(entry, field)):
             raise ManualEntryRefused(field=field)
+    if entry.day is not None:
+        oldest = EventDay(today - _MAX_AGE, N_("the last two years"))
+        ensure_recorded_date(entry.day, today, oldest, field="day", stored=before.day if before else None)
     return build_new_opinion(
         uow, entry, channel=TYPED_CHANNEL, about=SubjectMatcher(uow.session, round_).find(entry.on_what), once=None
     )

@@ -16,6 +16,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_date
 from saanphaen.workflows.core.letter_numbers import is_blank_letter_number
 from saanphaen.workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command, command_of
 from saanphaen.workflows.organization.approvals.models import ApprovalRequest
@@ -136,7 +138,7 @@ class ImportSealedFile(Command):
         recording.ensure_position(uow, planner_group_of(document))
         ensure_key_accepted(uow.session, self.fingerprint, package.sender, uow.now)
         _ensure_importable(uow, document, self.data.encode())
-        recording.ensure_date(uow, package.letter_date, earliest=None, field=recording.LETTER_DATE_FIELD)
+        ensure_recorded_date(package.letter_date, day_of(uow.now), field=recording.LETTER_DATE_FIELD)
         if is_blank_letter_number(package.letter_number):
             raise errors.PackageMalformed(part="letter_number")
         return ApprovalTarget(

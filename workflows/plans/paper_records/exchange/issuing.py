@@ -14,6 +14,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import Actor
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_date
 from saanphaen.workflows.core.files.kinds import SEALED_PDF
 from saanphaen.workflows.core.files.store import FileStore
 from saanphaen.workflows.core.letter_numbers import is_blank_letter_number
@@ -125,7 +127,7 @@ def issue_file(
         raise NoOfficeKey
     if is_blank_letter_number(number) or len(number) > MAX_LETTER_NUMBER_LENGTH:
         raise PaperIncomplete(field=recording.LETTER_NUMBER_FIELD)
-    recording.ensure_date(uow, dated, earliest=None, field=recording.LETTER_DATE_FIELD)
+    ensure_recorded_date(dated, day_of(uow.now), field=recording.LETTER_DATE_FIELD)
     reconcile(uow, document)
     version = version or partner_version(uow.session, dispatch.recipient)
     issued = IssuedFile(

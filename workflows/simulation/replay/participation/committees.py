@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping
 from typing import Final
 
 from saanphaen.engine import Actor, ProcessEngine, UnitOfWork
-from saanphaen.workflows.core.calendar import day_of, read_calendar
+from saanphaen.workflows.core.calendar import day_of, moment_of, read_calendar
 from saanphaen.workflows.organization.geography import areas_or_nation
 from saanphaen.workflows.participation.committees import agenda, meetings
 from saanphaen.workflows.participation.committees.errors import NotWaiting
@@ -36,6 +36,12 @@ SEATS: Final = (
 def plan_today(uow: UnitOfWork, unit: str) -> Meeting:
     """Plan an urgent meeting for today."""
     return _plan_meeting(uow, unit, day_of(uow.now), "มีเรื่องเร่งด่วน (สมมติ)")
+
+
+def closing_time(now: dt.datetime) -> dt.time | None:
+    """Return noon as the closing time of today's meeting, or None while it is still morning."""
+    noon = dt.time(12)
+    return noon if moment_of(day_of(now), noon) <= now else None
 
 
 def _plan_meeting(uow: UnitOfWork, unit: str, day: dt.date, reason: str = "") -> Meeting:
@@ -83,7 +89,7 @@ def hold_meeting(
             resolve(uow, meeting_id, item_id, answers[agenda_item.task.id] if agenda_item.task else {"outcome": "note"})
     pause()
     with engine.unit_of_work(secretary) as uow:
-        meetings.close(uow, meeting_id, dt.time(12))
+        meetings.close(uow, meeting_id, closing_time(uow.now))
         task = MEETING.open_task(uow, uow.session.get_one(Meeting, meeting_id), SIGN)
     assert task is not None
     pause()

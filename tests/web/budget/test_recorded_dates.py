@@ -1,0 +1,139 @@
+"""An impossible date gets a message at its field, and the form is saved once its remedy is followed."""
+
+import datetime as dt
+from contextlib import closing
+from dataclasses import replace
+
+import pytest
+from lxml import html
+
+from saanphaen.workflows.budget.contracts.commands import amend_contract, record_contract
+from saanphaen.workflows.budget.ledger.contracts.values import Terms
+from saanphaen.workflows.budget.ledger.models import ContractVersion
+from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow
+from saanphaen.workflows.budget.monitoring.visits.commands import NewVisit, record_visit
+from saanphaen.workflows.budget.monitoring.visits.models import Visit
+from saanphaen.workflows.budget.project_changes.models import ChangeDecision
+from saanphaen.workflows.budget.project_changes.values import ProjectChangeStep
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import DateOutOfOrder
+from tests.support.budget.ledger import MILLION
+from tests.support.budget.progress import ReportOffice
+from tests.support.budget.project_changes import CUT, ChangeOffice
+from tests.support.core.task_forms import date_fields
+from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.recorded_dates import message_at
+
+PROJECT = "/budget/1/projects/1"
+YEAR_START = dt.date(2026, 10, 1)
+DAY = dt.timedelta(days=1)
+
+
+@pytest.fixture
+def office(sqlite_url, tmp_path):
+    road = ProjectRow("road", "ขยายทางหลวง", [ActivityRow("paving", "งานทาง", 15 * MILLION)], owner="TH-55-A1")
+    with closing(ReportOffice(sqlite_url, tmp_path, [road])) as office:
+        yield office
+
+
+def run(office, command, *arguments, **options):
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        return command(uow, *arguments, **options)
+
+
+def signed(day):
+    return date_fields("signed_on", day, prefix="")
+
+
+def test_a_contract_is_signed_between_the_start_of_its_year_and_today(office):
+    planner = office.browser("planner")
+    today = run(office, lambda uow: day_of(uow.now))
+    form = OpenForm(planner, f"{PROJECT}/contracts/new", "signed_on:day")
+
+    future = form.send({"value": "1,000,000", "contractor": "หจก. สมมติ", **signed(today + DAY)})
+    assert "หลังวันนี้" in message_at(future, "signed_on:day")
+    early = OpenForm(planner, future, "signed_on:day").send(signed(YEAR_START - DAY))
+    assert "ก่อนวันเริ่มปีงบประมาณ" in message_at(early, "signed_on:day")
+    assert "1 ตุลาคม 2569" in message_at(early, "signed_on:day")
+
+    assert OpenForm(planner, early, "signed_on:day").send(signed(YEAR_START)).status_code == 303
+    assert [(row.signed_on, row.contractor) for row in office.rows(ContractVersion)] == [(YEAR_START, "หจก. สมมติ")]
+
+
+def test_a_contract_from_before_the_ledger_is_recorded_once_its_work_has_a_planned_end(office):
+    planner = office.browser("planner")
+    on_paper = dt.date(2025, 1, 15)
+    with pytest.raises(DateOutOfOrder):
+        run(office, record_contract, 1, Terms(MILLION, on_paper))
+    form = OpenForm(planner, f"{PROJECT}/contracts/new", "signed_on:day")
+    refused = form.send({"value": "1,000,000", **signed(on_paper)})
+    assert "“ปีที่ดำเนินการและกำหนดแล้วเสร็จ”" in message_at(refused, "signed_on:day")
+
+    (link,) = html.fromstring(planner.get(PROJECT).text).xpath("//a[contains(., 'ปีที่ดำเนินการและกำหนดแล้วเสร็จ')]/@href")
+    schedule = OpenForm(planner, link)
+    prefix = "v:" if "v:planned_end:day" in schedule.values else ""
+    assert schedule.send(date_fields("planned_end", dt.date(2027, 6, 30), prefix=prefix)).status_code == 303
+    asked = OpenForm(planner, refused, "signed_on:day").send()
+    assert "ก่อนวันเริ่มปีงบประมาณ ถูกต้องหรือไม่" in asked.text
+
+    assert OpenForm(planner, asked, "sure").send().status_code == 303
+    assert [row.signed_on for row in office.rows(ContractVersion)] == [on_paper]
+
+
+def test_a_contracts_dates_stay_in_order(office):
+    planner = office.browser("planner")
+    terms = Terms(MILLION, dt.date(2026, 11, 2))
+    run(office, record_contract, 1, terms)
+    run(office, amend_contract, 1, 1, terms, "เพิ่มงาน", on=dt.date(2026, 12, 1))
+
+    late = OpenForm(planner, f"{PROJECT}/contracts/1").send({"reason": "พิมพ์ผิด", **signed(dt.date(2026, 12, 2))})
+    assert "หลังวันที่แก้ไขสัญญาครั้งแรก" in message_at(late, "signed_on:day")
+    ends = date_fields("ends_on", dt.date(2026, 11, 30), prefix="")
+    early = OpenForm(planner, late).send(signed(dt.date(2026, 12, 1)) | ends)
+    assert "1 ธันวาคม 2569" in message_at(early, "ends_on:day")
+
+    planned_end = date_fields("ends_on", dt.date(2027, 9, 30), prefix="")
+    assert OpenForm(planner, early).send(planned_end).status_code == 303
+
+
+def test_a_stored_date_out_of_bounds_stays_valid_until_it_is_changed(office):
+    planner = office.browser("planner")
+    stored = dt.date(2020, 1, 15)
+    run(office, record_visit, 1, 1, NewVisit(YEAR_START, "คณะติดตาม", "ทรุด"))
+    run(office, lambda uow: setattr(uow.session.get(Visit, 1), "visited_on", stored))
+    page = "/budget/1/visits/1?edit=1"
+
+    assert OpenForm(planner, page).send({"v:finding": "ซ่อมแล้ว"}).status_code == 303
+    assert [(visit.visited_on, visit.finding) for visit in office.rows(Visit)] == [(stored, "ซ่อมแล้ว")]
+
+    refused = OpenForm(planner, page).send(date_fields("visited_on", stored + DAY))
+    assert "1 ตุลาคม 2569" in message_at(refused, "v:visited_on:day")
+    assert OpenForm(planner, refused).send(date_fields("visited_on", YEAR_START)).status_code == 303
+
+
+def test_a_decision_on_a_change_is_not_before_its_year_and_is_confirmed_if_before_its_request(sqlite_url, tmp_path):
+    with closing(ChangeOffice(sqlite_url, tmp_path, fiscal_year=2570)) as office:
+        change = office.send(CUT)
+        planner = office.browser("planner")
+        form = OpenForm(planner, f"/tasks/{office.task_of(change).id}", "v:document_date:day")
+        letter = {"v:document_number": "นร 0712/15", "v:outcome": "approve", "v:comment": "เห็นควร"}
+
+        refused = form.send(letter | date_fields("document_date", YEAR_START - DAY))
+        assert "1 ตุลาคม 2569" in message_at(refused, "v:document_date:day")
+        again = OpenForm(planner, refused, "v:document_date:day")
+        asked = again.send({"v:outcome": "approve", **date_fields("document_date", YEAR_START)})
+        assert "ก่อนวันที่บันทึกเรื่องนี้เข้าระบบ ถูกต้องหรือไม่" in asked.text
+        assert office.rows(ChangeDecision) == []
+
+        assert OpenForm(planner, asked, "sure").send().status_code == 303
+        assert [(row.dated, row.reference) for row in office.rows(ChangeDecision)] == [(YEAR_START, "นร 0712/15")]
+
+
+def test_a_paper_resolution_out_of_order_is_refused_before_a_colleague_is_asked(sqlite_url, tmp_path):
+    with closing(ChangeOffice(sqlite_url, tmp_path, fiscal_year=2570)) as office:
+        change = office.send(CUT)
+        office.approve(change, ProjectChangeStep.COMMITTEE)
+        record = office.on_paper(office.task_of(change), "reject")
+
+        with pytest.raises(DateOutOfOrder):
+            office.submit(replace(record, letter=replace(record.letter, dated=YEAR_START - DAY)))
