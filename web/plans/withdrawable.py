@@ -54,19 +54,23 @@ def _offer(read: Reading, offer_id: int) -> Entry:
     if not may_withdraw(proposal, acting_side(read, space.document, proposal, current_user.actor)):
         abort(403)
     plan_key = space.key
+    is_sent_by_file = proposal.sender == holder.unit  # The cluster works on another server.
     return Entry(
         action=_("Withdraw the offer"),
         name=offer.name,
         is_in_effect=proposal.position is not Position.WITHDRAWN,
         url=url_for("projects.proposals" if proposal.is_from_office else "projects.offers", **space.place),
         done=_("The offer is withdrawn. If the cluster already has it, send a new sealed file.")
-        if proposal.sender == holder.unit
+        if is_sent_by_file
         else _("The proposal is withdrawn, and its receiver is notified."),
         withdraw=lambda uow, reason: withdraw(uow, plan_key, offer_id, reason),
         consequences=[
-            _("It stays in the receiver's plan until the receiver answers again. The receiver is notified.")
+            _("It stays in the receiver's plan until the receiver answers again.")
             if proposal.acceptance and not proposal.is_removed
             else _("The receiver will no longer consider this proposal. No plan changes."),
+            _("The cluster learns of this only from your next sealed file.")
+            if is_sent_by_file
+            else _("The receiver is notified."),
             *(_ways_to_resend(read, proposal) if office else ()),
         ],
     )

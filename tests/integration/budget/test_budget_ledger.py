@@ -70,10 +70,18 @@ def ledger(database_url, tmp_path):
         yield office
 
 
+def test_only_lines_whose_shares_change_are_counted(ledger):
+    ledger.record("act", NewLine("a", 90), NewLine("b", 10))
+    first, second = (assigned.line.id for assigned in ledger.position.lines["act"])
+    choices = [{first: {PAVING: 90}}, {first: {PAVING: 90}}, {first: {PAVING: 90}, second: {WEIR: 10}}]
+    assert [ledger.run(confirm_shares, shares) for shares in choices] == [1, 0, 1]
+
+
 @pytest.mark.both_databases
 def test_only_the_latest_valid_statement_counts(ledger):
     assert ledger.record("bill", NewLine("a", 90), NewLine("b", 10)).created
-    assert not ledger.record("bill", NewLine("b", 10), NewLine("a", 90), days=3).created
+    assert not ledger.record("bill", NewLine("b", 10), NewLine("a", 90)).created
+    assert ledger.record("bill", NewLine("b", 10), NewLine("a", 90), days=3).created
     assert ledger.position.total.budget is None
     latest = ledger.record("allotment", NewLine("a", 70), days=9).statement.id
     ledger.record("allotment", NewLine("a", 30), days=1)

@@ -28,6 +28,7 @@ from tests.support.budget.ledger import MILLION, PROJECTS
 from tests.support.budget.progress import report
 from tests.support.budget.signals import SignalOffice
 from tests.support.budget.spending import register_indicators, submit
+from tests.support.pages.flashed import DONE_THEN_NOT, tones_of_two_tabs
 
 DUE = dt.date(2027, 4, 20)
 
@@ -227,7 +228,8 @@ def test_a_large_topic_without_a_project_is_an_opportunity(office):
         session.add(Effect(group_id=group.id, kind="project", uid="weir", text=""))
     assert "ขยะ" in evidence(office, "needs")
     url = f"{office.url}/{office.signal('needs').id}?do=meet"
-    submit(office.browser("planner"), url, {"v:topic": "1", "v:project": "โครงการคัดแยกขยะ"})
+    answer = {"v:topic": "1", "v:project": "โครงการคัดแยกขยะ"}
+    assert tones_of_two_tabs(office.browser("planner"), url, "v:project", answer) == DONE_THEN_NOT
     slower = office.browser("governor").post(url, {"v:topic": "1", "v:project": "โครงการเตาเผา"})
     assert html.fromstring(slower.text).xpath("//*[@name='v:project']/@value") == ["โครงการเตาเผา"]
     office.go_to("2027-04-06")

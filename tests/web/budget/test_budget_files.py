@@ -1,5 +1,6 @@
 """A lone province imports its budget files, compares them and matches their lines."""
 
+import datetime as dt
 from contextlib import closing
 
 import pytest
@@ -7,7 +8,7 @@ from lxml import html
 
 from saanphaen.workflows.budget.ledger.balances import load_year_position
 from saanphaen.workflows.budget.ledger.funds import Move, move_funds, reserve_funds
-from saanphaen.workflows.budget.ledger.imports import BudgetReader, apply_statement
+from saanphaen.workflows.budget.ledger.imports import BudgetReader, apply_statement, stage_statements
 from saanphaen.workflows.budget.ledger.lines import Portion
 from saanphaen.workflows.budget.ledger.shares import confirm_shares
 from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
@@ -73,6 +74,31 @@ def test_confirmed_shares_follow_the_lines_from_bill_to_act(office):
     refused = planner.post(f"{act}/undo", {})
     assert (refused.status_code, position(office).total.act) == (409, 12_500_000_25)
     assert not html.fromstring(refused.text).xpath("//main//form")
+
+
+@pytest.mark.parametrize("stage", ["bill", "act"])
+def test_the_same_file_with_another_date_corrects_the_date(office, stage):
+    planner = office.browser("planner")
+
+    def import_dated(day, number=""):
+        url = upload(planner, stage, BILL).location
+        details = {"v:as_of:day": str(day), "v:as_of:month": "9", "v:as_of:year": "2569", "v:reference": number}
+        assert submit(planner, url, url.replace("imports", "import"), **details).status_code == 303
+        return url
+
+    def recorded():
+        with office.engine.reading() as read:
+            return [(statement.as_of, statement.reference) for statement in stage_statements(read.session, 1)]
+
+    import_dated(10, "ว 1")
+    submit(planner, MATCHING, "matching")
+    for day in (20, 5):
+        url = import_dated(day)
+        assert recorded() == [(dt.date(2026, 9, day), "ว 1")]
+        assert getattr(position(office).unassigned, stage) == 0
+    assert "บันทึกไว้แล้ว" in planner.get(import_dated(5)).text
+    submit(planner, f"{url}/undo", "undo", reason="ผิดวันที่")
+    assert recorded() == [(dt.date(2026, 9, 20), "ว 1")]
 
 
 def test_an_unreadable_amount_keeps_the_line_of_the_statement_that_it_replaces(office):

@@ -2,16 +2,20 @@
 
 import pytest
 
+from saanphaen.workflows.notifications.kinds import MessageKind
+from saanphaen.workflows.notifications.messages import list_notifications
 from saanphaen.workflows.organization.roles import UnitKind
 from saanphaen.workflows.organization.units import add_unit
 from saanphaen.workflows.plans.commands import begin_edition
-from saanphaen.workflows.plans.content.assignments.assign_parts import withdraw_assignment
+from saanphaen.workflows.plans.content.assignments.assign_parts import assign, assignable_offices, withdraw_assignment
 from saanphaen.workflows.plans.content.call.invitations import close_call, finish_proposing, invite
+from saanphaen.workflows.plans.content.commands import add
 from saanphaen.workflows.plans.content.editing.comments import add_comment
-from saanphaen.workflows.plans.content.objects.kinds import ProjectSet
+from saanphaen.workflows.plans.content.objects.kinds import Project, ProjectSet
 from saanphaen.workflows.plans.content.offers.answering import OfferReply, record_offer_answer
 from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.plans.paper_records.wet_signatures import set_wet_signature_consent
+from saanphaen.workflows.plans.states import intake_key
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.pages.flashed import DONE_THEN_NOT, flashed, refusal_keeps, tone, tones_of_two_tabs
 from tests.support.plans.drafting import LAMPANG as PLAN
@@ -84,6 +88,30 @@ def test_the_answer_to_a_finding_and_its_reopening_are_confirmed_once(drafting, 
 
     assert tones_of_two_tabs(planner, f"{FINDINGS}?kind=sum_mismatch", "finding", answer) == DONE_THEN_NOT
     assert tones_of_two_tabs(planner, f"{FINDINGS}?kind=answered", "reopen", {"reopen": "1"}) == DONE_THEN_NOT
+
+
+def test_an_office_is_told_that_its_part_went_to_another(drafting):
+    uid = add_content_object(drafting, chapter("เกษตร", "ข้าว"))
+    with drafting.engine.reading() as read:
+        other = next(position for position in assignable_offices(read.session, "TH-52", read.now) if position != AGRI)
+    for position in (AGRI, other):
+        run(drafting, assign, uid, position=position, due=drafting.day(30))
+    with drafting.engine.reading() as read:
+        notices = list_notifications(read.session, drafting.holder(AGRI).actor.id)
+        assert [notice.facts["name"] for notice in notices if notice.kind == MessageKind.PLAN_PART] == ["เกษตร"]
+
+
+def test_drafts_that_another_tab_has_sent_are_skipped(drafting):
+    run(drafting, invite, [AGRI], due=drafting.day(30))
+    with drafting.engine.unit_of_work(drafting.holder(AGRI).actor) as uow:
+        uids = [add(uow, intake_key(PLAN), Project(name=name)).item.uid for name in ("ฝาย", "สระ")]
+    office = writer_browser(drafting, AGRI)
+    tabs = [OpenForm(office, f"{PAGE}/proposals", "uid", containing="/call") for _tab in range(3)]
+    tones = [
+        [style for style, _text in flashed(office, tab.send({"uid": ticked}))]
+        for tab, ticked in zip(tabs, (uids[:1], uids, uids), strict=True)
+    ]
+    assert tones == [["done"], DONE_THEN_NOT, ["due", "due"]]
 
 
 def test_a_call_counts_only_the_offices_that_got_a_task(drafting):

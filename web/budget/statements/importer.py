@@ -146,12 +146,9 @@ class BudgetImporter(TableImporter):
         return ImportPage("budget/statements/preview.html", context | _findings_context(stored))
 
     def _effect(self, read: Reading, stored: StoredImport) -> str:
-        """Return "history" for a file that is dated before the current one of its kind, and otherwise "current"."""
+        """Return "history" for a file that would not count under the entered date, and otherwise "current"."""
         day = self._details.values.get("as_of") if self._details else None
-        if day is None:
-            return "current"
-        current = current_statements(read.session, [self.year_id])[self.year_id].get(imports.stage_of(stored))
-        return "history" if current and day < current.as_of else "current"
+        return "history" if day and imports.is_kept_as_history(read.session, stored, day) else "current"
 
     def accepts_details(self, read: Reading, stored: StoredImport) -> bool:
         """Validate the preview's fields, which `apply` or the next `preview` then uses."""

@@ -127,7 +127,10 @@ class EditMeasureForm(MeasureFields, EditForm[Measure]):
     )
     reference_only = Checkbox(
         _LABELS["reference_only"],
-        hint=_l("Nobody is asked for new values. To maintain the measure, untick this or give it to another office."),
+        hint=_l(
+            "Nobody gets a task when the values expire, but a plan's data request can include the measure. "
+            "To maintain it, untick this or give it to another office."
+        ),
     )
     discontinued = Checkbox(_LABELS["discontinued"])
     method = LongText(_LABELS["method"], limit=MAX_LENGTHS["method"], required=False, folded=True)

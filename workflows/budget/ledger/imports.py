@@ -171,10 +171,27 @@ def _kept_lines(
     ]
 
 
+def is_kept_as_history(session: Session, stored: StoredImport, as_of: dt.date) -> bool:
+    """Return whether a file of this date would not count, because a newer document of its stage does."""
+    stage = stage_of(stored)
+    related = related_statements(session, int(stored.scope), stage)
+    if not any(other.kind == stage and other.as_of > as_of for other in related):
+        return False
+    return _replaced_statement(related, NewStatement(stage, as_of, paired_lines(session, stored, related))) is None
+
+
+def _replaced_statement(related: Sequence[LedgerStatement], new: NewStatement) -> LedgerStatement | None:
+    """Return the current bill or act, unless it is newer and has other lines. The same lines correct its date."""
+    current = next((other for other in related if other.kind == new.kind), None)
+    if current is None or new.kind is StatementKind.ALLOTMENT:
+        return None
+    return current if current.as_of <= new.as_of or current.sha256 == new.sha256 else None
+
+
 def apply_statement(
     uow: UnitOfWork, stored: StoredImport, as_of: dt.date, reference: str = "", *, includes_transfers: bool = True
 ) -> None:
-    """Record the file, unless the ledger has the same lines. A bill or act replaces one that is not newer."""
+    """Record the file, unless the ledger has the same lines under this date. A bill or act can replace another."""
     session = uow.session
     year_id = int(stored.scope)
     stage = stage_of(stored)
@@ -187,9 +204,11 @@ def apply_statement(
     new_statement = NewStatement(stage, as_of, lines, reference, stored.name, stored.sha256 or "")
     if stage is StatementKind.ALLOTMENT and includes_transfers:
         new_statement = replace(new_statement, last_movement=last_transfer_id(session, year_id, as_of))
-    if stage is not StatementKind.ALLOTMENT and not find_duplicate_statement(session, year_id, new_statement):
-        replaced_ids = (other.id for other in related if other.kind == stage and other.as_of <= as_of)
-        new_statement = replace(new_statement, supersedes_id=next(replaced_ids, None))
+    replaced = _replaced_statement(related, new_statement)
+    if replaced and not find_duplicate_statement(session, year_id, new_statement):
+        new_statement = replace(new_statement, supersedes_id=replaced.id)
+        if replaced.sha256 == new_statement.sha256:  # A corrected date keeps the document's number.
+            new_statement = replace(new_statement, reference=reference or replaced.reference)
     statement, created = record_statement(uow, year_id, new_statement)
     outcome = {"created": created, "lines": len(lines), "total": statement.total}
     mark_applied(stored, outcome=outcome, rejected=dump(replace(load_budget_file(stored), lines=())), now=uow.now)

@@ -101,9 +101,10 @@ class RecordedStatement(NamedTuple):
 
 
 def find_duplicate_statement(session: Session, year_id: int, new: NewStatement) -> LedgerStatement | None:
-    """Return the valid statement with the same content, if any. For a bill or an act, the date is ignored.
+    """Return the valid statement with the same content, if any.
 
-    A document number or a stated total counts as content if the new statement has one.
+    The date is content, except for a registered budget, which each progress sheet restates. A document number or a
+    stated total is content if the new statement has one.
     """
     query = select(LedgerStatement).where(
         LedgerStatement.year_id == year_id, LedgerStatement.kind == new.kind, statement_is_valid()
@@ -115,16 +116,14 @@ def find_duplicate_statement(session: Session, year_id: int, new: NewStatement) 
         # The number is compared as typed, because a correction may change only its spelling.
         query = query.where(LedgerStatement.as_of == new.as_of, LedgerStatement.reference == new.reference.strip())
         query = query.where(LedgerStatement.last_movement == new.last_movement)
-    elif new.kind in {StatementKind.SPENDING, StatementKind.ALLOTMENT}:
+    elif new.kind != StatementKind.REGISTERED:
         query = query.where(LedgerStatement.as_of == new.as_of)
     last = session.scalar(query.order_by(LedgerStatement.as_of.desc(), LedgerStatement.id.desc()).limit(1))
     if last is None or last.sha256 != new.sha256:
         return None
-    has_new_details = new.reference.strip() not in {"", last.reference} or new.stated_total not in {
-        None,
-        last.stated_total,
-    }
-    return None if has_new_details else last
+    has_same_number = new.reference.strip() in {"", last.reference}
+    has_same_total = new.stated_total in {None, last.stated_total}
+    return last if has_same_number and has_same_total else None
 
 
 def record_statement(uow: UnitOfWork, year_id: int, new: NewStatement) -> RecordedStatement:

@@ -119,6 +119,7 @@ def test_an_office_sends_and_finishes_in_one_step_and_finds_each_project_in_one_
     assert office.post(CALL, {"uid": uids[1]}).status_code == 303
     assert "ฉบับแก้ไข" not in texts_at(planner.get(PROPOSALS), "//*[@data-group='waiting']")[0]
     while_open = confirmation(page)
+    assert "ระบบจะแจ้งให้ผู้รับทราบ" in while_open
 
     with engine.unit_of_work() as uow:
         close_call(uow, PLAN)

@@ -6,7 +6,7 @@ from decimal import Decimal
 
 import pytest
 
-from saanphaen.workflows.plans.content.baselines.commands import unlink
+from saanphaen.workflows.plans.content.baselines.commands import set_baseline_from_catalogue, unlink
 from saanphaen.workflows.plans.content.objects.kinds import Indicator, Issue
 from saanphaen.workflows.plans.content.objects.values import Baseline
 from tests.support.data.catalogue import NAME, SOURCE, UNIT
@@ -36,6 +36,13 @@ def uid(drafting, planner):
     (value,) = fetch_texts(planner, f"{DESK}/{uid}", OFFERED)
     assert OpenForm(planner, f"{DESK}/{uid}", containing="/baseline").send({"value": value}).status_code == 303
     return uid
+
+
+def test_linking_says_whether_the_baseline_changed(drafting, planner, uid):
+    record(drafting, {"2025": 5000})
+    (value,) = fetch_texts(planner, f"{DESK}/{uid}", OFFERED)
+    with drafting.engine.unit_of_work(drafting.holder(WRITERS).actor) as uow:
+        assert [set_baseline_from_catalogue(uow, PLAN_KEY, uid, value) for _time in range(2)] == [True, False]
 
 
 def test_unlinking_says_whether_there_was_a_link(drafting, uid):

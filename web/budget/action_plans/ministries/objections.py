@@ -239,7 +239,8 @@ def _describe_letter(read: Reading, command: RaiseObjection | RecordObjectionRep
         return CommandDescription(facts, "", result_url, form_url)
     facts += [(_("Reason"), command.reason), (_("Reply due"), long_date(command.due_on))]
     form_url = url_for("objections.raise_objection", document_id=document.id, agency_plan_id=plan.id)
-    return CommandDescription(facts, _("The agency gets a task to reply."), result_url, form_url)
+    effect = _("The agency gets a task to reply. If it has no account, the planning office does.")
+    return CommandDescription(facts, effect, result_url, form_url)
 
 
 # Registers how each command is shown on the page of its approval request.
