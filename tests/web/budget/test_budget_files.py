@@ -127,6 +127,13 @@ def test_a_pool_is_matched_and_corrected_with_one_save(office):
     assert position(office).lines["act"][1].shares == {4: 500_00, 5: 1_500_00}
 
 
+def test_a_search_for_activities_keeps_the_typed_shares(office):
+    planner = office.browser("planner")
+    imported(planner, "bill", BILL)
+    found = submit(planner, BUNDLE, BUNDLE, q="เซรามิก", **{"share-1": "1,234"})
+    assert html.fromstring(found.text).xpath("//input[@name='share-1']/@value") == ["1,234"]
+
+
 def test_bad_input_is_explained_and_kept(office):
     planner = office.browser("planner")
     elsewhere = upload(planner, "act", [("จังหวัดลำปาง",), *BILL])

@@ -223,6 +223,14 @@ def test_no_transaction_is_open_during_a_request(s, monkeypatch):
     assert open_counts == [0] * 4
 
 
+def test_unsubscribing_keeps_the_imported_values(s):
+    s.subscribe(FIRST)
+    s.accept()
+    s.do(commands.unsubscribe)
+
+    assert (s.all(Subscription.id), s.all(SeriesValue.number), s.wait(days=7)) == ([], [120, 130], 0)
+
+
 def test_unsubscribing_during_a_refresh_leaves_nothing(s):
     s.site.before_request = lambda: len(s.site.requests) == 2 and s.do(commands.unsubscribe)
     s.subscribe(FIRST)

@@ -15,7 +15,8 @@ from saanphaen.workflows.plans.content.objects.kinds import Project, ProjectSet
 from saanphaen.workflows.plans.content.offers.answering import OfferReply, record_offer_answer
 from saanphaen.workflows.plans.editions.lifecycle import get_document
 from saanphaen.workflows.plans.paper_records.wet_signatures import set_wet_signature_consent
-from saanphaen.workflows.plans.states import intake_key
+from saanphaen.workflows.plans.schedule.periods import complete_period
+from saanphaen.workflows.plans.states import CycleKind, intake_key
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.pages.flashed import DONE_THEN_NOT, flashed, refusal_keeps, tone, tones_of_two_tabs
 from tests.support.plans.drafting import LAMPANG as PLAN
@@ -99,6 +100,19 @@ def test_an_office_is_told_that_its_part_went_to_another(drafting):
     with drafting.engine.reading() as read:
         notices = list_notifications(read.session, drafting.holder(AGRI).actor.id)
         assert [notice.facts["name"] for notice in notices if notice.kind == MessageKind.PLAN_PART] == ["เกษตร"]
+
+
+def test_the_planners_are_told_that_an_office_has_handed_in_its_part(drafting, planner):
+    run(drafting, assign, add_content_object(drafting, chapter("เกษตร", "ข้าว")), position=AGRI, due=drafting.day(30))
+    (task,) = drafting.engine.tasks(process_id="plan-part")
+    drafting.engine.complete(task.id, {"comment": "ตัวเลขยังไม่ครบ"}, drafting.holder(AGRI).actor)
+    assert "ตัวเลขยังไม่ครบ" in planner.get("/notifications").text
+
+
+def test_empty_years_keep_the_period_of_a_revised_plan_and_give_a_new_plan_five(drafting):
+    with drafting.engine.reading() as read:
+        assert complete_period(read.session, "TH-52", CycleKind.REVISION, 2573) == (2571, 2575)
+        assert complete_period(read.session, "TH-52", CycleKind.NEW_PLAN, 2573) == (2573, 2577)
 
 
 def test_drafts_that_another_tab_has_sent_are_skipped(drafting):
