@@ -513,6 +513,18 @@ def test_a_project_that_the_cluster_accepted_is_not_requested_twice_unnoticed(pa
     assert not re.search("กลุ่มจังหวัดของบประมาณด้วย|กลุ่มจังหวัดรับโครงการนี้", texts(signing, "//*[@data-concerns]")[0])
 
 
+def test_a_call_moves_only_the_cut_off_unless_its_calendar_is_adopted(pair):
+    cluster, lampang = pair
+    own_date = lampang.office.task("work_plan").due_at
+    dates = {"cluster_inputs": dt.date(2027, 1, 14), "work_plan": dt.date(2026, 12, 15)}
+    with cluster.office.engine.unit_of_work(cluster.office.actor("planner")) as uow:
+        for step, due in dates.items():
+            reissue_due(uow, cluster.office.cycle, step=step, due=due, reason="ตามมติ", order_ref="1/2569")
+    assert "This plan keeps" in lampang.receive(cluster.issue("call:NU1:0"))
+    assert day_of(lampang.office.task("record_cluster_letter").due_at) == dates["cluster_inputs"]
+    assert lampang.office.task("work_plan").due_at == own_date
+
+
 def test_a_call_sets_the_dates_and_later_files_show_a_return_and_its_revision_as_changes(pair):
     cluster, lampang = pair
     issue = cluster.do(add, Issue(name="การท่องเที่ยวเชื่อมโยง"))

@@ -12,7 +12,7 @@ from saanphaen.workflows.plans.content.editing.name_resolution import CREATE_PRE
 from saanphaen.workflows.plans.content.objects.kinds import Activity, Issue, Project, ProjectSet
 from saanphaen.workflows.plans.content.objects.tree import Item
 from saanphaen.workflows.plans.content.objects.unmatched_names import typed_names_in_plan_order
-from saanphaen.workflows.plans.content.objects.values import Kind, Link, Money, Party
+from saanphaen.workflows.plans.content.objects.values import Kind, Link, Money, Party, Typed
 from tests.support.imports.project_lists import agency, take, upload
 from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.edit_forms import OpenForm, send_edit_form
@@ -159,6 +159,15 @@ def test_money_shifted_out_of_the_plan_stays_visible(planner):
     page = planner.get(planner.post(CHANGES, form_in(preview, "project-changes")).location)
     assert "2576" in texts_at(page, "//th[@class='is-outside']")[0]
     assert texts_at(page, "//tfoot//*[@data-sum]")[-2:] == ["500,000", "1,800,000.10"]
+
+
+def test_a_cut_leaves_an_unclear_amount_as_it_is(drafting, planner):
+    unclear = Activity(name="งาน", typed=(Typed(field="money.2030", text="500 หรือ 600"),))
+    plan(drafting, Item(uid="d", parent="q", body=unclear))
+    preview = planner.post(CHANGES, CUT)
+    assert texts_at(preview, "//*[@data-not-scaled]")
+    planner.post(CHANGES, form_in(preview, "project-changes"))
+    assert (plan(drafting).items["d"].body, plan(drafting).money("q")[2028]) == (unclear, 45_000_000)
 
 
 def test_a_wrong_percentage_keeps_the_selection(planner):
