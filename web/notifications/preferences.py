@@ -16,7 +16,7 @@ from werkzeug.wrappers import Response
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading, composition, reading, transact
 from saanphaen.web.core.display.qr_codes import qr_code_svg
-from saanphaen.web.core.forms.confirmations import confirm_outcome
+from saanphaen.web.core.forms.confirmations import confirm_edit, confirm_outcome
 from saanphaen.web.core.http.preferences import set_session_language
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -93,7 +93,8 @@ def save() -> Response:
     ticked = set(sent.ticked)
     kinds = _own_kinds()
 
-    def store_preferences(uow: UnitOfWork) -> str | None:
+    def store_preferences(uow: UnitOfWork) -> tuple[NotificationPreferences, NotificationPreferences]:
+        """Return the preferences before and after the change."""
         before = get_preferences(uow.session, person)
         available = open_channels(uow.session, person)
 
@@ -114,11 +115,12 @@ def save() -> Response:
             language=sent.language or before.language,
         )
         save_preferences(uow.session, person, preferences, now=uow.now)
-        return preferences.language if preferences.language != before.language else None
+        return before, get_preferences(uow.session, person)
 
-    if another_language := transact(store_preferences):
-        set_session_language(another_language)
-    flash(_("Saved. This applies from the next message."), "done")
+    before, after = transact(store_preferences)
+    if after.language and after.language != before.language:
+        set_session_language(after.language)
+    confirm_edit(after != before, _("Saved. This applies from the next message."))
     return redirect(url_for("notification_settings.show"), code=303)
 
 

@@ -15,7 +15,7 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from saanphaen.engine import InstanceState, Process, ProcessDefinition, TaskFilter, UnitOfWork
-from saanphaen.web.core.composition import Reading, current_or_new_reading, reading, transact
+from saanphaen.web.core.composition import Reading, composition, current_or_new_reading, reading, transact
 from saanphaen.web.core.inputs import Code, QueryOrAction
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -24,6 +24,7 @@ from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.record_forms import Choice, Form, Text
 from saanphaen.web.core.task_panels.registry import TaskSubject
 from saanphaen.web.core.text.translated_names import translated
+from saanphaen.web.organization.accounts.unattended_tasks import BATCH_SIZE, unattended_among
 from saanphaen.web.processes.blueprint import blueprint
 from saanphaen.web.processes.text.choices import MAX_CHOICES
 from saanphaen.workflows.core.process_ids import SHIPPED
@@ -123,25 +124,27 @@ def _start_and_open(case: NewCase) -> Response:
     instance_id = transact(start_and_claim)
     with reading() as read:
         user_tasks = read.tasks.find(TaskFilter(instance_id=instance_id, actor=current_user.actor), limit=1)
-        progress = _describe_start(read, instance_id)
+        progress, tone = _describe_start(read, instance_id)
     number = _("case %(id)s", id=instance_id)
     if user_tasks:
         flash(f"{_('Started. Its first task is yours.')} ({number})", "done")
         return redirect(url_for("tasks.show", task_id=user_tasks[0].id), code=303)
-    flash(f"{progress} ({number})", "done")
+    flash(f"{progress} ({number})", tone)
     return redirect(url_for("processes.new_matter"), code=303)
 
 
-def _describe_start(read: Reading, instance_id: str) -> str:
-    """Say what has become of a new case whose first task is not the user's."""
+def _describe_start(read: Reading, instance_id: str) -> tuple[str, str]:
+    """Say what has become of a new case whose first task is not the user's. Return the message and its style."""
     instance = read.instances.get(instance_id)
-    if read.tasks.find(TaskFilter(root_id=instance_id), limit=1):
-        return str(_("Started. Its first task has gone to whoever is responsible."))
+    if tasks := read.tasks.find(TaskFilter(root_id=instance_id), limit=BATCH_SIZE):
+        if any(unattended_among(read, tasks, demo=composition().settings.demo)):
+            return _("Started, but nobody can do its first task at present. Tell an administrator."), "due"
+        return _("Started. Its first task has gone to whoever is responsible."), "done"
     if instance.ended_at is not None:
-        return str(_("Started. The case needed nobody's work, and has already ended."))
+        return _("Started. The case needed nobody's work, and has already ended."), "done"
     if instance.has_incident:
-        return str(_("Started, but the case has stopped at an error. It waits for an administrator."))
-    return str(_("Started. Nobody has a task in it yet."))
+        return _("Started, but the case has stopped at an error. It waits for an administrator."), "due"
+    return _("Started. Nobody has a task in it yet."), "done"
 
 
 def find_startable_process(read: Reading, definition: ProcessDefinition) -> StartableProcess | None:

@@ -4,7 +4,8 @@ from lxml import html
 
 from tests.support.pages.edit_forms import OpenForm
 
-DONE_THEN_NOT = ["done", "due"]  # The tones after a form that acts, and after one that finds nothing left to do.
+DONE, NOT_DONE = "done", "due"  # The tones after a form that acts, and after one that finds nothing left to do.
+DONE_THEN_NOT = [DONE, NOT_DONE]
 
 
 def flashed(browser, response):
@@ -19,6 +20,32 @@ def flashed(browser, response):
 
 def tone(browser, response):
     return flashed(browser, response)[0][0]
+
+
+def open_form(browser, page, containing="", name="csrf_token", **options):
+    """Return the first form of a page whose action contains a text, and that has an input of this name."""
+    return OpenForm(browser, page, name, containing=containing, **options)
+
+
+def confirmations(form, changes=None):
+    """Submit a form, and return the tone and the text of each message on the page that follows."""
+    return flashed(form.browser, form.send(changes))
+
+
+def tones(form, changes=None):
+    """Submit a form, and return the tones of the messages that follow."""
+    return [tone for tone, _text in confirmations(form, changes)]
+
+
+def button(browser, page, name):
+    """Return the input that the first button of this name on a page sends."""
+    return {name: html.fromstring(browser.get(page).text).xpath("//button[@name=$name]/@value", name=name)[0]}
+
+
+def assert_confirms_once(browser, page, containing="", changes=None, **options):
+    """Open a form twice and send both copies. Only the first may be confirmed, and the second must say so."""
+    first, second = (open_form(browser, page, containing, **options) for _window in range(2))
+    assert [tones(first, changes), tones(second, changes)] == [[DONE], [NOT_DONE]]
 
 
 def tones_of_two_tabs(browser, page, name, changes=None, **which):

@@ -24,7 +24,7 @@ from tests.support.api.client import Api, api, credentials
 from tests.support.command import Command
 from tests.support.engine import camunda_modeler
 from tests.support.imports.import_cases import ADMIN, SECOND
-from tests.support.pages.two_windows import assert_confirms_once
+from tests.support.pages.flashed import assert_confirms_once
 from tests.support.product import Product
 from tests.support.servers.request_scheduling import house
 

@@ -15,7 +15,7 @@ from saanphaen.workflows.notifications.messages import Notice, notify
 from saanphaen.workflows.notifications.preference_commands import get_preferences, mutes_of, save_language
 from saanphaen.workflows.notifications.preferences import NewTaskTiming, QuietHours
 from saanphaen.workflows.organization.models import Person
-from tests.support.pages.two_windows import assert_confirms_once
+from tests.support.pages.flashed import assert_confirms_once
 from tests.support.product import Product
 from tests.support.web import Browser
 
@@ -105,3 +105,7 @@ def test_a_plan_is_muted_with_a_reason_and_heard_of_again(prepared: Product, per
     assert mute.until == prepared.day(30)
     with prepared.engine.reading() as read:
         assert mutes_of(read.session, person, read.now) == []
+
+
+def test_unchanged_preferences_are_not_confirmed(drafting):
+    assert_confirms_once(drafting.browser("demo-th52-planner"), PAGE, changes={"digest": None}, name="digest")

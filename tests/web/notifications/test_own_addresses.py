@@ -27,7 +27,7 @@ from saanphaen.workflows.notifications.preference_commands import (
     get_preferences,
 )
 from saanphaen.workflows.organization.structure.calendar_areas import areas_of
-from tests.support.pages.two_windows import assert_confirms_once
+from tests.support.pages.flashed import assert_confirms_once
 from tests.support.product import Product
 from tests.support.security.addresses import ADDRESSES
 from tests.support.security.side_effect_monitor import CONNECTS, monitor_side_effects

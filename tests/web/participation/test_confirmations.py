@@ -14,9 +14,10 @@ from saanphaen.workflows.participation.partnerships import commands
 from saanphaen.workflows.participation.partnerships.errors import AgreementExists
 from saanphaen.workflows.participation.partnerships.models import Offer, Partnership
 from saanphaen.workflows.participation.partnerships.states import OfferState
+from saanphaen.workflows.participation.stakeholders.quotas import DEFAULTS
 from saanphaen.workflows.participation.surveys.models import SurveyReply
-from saanphaen.workflows.plans.models import OpinionGroup
-from tests.support.pages.two_windows import DONE, NOT_DONE, assert_confirms_once, confirmations, open_form, tones
+from saanphaen.workflows.plans.models import Opinion, OpinionGroup
+from tests.support.pages.flashed import DONE, NOT_DONE, assert_confirms_once, confirmations, open_form, tones
 from tests.support.participation.committees import MeetingInSession, office_with_matters
 from tests.support.participation.invitations import MEETING, open_invitations, planner
 from tests.support.participation.opinion_pages import DESK, OpinionRegisterClient
@@ -200,3 +201,30 @@ def test_typed_options_of_a_written_question_are_refused_until_they_are_removed(
         kept = open_form(browser, refused, name="options")
         assert (refused.status_code, kept["options"].split()) == (422, ["ถนน", "น้ำ"])
         assert tones(kept, {"options": ""}) == [DONE]
+
+
+def test_an_unchanged_questionnaire_and_unchanged_quotas_are_not_confirmed(sqlite_url, tmp_path):
+    with closing(LoneOffice(sqlite_url, tmp_path)) as office:
+        running_survey(office.engine, office.unit, office.settings.secret_key)
+        browser = office.browser("planner")
+        assert_confirms_once(browser, "/surveys/1/questions", changes={"title": "ความต้องการ"}, name="title")
+        assert tones(open_form(browser, "/surveys/1/questions/1", name="options")) == [NOT_DONE]
+        assert tones(open_form(browser, "/surveys/1/questions/0", name="options"), {"text": "อื่น", "kind": "text"}) == [
+            DONE
+        ]
+
+        quotas = open_form(browser, f"/participation/{office.unit}/stakeholders/quotas", name="version:*")
+        assert tones(quotas) == [NOT_DONE]
+        assert tones(quotas, {next(iter(DEFAULTS)): "7"}) == [DONE]
+
+
+def test_moving_no_opinion_is_not_confirmed_but_removing_an_empty_topic_is(hearing):
+    browser = OpinionRegisterClient(hearing).browser
+    topic = f"{DESK}/topics/{group_opinions(hearing, 'ฝาย', enter_opinions(hearing, 'ขอฝาย'))}"
+    ((digest,),) = rows(hearing, Opinion.digest)
+    first, second = (open_form(browser, topic, name="topic") for _window in range(2))
+    first.action = second.action = f"{topic}/out"
+
+    assert tones(first, {"same": digest}) == [DONE]
+    assert confirmations(second, {"same": digest}) == [(NOT_DONE, "No opinion was moved.")]
+    assert confirmations(open_form(browser, topic, "/remove")) == [(DONE, "The topic is removed. It had no opinions.")]

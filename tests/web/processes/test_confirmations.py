@@ -6,7 +6,7 @@ import pytest
 
 from saanphaen.workflows.processes.tasks.assignment import reassign_task
 from tests.support.engine.bpmn import process
-from tests.support.pages.two_windows import DONE, NOT_DONE, assert_confirms_once, confirmations, open_form, tones
+from tests.support.pages.flashed import DONE, NOT_DONE, assert_confirms_once, confirmations, open_form, tones
 from tests.support.processes.drafts import RISKS
 from tests.support.web import DECIDE_FILE, plan_diagram
 
@@ -60,8 +60,10 @@ def test_reassigning_a_task_to_its_holder_changes_nothing(drafting):
         (lambda case: case.user_task("ask", groups="governor@TH-52", form="decide"), "ส่งงานแรกถึงผู้รับผิดชอบแล้ว"),
         (lambda case: case.catch("wait", timer="P1D"), "ยังไม่มีงานถึงผู้ใด"),
         (lambda case: case.task("nothing"), "สิ้นสุดแล้ว"),
+        (lambda case: case.user_task("ask", groups="governor@TH-96", form="decide"), "ไม่มีผู้ใดทำงานแรกได้"),
+        (lambda case: case.catch("wait", timer="=unknown_day"), "เรื่องหยุดลงเพราะเกิดข้อผิดพลาด"),
     ],
-    ids=["task", "timer", "end"],
+    ids=["task", "timer", "end", "vacancy", "incident"],
 )
 def test_the_start_page_says_what_became_of_the_case(drafting, build, message):
     drafting.engine.deploy(build(process("own", "เรื่องทั่วไป").start()).end().file() | dict([DECIDE_FILE]))

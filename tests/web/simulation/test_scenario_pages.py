@@ -12,7 +12,7 @@ from werkzeug.test import TestResponse
 from saanphaen.web.processes.test_runs.scenario_labels import difference_sentences
 from saanphaen.workflows.simulation.test_runs.outcomes import DifferenceKind, OutcomeDifference
 from tests.support.pages.edit_forms import OpenForm
-from tests.support.pages.two_windows import NOT_DONE, button, open_form, tones
+from tests.support.pages.flashed import NOT_DONE, button, open_form, tones
 from tests.support.processes.drafts import BEGINNING, Trial
 from tests.support.web import Browser, Office
 

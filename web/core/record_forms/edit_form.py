@@ -73,6 +73,7 @@ class EditForm(Form, Generic[Record]):
         # The submitted values, before they are merged with the stored ones.
         self._typed: dict[str, Any] | None = None
         self._fields_changed_by_others: list[str] = []
+        self.is_changed = False  # After saving: whether any stored field got another value.
         self.initial = {**self._stored, **(initial or {})}
 
     # Methods that a subclass may override
@@ -166,9 +167,11 @@ class EditForm(Form, Generic[Record]):
         record = self.lock(uow)
         merge = self._start_merge(record)
         values = dict(self._typed)
+        self.is_changed = False
         for key, stored in self._read_stored_values(record).items():
             if key in values and key in self._versions:
                 values[key] = self._merge_field(merge, key, values[key], stored)
+                self.is_changed |= digest(values[key]) != digest(self._comparable(key, stored))
         if merge.conflicts:
             raise EditConflict(merge)
         self.values = values

@@ -6,13 +6,14 @@ permission and returns the unit's page header.
 
 from __future__ import annotations
 
-from flask import Blueprint, abort, flash, redirect, render_template, url_for
+from flask import Blueprint, abort, redirect, render_template, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from saanphaen.web.core.composition import reading
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.inputs import Code, Query
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -132,7 +133,7 @@ def _edit_entry(unit: str, office: str) -> ResponseReturnValue:
     with reading() as read:
         form = EditOrganisationForm(read, unit, commands.get_editable_entry(read.session, unit, office))
     if form.submit(lambda uow: commands.edit(uow, unit, office, form.values)):
-        return _redirect_to_register(unit, _("Saved."))
+        return _redirect_to_register(unit, _("Saved."), is_changed=form.is_changed)
     return form.render("stakeholders/entry.html", frame=frame, entry=form.record, removal_form=RemovalForm())
 
 
@@ -141,10 +142,10 @@ def _edit_quotas(unit: str) -> ResponseReturnValue:
     with reading() as read:
         form = QuotasForm(unit, quotas_of(read.session, unit))
     if form.submit(lambda uow: set_quotas(uow, unit, form.quotas())):
-        return _redirect_to_register(unit, _("Saved."))
+        return _redirect_to_register(unit, _("Saved."), is_changed=form.is_changed)
     return form.render("stakeholders/quotas.html", frame=frame)
 
 
-def _redirect_to_register(unit: str, message: str) -> Response:
-    flash(message, "done")
+def _redirect_to_register(unit: str, message: str, *, is_changed: bool = True) -> Response:
+    confirm_edit(is_changed, message)
     return redirect(url_for(".register", unit=unit), 303)

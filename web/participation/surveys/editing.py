@@ -10,6 +10,7 @@ from werkzeug.wrappers import Response
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
@@ -36,7 +37,7 @@ def save_settings(survey_id: int) -> ResponseReturnValue:
     with reading() as read:
         form = SettingsForm(load_survey(read, survey_id, write=True)[0])
     if form.submit(lambda uow: commands.update_settings(commands.lock_survey(uow, survey_id), **form.values)):
-        return _redirect_after_save(survey_id)
+        return _redirect_after_save(survey_id, is_changed=form.is_changed)
     with reading() as read:
         return _questions_page(read, survey_id, form)
 
@@ -77,7 +78,8 @@ def save_question(survey_id: int, key: int) -> ResponseReturnValue:
 
     saved = form.submit_unchanged(remove) if form.remove else form.submit(save)
     if saved:
-        return _redirect_after_save(survey_id)
+        is_added_or_removed = bool(not key or form.is_removed or form.remove)
+        return _redirect_after_save(survey_id, is_changed=is_added_or_removed or form.is_changed)
     return form.render("surveys/question.html", frame=frame, survey=survey)
 
 
@@ -99,6 +101,6 @@ def _questions_page(read: Reading, survey_id: int, form: SettingsForm | None = N
     return form.render("surveys/questions.html", frame=frame, survey=survey, words=labels, has_replies=has_replies)
 
 
-def _redirect_after_save(survey_id: int) -> Response:
-    flash(_("The questionnaire is saved."), "done")
+def _redirect_after_save(survey_id: int, *, is_changed: bool) -> Response:
+    confirm_edit(is_changed, _("The questionnaire is saved."))
     return redirect_to_survey("questions", survey_id)

@@ -23,6 +23,7 @@ from saanphaen.engine import (
     UnitOfWork,
 )
 from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.http.request_limits import takes_files
 from saanphaen.web.core.inputs import Code
 from saanphaen.web.core.permissions import expect
@@ -149,7 +150,7 @@ def _edit_stored_draft(draft_id: int, asked: StepRequest) -> Response | tuple[Re
     edit = _make_edit(files, requested_diagram_name(files, submission.file), asked, save)
     if isinstance(edit, Form):
         return _form_error_response(edit)
-    flash(_("Saved."), "done")
+    confirm_edit(any(files.get(name) != content for name, content in edit.changes.items()), _("Saved."))
     with reading() as read:
         for note in step_notes(read, read.drafts.bundles(draft_id), only_step_id=edit.step):
             flash(note.text, "due")

@@ -24,7 +24,7 @@ from saanphaen.workflows.plans.models import Observation, Opinion
 from saanphaen.workflows.plans.states import DocumentState, EditionState
 from tests.support.budget.promises import set_budget
 from tests.support.files.pdf_text import bare, bare_text_of
-from tests.support.pages.two_windows import assert_confirms_once
+from tests.support.pages.flashed import assert_confirms_once
 from tests.support.participation.answers import REPORT, to_amending, write_chapter
 from tests.support.participation.opinion_pages import DESK, OpinionRegisterClient
 from tests.support.participation.opinions import (

@@ -15,7 +15,7 @@ from saanphaen.workflows.core.calendar import day_of, moment_of
 from saanphaen.workflows.organization.positions.appointments import appoint, register_person
 from tests.support.organization.staffed_installation import PLANNERS, StaffedInstallation, code_in, set_password
 from tests.support.organization.staffing_forms import staffing_inputs
-from tests.support.pages.two_windows import DONE, NOT_DONE, assert_confirms_once, confirmations, open_form, tones
+from tests.support.pages.flashed import DONE, NOT_DONE, assert_confirms_once, confirmations, open_form, tones
 from tests.support.servers.smtp_process import SmtpProcess
 from tests.support.web import PASSWORD
 

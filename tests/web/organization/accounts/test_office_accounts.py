@@ -19,7 +19,7 @@ from saanphaen.web.organization.accounts.invites.invitees import count_invitees
 from saanphaen.workflows.organization.models import Person
 from tests.support.organization.single_sign_on import EMAIL, Site, at_provider, come, prepared, site
 from tests.support.organization.staffed_installation import SITE
-from tests.support.pages.two_windows import assert_confirms_once, button
+from tests.support.pages.flashed import assert_confirms_once, button
 from tests.support.web import PASSWORD, Browser
 
 __all__ = ["prepared", "site"]

@@ -21,8 +21,8 @@ from tests.support.organization.staff_list_pages import (
     workbook,
 )
 from tests.support.pages.edit_forms import send_edit_form
+from tests.support.pages.flashed import open_form
 from tests.support.pages.page_text import words
-from tests.support.pages.two_windows import open_form
 
 
 def texts(response, path):

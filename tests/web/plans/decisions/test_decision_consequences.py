@@ -11,6 +11,7 @@ from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.notifications.models import Notification
 from saanphaen.workflows.plans.review import agendas
 from tests.acceptance.story import LETTER
+from tests.support.pages.flashed import NOT_DONE, flashed
 from tests.support.pages.page_text import text_of
 from tests.support.plans.decisions import (
     BY_19_MARCH,
@@ -172,3 +173,16 @@ def test_a_unit_is_told_that_the_intake_was_closed_without_its_plan(bodies: Revi
     unit, told = bodies.browser(PLANNER), "สศช. ปิดรับแผนชุดนี้แล้ว โดยยังไม่มีแผนของจังหวัดลำปาง"
     assert told in unit.get("/notifications").text
     assert "ปิดรับแผนชุดนี้" not in bodies.browser("province_strategy@TH-50").get("/notifications").text
+
+
+@once_screened
+def test_an_unchanged_correction_of_a_decision_is_not_confirmed(bodies: ReviewStory) -> None:
+    region = bodies.decide("regional_review", "agree", "agree")
+    address = corrections(bodies, region)[0]
+    standing = fields_of(bodies.page(region, address), r"decision=\d+")
+
+    secretary = bodies.browser(region.candidate_groups[0])
+
+    messages = flashed(secretary, secretary.post(f"/tasks/{region.id}{address}", standing | WHY))
+
+    assert (messages[-1][0], corrections(bodies, region)[0]) == (NOT_DONE, address)

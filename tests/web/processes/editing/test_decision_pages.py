@@ -11,7 +11,7 @@ import pytest
 
 from saanphaen.engine import DecisionGrids, DiagramSteps, Grid
 from tests.support.pages.edit_forms import OpenForm
-from tests.support.pages.two_windows import NOT_DONE, open_form, tones
+from tests.support.pages.flashed import NOT_DONE, open_form, tones
 from tests.support.web import Browser, Office
 from tests.unit.engine.decisions.models import decision, dmn, literal
 

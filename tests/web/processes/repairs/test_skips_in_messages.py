@@ -8,12 +8,14 @@ from io import BytesIO
 
 from lxml import html
 from openpyxl import load_workbook
+from sqlalchemy import select
 
 from saanphaen.web.notifications.messages.email_rendering import render_parcel
 from saanphaen.workflows.notifications.channels import Channel
 from saanphaen.workflows.notifications.delivery.dispatch import Parcel
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.messages import list_notifications as messages
+from saanphaen.workflows.notifications.models import Notification
 from tests.support.administration.audit import report
 from tests.support.organization.demo_people import AUDITOR
 from tests.support.pages.page_text import words
@@ -130,3 +132,14 @@ def letters_of_skips(product: Product) -> list[str]:
         about_skips = [one for one in told if one.kind is MessageKind.LEFT_OUT or one.facts.get("outcome") == "skipped"]
         assert len(about_skips) > len(NATIONAL)
         return [render_parcel(read, replace(parcel, messages=(one,))).text for one in about_skips]
+
+
+def test_those_who_could_have_decided_are_notified_of_a_skip(drafting: Product) -> None:
+    drafting.act(LAMPANG, "cluster_input", {"projects": "ถนน", "summary": "ประโยชน์ร่วม"})
+    to_invitation(drafting)
+
+    skip(drafting, LAMPANG, "sign_invitation")
+
+    with drafting.engine.reading() as read:
+        notified = read.session.scalars(select(Notification.person_id).filter_by(kind=MessageKind.LEFT_OUT)).all()
+    assert drafting.holder("governor@TH-52").actor.id in notified

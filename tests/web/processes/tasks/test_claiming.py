@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from saanphaen.workflows.processes.tasks.drafts import find_draft
-from tests.support.pages.two_windows import open_form
+from tests.support.pages.flashed import open_form
 from tests.support.plans.reviewing_bodies import fields_of
 from tests.support.web import PLANNERS, Office
 

@@ -103,7 +103,7 @@ def merge(cycle: str, unit: str, number: int, group_id: int) -> Response:
     if not (saved := form.submit(merge_groups)):
         return _show_refused(round_page, group_id, "merge_form", form)
     moved, target_id, topic, is_answered = saved.result
-    flash_moved_opinions(moved, topic, is_answered=is_answered)
+    _confirm_dissolved(moved, topic, is_answered=is_answered)
     return _redirect_to_group(round_page, target_id)
 
 
@@ -117,7 +117,7 @@ def remove(cycle: str, unit: str, number: int, group_id: int) -> Response:
     moved = transact(
         lambda uow: group_commands.dissolve_group(uow, round_page.round_in(uow), group_id, into=None, revision=revision)
     )
-    flash_moved_opinions(moved, None)
+    _confirm_dissolved(moved, None)
     return redirect(round_page.url("desk"), 303)
 
 
@@ -191,6 +191,13 @@ def return_with_unsaved_answer(
     form.seen_name = None if is_renamed else form.seen_name
     with reading() as read:
         return make_response(group_page(read, round_page, group_id, form))
+
+
+def _confirm_dissolved(moved: int, topic: str | None, *, is_answered: bool = False) -> None:
+    if moved:
+        flash_moved_opinions(moved, topic, is_answered=is_answered)
+    else:
+        flash(_("The topic is removed. It had no opinions."), "done")
 
 
 def _redirect_to_group(round_page: RoundPage, group_id: int) -> Response:

@@ -178,12 +178,14 @@ def topic_choices(read: Reading, round_page: RoundPage) -> list[listing.TopicLis
 
 def flash_moved_opinions(moved: int, topic: str | None, *, is_answered: bool = False) -> None:
     """Report how many opinions were moved into a topic, or out of their topics."""
+    if not moved:
+        flash(_("No opinion was moved."), "due")
+        return
     if topic is None:
         flash(_("Opinions that are without topic and answer again: %(count)s.", count=f"{moved:,}"), "done")
         return
     message = _("Opinions put into “%(topic)s”: %(count)s.", topic=topic, count=f"{moved:,}")
-    is_shared = is_answered and moved
-    flash(f"{message} {_('They now share the answer to this topic.')}" if is_shared else message, "done")
+    flash(f"{message} {_('They now share the answer to this topic.')}" if is_answered else message, "done")
 
 
 class AssignmentForm(EditForm[OpinionGroup]):

@@ -189,7 +189,8 @@ def save_decision(draft_id: int) -> ViewResult:
 
     try:
         # Successive saves from one page, without an action, are undone together.
-        save_file_changes(draft_id, change, joins_previous_undo=not action and seen_hash != form_data.get("since", ""))
+        joins_undo = not action and seen_hash != form_data.get("since", "")
+        is_changed = save_file_changes(draft_id, change, joins_previous_undo=joins_undo)
     except (ChangedMeanwhile, DraftNotEditable):
         return _conflict_response(draft_id, decision_key, merged)
     if is_background_request() or action == "try":
@@ -201,7 +202,8 @@ def save_decision(draft_id: int) -> ViewResult:
         flash(warning, "due")
     elif TABLE_ACTIONS[action].success_message:
         # A plain save often finds everything stored by autosave, and is confirmed all the same.
-        confirm_edit(has_acted or not action, str(TABLE_ACTIONS[action].success_message))
+        done = str(TABLE_ACTIONS[action].success_message) if has_acted else _("Saved.")
+        confirm_edit(has_acted or is_changed or not action, done)
     anchor = _ANCHORS.get(action, f"{action}-{target}" if target else None)
     url = url_for(
         "processes.draft_decision", draft_id=draft_id, decision=decision_key, **read_origin_params(), _anchor=anchor

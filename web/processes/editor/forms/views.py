@@ -19,6 +19,7 @@ from werkzeug.wrappers import Response
 
 from saanphaen.engine import DraftNotEditable, DraftState, form_ids
 from saanphaen.web.core.composition import reading
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.inputs import Code, Parameter, Query
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -232,10 +233,10 @@ def name_form(draft_id: int) -> ViewResult:
         )
         return {file: None, _unused_file_name(set(files) - {file}, name): document.written(), **changed_diagrams}
 
-    if not form.attempt(lambda: save_file_changes(draft_id, change, form=form)):
+    if not (saved := form.attempt(lambda: save_file_changes(draft_id, change, form=form))):
         with reading() as read:
             return open_form_page(read, draft_id, page.name).render(about=form), form.status
-    flash(_("Saved."), "done")
+    confirm_edit(saved.result, _("Saved."))
     return _redirect_to_form(draft_id, form.name)
 
 
