@@ -1,5 +1,7 @@
 """A lone province or cluster with a funded year, and the steps of its project changes."""
 
+from dataclasses import replace
+
 from saanphaen.engine import TaskFilter
 from saanphaen.workflows.budget.ledger.balances import load_year_position
 from saanphaen.workflows.budget.ledger.years import activities_of
@@ -9,6 +11,8 @@ from saanphaen.workflows.budget.project_changes.paper_resolution import RecordCh
 from saanphaen.workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
 from saanphaen.workflows.budget.project_changes.values import ProjectChangeStep
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.fiscal_years import fiscal_year as fiscal_year_of
+from saanphaen.workflows.core.fiscal_years import fiscal_year_start
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.plans.paper_records import ADOPTED
@@ -45,11 +49,17 @@ class ChangeOffice(ActionOffice):
     def task_of(self, change):
         return next(iter(self.engine.tasks(instance_id=change.instance_id)), None)
 
+    def decision_day(self):
+        """Return the day of adoption, or the start of the present fiscal year once the clock is in a later one."""
+        return max(ADOPTED, fiscal_year_start(fiscal_year_of(day_of(self.clock.now()))))
+
     def answer(self, task, by, outcome="approve", **answers):
+        answers = {"document_date": self.decision_day()} | answers
         self.engine.complete(task.id, ANSWERS | {"outcome": outcome} | answers, self.actor(by), outcome=outcome)
 
     def on_paper(self, task, outcome="approve"):
-        return RecordChangeDecision(task.id, self.letter(), {"outcome": outcome, "comment": "ตามหนังสือ"})
+        letter = replace(self.letter(), dated=self.decision_day())
+        return RecordChangeDecision(task.id, letter, {"outcome": outcome, "comment": "ตามหนังสือ"})
 
     def decide(self, change, outcome="approve"):
         """Complete a change's open step in the usual way, and return that step."""

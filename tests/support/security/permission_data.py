@@ -20,6 +20,7 @@ from saanphaen.workflows.budget.action_plans.process.opening import open_action_
 from saanphaen.workflows.budget.contracts.commands import record_contract
 from saanphaen.workflows.budget.ledger.contracts.values import ShareKey, Terms
 from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress
+from saanphaen.workflows.budget.monitoring.schedule import Schedule, set_schedule
 from saanphaen.workflows.core.personal_data.documents import DocumentCheck
 from saanphaen.workflows.data.releases.commands import release
 from saanphaen.workflows.data.releases.description import ReleaseTerms
@@ -375,6 +376,7 @@ def _budget(world: PermissionSite) -> None:
         stored_signal(uow, year_id=1, project_id=1)
         visit(uow, store_of(world.product), 1, 1)
         visit(uow, store_of(world.product), 1, 2, approved=True)
+        set_schedule(uow, 1, 1, Schedule(planned_end=dt.date(2032, 9, 30)))  # so that its contract may precede its year
         record_contract(uow, 1, Terms(100, uow.now.date(), shares={ShareKey(2575, "lights"): 100}))
         publish_year_progress(uow, 1)
         receipt = Attachment("receipt.pdf", store_of(world.product).put(io.BytesIO(PDF)))
