@@ -16,7 +16,7 @@ from saanphaen.engine.bpmn.model import Element
 from saanphaen.engine.execution.transaction import Transaction
 from saanphaen.engine.migration.plan import APPROVAL_QUESTIONS, MigrationPlan, MigrationVerdict, Obstacle
 from saanphaen.engine.migration.service import Migrations
-from saanphaen.engine.migration.step_changes import VersionAnalysis
+from saanphaen.engine.migration.version_analysis import VersionAnalysis
 from saanphaen.engine.services.bundles import Bundle
 from saanphaen.engine.services.starting import find_version
 from saanphaen.engine.services.stuck_versions import StuckVersions

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from saanphaen.engine.bpmn.model import ElementKind
 from saanphaen.engine.interpreter.contract import StepFailed, WaitKind
@@ -21,9 +21,7 @@ from saanphaen.engine.migration.positions import TokenPosition, token_position, 
 from saanphaen.engine.migration.reachable_states import ReachableStates, TooManyWays
 from saanphaen.engine.migration.route import Route
 from saanphaen.engine.migration.settled_conditions import Evaluate
-
-if TYPE_CHECKING:
-    from saanphaen.engine.migration.step_changes import VersionAnalysis
+from saanphaen.engine.migration.version_analysis import VersionAnalysis
 
 # An undo could not restore a cancelled call or the work of another system.
 _IRREVERSIBLE_WAITS: Final = frozenset({WaitKind.CHILD, WaitKind.JOB})

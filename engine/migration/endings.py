@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from saanphaen.engine.bpmn.model import Element, ElementKind, EventKind
 from saanphaen.engine.migration.passed_approvals import JOINS, is_approval
 from saanphaen.engine.migration.paths import Paths
 from saanphaen.engine.migration.positions import TokenPosition
 from saanphaen.engine.migration.settled_conditions import Evaluate
-
-if TYPE_CHECKING:
-    from saanphaen.engine.migration.step_changes import VersionAnalysis
+from saanphaen.engine.migration.version_analysis import VersionAnalysis
 
 _WAITING: Final = frozenset(
     {ElementKind.RECEIVE_TASK, ElementKind.INTERMEDIATE_CATCH_EVENT, ElementKind.EVENT_BASED_GATEWAY}

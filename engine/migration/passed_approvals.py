@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 from functools import cached_property
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from saanphaen.engine.bpmn.model import Element, ElementKind, Process, SequenceFlow
 from saanphaen.engine.bpmn.walks import walk_from
@@ -17,9 +17,7 @@ from saanphaen.engine.interpreter.expressions import names_in
 from saanphaen.engine.migration.paths import exits_of
 from saanphaen.engine.migration.positions import TokenPosition
 from saanphaen.engine.migration.settled_conditions import Evaluate
-
-if TYPE_CHECKING:
-    from saanphaen.engine.migration.step_changes import VersionAnalysis
+from saanphaen.engine.migration.version_analysis import VersionAnalysis
 
 JOINS: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY})
 _SINGLE_CHOICES: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.EVENT_BASED_GATEWAY})

@@ -34,7 +34,7 @@ from saanphaen.engine.migration.redirects import split_redirects
 from saanphaen.engine.migration.renamed_fields import VersionForms, renamed_variables
 from saanphaen.engine.migration.rows import load_entry_times, load_taken_flows
 from saanphaen.engine.migration.state import MigratedState, RetainedWait, Route, migrate
-from saanphaen.engine.migration.step_changes import VersionAnalysis
+from saanphaen.engine.migration.version_analysis import VersionAnalysis
 from saanphaen.engine.search_text import task_search_text
 from saanphaen.engine.services.bundles import stored_bundle
 from saanphaen.engine.states import JobKind, TaskState

@@ -33,7 +33,8 @@ from saanphaen.engine.migration.preview import MigrationPreview, preview_migrati
 from saanphaen.engine.migration.promises import broken_promises
 from saanphaen.engine.migration.reserved import find_awaited_decisions, find_bypassed_decisions, find_repeated_records
 from saanphaen.engine.migration.rows import load_last_migration
-from saanphaen.engine.migration.step_changes import VersionAnalysis, step_changes
+from saanphaen.engine.migration.step_changes import step_changes
+from saanphaen.engine.migration.version_analysis import VersionAnalysis
 from saanphaen.engine.services.authority import check_permission
 from saanphaen.engine.services.deciding_calls import find_calls_with_decisions
 from saanphaen.engine.services.deployments import Deployments

@@ -6,7 +6,7 @@ that can still be reached, and `behind` those that are reached only if the insta
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 from typing import Final
 
@@ -14,61 +14,13 @@ from saanphaen.engine.bpmn.model import Element, Process
 from saanphaen.engine.bpmn.vocabulary import ACTIVITIES
 from saanphaen.engine.migration import mapping
 from saanphaen.engine.migration.forecast import Forecast
-from saanphaen.engine.migration.paths import Paths
 from saanphaen.engine.migration.plan import StepChange, StepOutlook
-from saanphaen.engine.migration.positions import TokenPosition
-from saanphaen.engine.migration.settled_conditions import Evaluate, SettledConditions
 from saanphaen.engine.migration.state import MigratedState
-from saanphaen.engine.ports import Reserved
+from saanphaen.engine.migration.version_analysis import VersionAnalysis
 
 _MAX_COMPARED_ELEMENTS: Final = 300  # Comparing the certainty of all existing steps takes quadratic time.
 _MAX_CALL_DEPTH: Final = 5
 _BY_CERTAINTY: Final = (StepOutlook.WILL, StepOutlook.MAY, StepOutlook.IF_RETURNED, StepOutlook.OFF_ROUTE)
-
-
-class VersionAnalysis:
-    """Creates and caches the forecasts of one process version. Instances at the same positions share one."""
-
-    def __init__(
-        self,
-        process: Process,
-        form: Callable[[str], bytes],
-        called: Callable[[Element], VersionAnalysis | None],
-        reserved: Reserved | None = None,
-    ) -> None:
-        """Prepare the analysis of a process version.
-
-        `form` reads a form by its ID, and `called` finds the version that a call activity would start.
-        """
-        self.process = process
-        self.find_callee = called
-        self.paths = Paths(process, {})
-        self._conditions = SettledConditions(self.paths, form, reserved)
-        self._forecasts: dict[object, Forecast] = {}
-
-    def forecast(self, positions: frozenset[TokenPosition], evaluate: Evaluate | None = None) -> Forecast:
-        """Return the forecast for an instance. Without `evaluate`, every condition can be true or false."""
-        settled = self._conditions.at(positions, evaluate) if evaluate else {}
-        key = positions, tuple(settled.items())
-        if key not in self._forecasts:
-            paths = Paths(self.process, settled) if settled else self.paths
-            self._forecasts[key] = Forecast(self.paths, paths, positions)
-        return self._forecasts[key]
-
-    def open_paths(self, positions: frozenset[TokenPosition], evaluate: Evaluate) -> Paths:
-        """Return the paths that an instance's variables leave open."""
-        return Paths(self.process, self._conditions.at(positions, evaluate))
-
-    def declared_results(self, element_id: str) -> frozenset[str]:
-        """Return the variables that an element's form or settings say it writes."""
-        return self._conditions.written_by(element_id)[0]
-
-    def from_start(self) -> Forecast:
-        """Return the forecast for an instance that a call activity starts."""
-        starts = [self.process.elements[start_id] for start_id in self.paths.starts(self.process.id)]
-        return self.forecast(
-            frozenset(TokenPosition(start.id) for start in starts if not (start.events or start.instantiate))
-        )
 
 
 def step_changes(

@@ -13,10 +13,10 @@ from saanphaen.engine.events import InstanceStarted
 from saanphaen.engine.execution import stepper
 from saanphaen.engine.execution.event_fields import instance_event_fields
 from saanphaen.engine.execution.run_locks import insert_instance
+from saanphaen.engine.execution.stepper import FailedVariables
 from saanphaen.engine.execution.subjects import index_subject
 from saanphaen.engine.execution.tenants import derived_tenant
 from saanphaen.engine.execution.transaction import LockedInstance, Transaction
-from saanphaen.engine.interpreter.contract import FailedVariables
 from saanphaen.engine.search_text import storable
 from saanphaen.engine.store import DefinitionRow
 

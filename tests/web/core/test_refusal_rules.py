@@ -19,7 +19,15 @@ from saanphaen.workflows.core.errors import DomainError
 
 ROOT = Path(web.__file__).parents[1]
 FACTS = {"days": 3, "first": "2026-11-27", "ending_body": "cabinet"}
-NOT_FROM_A_PAGE = {"not_fresh", "scene_impossible", "demo_refused", "job_not_locked", "purge_refused", "unknown_scope"}
+NOT_FROM_A_PAGE = {
+    "async_callback",
+    "not_fresh",
+    "scene_impossible",
+    "demo_refused",
+    "job_not_locked",
+    "purge_refused",
+    "unknown_scope",
+}
 NO_REFUSAL = {"database_unavailable", "state_unreadable"}  # they have pages of their own
 TOLD_BY_ITS_VIEW = {"change_refused"}  # by the fact `why`
 SAID_BY_STATUS = {"not_authorized", "limit_exceeded"}

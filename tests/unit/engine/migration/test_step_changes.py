@@ -13,7 +13,8 @@ from saanphaen.engine.interpreter.process import LoadedProcess, build
 from saanphaen.engine.migration.mapping import propose
 from saanphaen.engine.migration.plan import TimeChoice
 from saanphaen.engine.migration.state import Route, migrate
-from saanphaen.engine.migration.step_changes import VersionAnalysis, step_changes
+from saanphaen.engine.migration.step_changes import step_changes
+from saanphaen.engine.migration.version_analysis import VersionAnalysis
 from tests.support.engine.bpmn import process
 from tests.support.engine.builder_edits import with_a_branch_more, with_a_step_less, with_a_step_more
 from tests.support.speedups.sampling import rounds
