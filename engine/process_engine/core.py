@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple, Self, TypeVar
 from typing_extensions import override
 
 from saanphaen.engine.bpmn.reader import Limits
-from saanphaen.engine.callbacks import synchronous, synchronous_port
+from saanphaen.engine.callbacks import synchronous, synchronous_or_none, synchronous_port
 from saanphaen.engine.clock import SystemClock
 from saanphaen.engine.config import EngineConfig
 from saanphaen.engine.errors import (
@@ -110,7 +110,7 @@ class ProcessEngine(Verbs):
             run_query=self._read,
             run_command=lambda operation, now: self._run_command(SYSTEM, operation, now),
         )
-        self.on_due: Callable[[dt.datetime], None] | None = None  # Wakes a worker that runs in this process.
+        self._on_due: Callable[[dt.datetime], None] | None = None
 
     @classmethod
     def open(
@@ -185,6 +185,15 @@ class ProcessEngine(Verbs):
     def clock(self) -> Clock:
         """The clock from which the engine reads the current time."""
         return self._given_clock
+
+    @property
+    def on_due(self) -> Callable[[dt.datetime], None] | None:
+        """The function that is told when new work is due. It wakes a worker that runs in this process."""
+        return self._on_due
+
+    @on_due.setter
+    def on_due(self, callback: Callable[[dt.datetime], None] | None) -> None:
+        self._on_due = synchronous_or_none("on_due", callback)
 
     def evaluate(self, text: str, variables: Mapping[str, object]) -> object:
         """Evaluate a FEEL expression, given without a leading `=`, using the engine's clock and calendar.

@@ -38,7 +38,11 @@ class DefaultPolicy:
             TaskAlreadyClaimed: The action is a claim, and the task is assigned to another person.
             NotAuthorized: The actor is neither the assignee nor a candidate.
         """
-        if actor is SYSTEM or actor.id == task.assignee:
+        if actor is SYSTEM:
+            return
+        if actor.id == task.assignee:
+            if actor.id == SYSTEM.id:  # The engine itself may have claimed the task, and not this namesake.
+                self._check_candidate(session, action, task, actor, at)
             return
         if task.assignee is not None:
             if action == "claim":
