@@ -75,13 +75,16 @@ class ApprovalChoices:
         # A step that the instance did in an earlier round, and was to do again, is not done.
         to_repeat = old.paths.elements_ahead(old_positions, old.paths.send_back_edges)
         to_repeat -= {position.element_id for position in old_positions if position.started}
-        past = Past(old.process, self._route.entered.keys() - to_repeat, check.taken_flows)
+        tokens = self._instance.index.values()
+        origins = self._route.origins
+        partly_finished = {origins[token.task_spec.element.id] for token in tokens if _has_finished_items(token)}
+        past = Past(old.process, self._route.entered.keys() - to_repeat, check.taken_flows, partly_finished)
         # Whatever the instance has passed in its own version, such as a step skipped earlier, is not asked again.
         old_way = Way(old, old_positions, past, {step: step for step in old.process.elements}, self._evaluate)
         settled = {self._route.places.get(step) for step in old_way.passed_approvals()}
         tried: set[str] = set()
         while True:
-            way = Way(check.new, token_positions(self._instance), past, self._route.origins, self._evaluate)
+            way = Way(check.new, token_positions(self._instance), past, origins, self._evaluate)
             passed = [step for step in way.passed_approvals() if step not in settled]
             step = next((step for step in passed if choices.get(step) is ApprovalChoice.GO_BACK), None)
             if step is None:
@@ -127,7 +130,8 @@ class ApprovalChoices:
         instance = self._instance
         paths = self._check.new.paths
         tokens = _step_tokens(workflow)
-        if any(target in paths.following(token.task_spec.element.id) for token in tokens):
+        restarted = [token for token in tokens if token.task_spec.element.id == target and _has_finished_items(token)]
+        if not restarted and any(target in paths.following(token.task_spec.element.id) for token in tokens):
             return True  # This iteration has not passed the step.
         cancelled = [
             token
@@ -180,6 +184,10 @@ class ApprovalChoices:
 def _step_tokens(workflow: Any) -> list[Token]:
     """Return the tokens of a scope, without those that listen for its event sub-processes."""
     return [token for token in workflow.root_tokens() if not token.task_spec.beside_scope]
+
+
+def _has_finished_items(token: Token) -> bool:
+    return token.many is not None and token.many.done > 0 and token.task_spec.element.multi_instance is not None
 
 
 def _join_flow(token: Token) -> str:

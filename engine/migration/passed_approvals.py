@@ -29,6 +29,7 @@ class Past(NamedTuple):
     process: Process
     visited: Collection[str]
     taken_flows: Mapping[str, int]  # The position in the history at which each flow was last taken.
+    partly_finished: Collection[str]  # The running multi-instance steps that have finished some of their items.
 
 
 class Way:
@@ -51,30 +52,34 @@ class Way:
         self._evaluate = evaluate
         self._visited = {element_id for element_id, origin in origins.items() if origin in past.visited}
         self._current = {position.element_id for position in positions}
+        running = {position.element_id for position in positions if position.started}
+        self._partly_finished = {step for step in running if origins.get(step) in past.partly_finished}
 
     def passed_approvals(self) -> list[str]:
         """Return the approvals that the instance has passed without doing them, earliest first."""
         paths = self._paths
-        undone = [
-            element.id
-            for element in self._elements.values()
-            if element.id not in self._visited and is_approval(self._version, element)
-        ]
-        if not undone:
+        if not self._undone:
             return []
         ahead = self._ahead(self._positions)
         # In a repeated sub-process, one iteration may be past an approval that another has yet to reach.
         iterations = [position for position in self._positions if self._is_repeated(position.element_id)]
         passed = [
             step
-            for step in undone
+            for step in self._undone
             if step in self.elements
             and (
                 step not in ahead
+                or not self._partly_finished.isdisjoint(self._scopes_around(step))
                 or any(self.leads_to(step, position) and step not in self._ahead([position]) for position in iterations)
             )
         ]
         return sorted(passed, key=lambda step: -len(paths.following(self.outermost(step)) | paths.following(step)))
+
+    @cached_property
+    def _undone(self) -> list[str]:
+        """The approvals that the instance has not entered."""
+        unvisited = (element for element in self._elements.values() if element.id not in self._visited)
+        return [element.id for element in unvisited if is_approval(self._version, element)]
 
     @cached_property
     def elements(self) -> set[str]:
@@ -97,18 +102,22 @@ class Way:
         return any(goal in self._paths.following(start) for start in (step, self.outermost(step)))
 
     def outermost(self, step: str) -> str:
-        """Return the step, or the outermost sub-process around it that is not running."""
-        while (scope := self._elements[step].scope) in self._elements and scope not in self._current:
-            step = scope
-        return step
+        """Return the step, or the outermost sub-process around it that is not running or has finished items."""
+        finished = [
+            scope for scope in self._scopes_around(step) if scope not in self._current or scope in self._partly_finished
+        ]
+        return finished[-1] if finished else step
+
+    def _scopes_around(self, step: str) -> Iterator[str]:
+        while (step := self._elements[step].scope) in self._elements:
+            yield step
 
     def _ahead(self, positions: Collection[TokenPosition]) -> set[str]:
         this_round = [position._replace(repeats=False) for position in positions]
         return self._paths.elements_ahead(this_round, self._paths.send_back_edges)
 
     def _is_repeated(self, element_id: str) -> bool:
-        scope = self._elements.get(self._elements[element_id].scope)
-        return scope is not None and (scope.multi_instance is not None or self._is_repeated(scope.id))
+        return any(self._elements[scope].multi_instance is not None for scope in self._scopes_around(element_id))
 
     def _starts(self, scope: str) -> list[str]:
         """Return where the instance entered a scope, and the event sub-processes that it started there."""
@@ -128,7 +137,8 @@ class Way:
         if element_id in self._version.process.children:
             targets += self._starts(element_id)
         was_interrupted = any(self._elements[event].interrupting for event in fired) and not self._taken_flows(element)
-        if element_id not in self._current and not was_interrupted:
+        is_left = element_id not in self._current or self._is_repeated(element_id)  # Another item may be further on.
+        if is_left and not was_interrupted:
             targets += self._exits(element, follows_unclear=follows_unclear)
         # A path that sends the instance back belongs to an earlier round, unless the instance is still on it.
         yield from (
@@ -150,10 +160,14 @@ class Way:
         if (chosen := self._repeated_choice(element, flows)) is not None:
             return chosen
         conditional = [flow for flow in flows if flow.condition is not None]
-        unclear = {flow.id for flow in conditional if self._is_unclear(flow)}
+        results = {flow.id: self._evaluate(flow.condition) for flow in conditional if flow.condition is not None}
+        unclear = {
+            flow.id
+            for flow in conditional
+            if self._is_unclear(flow) or (results[flow.id] is None and self._follows_undone_approval(element))
+        }
         if unclear and not follows_unclear:
             return ()
-        results = {flow.id: self._evaluate(flow.condition) for flow in conditional if flow.condition is not None}
         settled = {flow: result for flow, result in results.items() if result is not None and flow not in unclear}
         return exits_of(process, element, settled).possible.values()
 
@@ -179,6 +193,10 @@ class Way:
         origin = old.elements.get(self._origins.get(element.id, ""))
         flow_ids = sorted(times.keys() & origin.outgoing, key=times.__getitem__) if origin is not None else []
         return [old.flows[flow_id] for flow_id in (flow_ids[-1:] if element.kind in _SINGLE_CHOICES else flow_ids)]
+
+    def _follows_undone_approval(self, element: Element) -> bool:
+        """Return whether an undone approval comes before an element, and may have been meant to set its variables."""
+        return any(element.id in self._paths.following(step) for step in self._undone)
 
     def _is_unclear(self, flow: SequenceFlow) -> bool:
         """Return whether a condition reads a variable that an undone step was to set, or that a later step has set."""

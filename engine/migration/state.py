@@ -76,6 +76,8 @@ def migrate(
     write_parts(old)
     new = RunningInstance(route.target, context, parts)
     load_head(new)
+    for token in new.root_tokens():
+        new.subtree(token)  # This loads the items of multi-instance steps, which may be past an approval.
     choices = None if check is None else ApprovalChoices(new, route, check, partial(_evaluate_condition, new))
     if choices is not None:
         choices.apply(before, [step for step in placement.steps if step[0] in route.redirects])

@@ -29,12 +29,12 @@ def branches(*left):
     return builder.at("split").user_task("right").to("join")
 
 
-def nested(*steps):
+def nested(*steps, **repetition):
     builder = process("p").start()
     inside = builder.inner().start("begin")
     for step in steps:
         inside.user_task(step)
-    return builder.sub("part", inside.end("done")).user_task("sign").end()
+    return builder.sub("part", inside.end("done"), **repetition).user_task("sign").end()
 
 
 def loop(*steps):
@@ -126,6 +126,47 @@ def test_a_branch_goes_back_from_its_join_while_the_other_keeps_its_task(memory_
     assert memory_driver.open() == ["review"]
     memory_driver.complete("review")
     assert memory_driver.open() == ["sign"]
+
+
+@pytest.mark.parametrize(
+    ("repetition", "done", "asked", "waiting"),
+    [
+        ({}, [], (), ["draft", "draft"]),
+        ({}, ["draft"], ("review",), ["draft", "review"]),
+        ({}, ["draft", "check"], ("review",), ["draft", "draft"]),
+        ({"sequential": "true"}, ["draft", "check"], ("review",), ["draft"]),
+    ],
+)
+def test_each_item_of_a_repeated_sub_process_gets_a_new_approval(memory_driver, repetition, done, asked, waiting):
+    engine = memory_driver.engine
+    old = nested("draft", "check", each="= [1, 2]", **repetition)
+    moving = plan(memory_driver, old, nested("draft", "review", "check", each="= [1, 2]", **repetition))
+    run = start(memory_driver)
+    for step in done:
+        engine.complete(engine.tasks(element_id=step)[0].id)
+    before = engine.tasks()
+    chosen = moving.edited(approvals={"review": "go_back"})
+
+    assert engine.try_migration(moving, run).undecided_approvals == asked
+    assert engine.migrate(chosen, run).obstacles == ()
+    assert sorted(memory_driver.open()) == waiting
+    engine.undo_migration(run)
+    assert engine.tasks() == before
+
+    engine.migrate(chosen, run)
+    completed = []
+    while tasks := engine.tasks():
+        completed.append(engine.complete(tasks[0].id).element_id)
+    assert (completed.count("review"), memory_driver.state(run)) == (2, "completed")
+    check_invariants(engine)
+
+
+def test_the_steps_after_a_rejection_by_the_new_approval_need_no_choice(memory_driver):
+    new = process("p").start().user_task("draft").user_task("review").exclusive("result").flow_if("= approved")
+    new.user_task("sign").end().at("result").otherwise().user_task("explain").end("rejected")
+    moving = plan(memory_driver, line("draft", "sign"), new)
+
+    assert memory_driver.engine.try_migration(moving, start(memory_driver, "draft")).undecided_approvals == ("review",)
 
 
 def test_a_skip_is_on_record_and_is_not_asked_again(memory_driver):
