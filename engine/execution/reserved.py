@@ -84,6 +84,11 @@ def mandatory_steps(reserved: Reserved, process: Process, calls: Sequence[str]) 
     return list(dict.fromkeys([*reserved.steps(process), *reserved.required(process), *calls]))
 
 
+def is_legal_basis(text: str) -> bool:
+    """Return whether a text can name the law or rule by which a mandatory step is skipped."""
+    return any(character.isalpha() for character in text)
+
+
 def find_bypassed_step(
     reserved: Reserved, process: Process, calls: Sequence[str], move: tuple[str, str], visited: Collection[str]
 ) -> str | None:

@@ -46,6 +46,7 @@ ADVICE: Final[Mapping[str, str]] = {
     "approval_undecided": "The run would pass this approval; choose `go_back` or `skip` in the plan's `approvals`.",
     "would_end": "Without this step the run may end; choose `skip` for it in the plan's `approvals`, or "
     + _PICK_ANOTHER_ELEMENT,
+    "must_decide": "The run still needs this protected decision; choose `go_back`, or leave it on its version.",
     "cannot_go_back": "A called process, a job, an incident or the diagram is in the way of going back here; "
     f"choose `skip`, or {_MIGRATE_LATER}",
     "time_undecided": "Choose `keep`, `restart` or `rebase` for this time in the plan's `times`.",
@@ -77,7 +78,7 @@ ADVICE: Final[Mapping[str, str]] = {
     "nothing_to_retry": "Nothing can be tried again; resolve the incident instead.",
     "not_alone": "Ending a run goes with no other step; make it a plan of its own.",
     "skip_inside": "Another run waits for the result of the called process; skip the open task in that process.",
-    "no_basis": "A decision is left out only by a law or rule; name it as `basis`.",
+    "no_basis": "A decision is left out only by a law or rule; name it as `basis`, or in a plan's `legal_bases`.",
     "is_called": "Another run has called this one; end that.",
 }
 """The advice for each `ObstacleCode`."""

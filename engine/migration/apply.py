@@ -68,7 +68,7 @@ def apply_migration(instance: LockedInstance, plan: MigrationPlan, preview: Migr
     previous_version = instance.deployed.definition.version
     _switch_version(instance, plan.target)
     renamed = {old: new for old, new in migrated.element_map.items() if old != new}
-    instance.record(MIGRATED, None, _audit_details(instance, preview, plan.source, renamed, reason), by=tx.actor)
+    instance.record(MIGRATED, None, _audit_details(instance, preview, plan, renamed, reason), by=tx.actor)
     instance.task_cancel_reason = reason
     effect_writer = EffectWriter(tx, instance, preview.effects)
     effect_writer.prepare(migrated.process.variables)
@@ -180,10 +180,10 @@ def _switch_version(instance: LockedInstance, definition_id: int) -> None:
 
 
 def _audit_details(
-    instance: LockedInstance, preview: MigrationPreview, source: int, renamed: Mapping[str, str], reason: str
+    instance: LockedInstance, preview: MigrationPreview, plan: MigrationPlan, renamed: Mapping[str, str], reason: str
 ) -> Mapping[str, object]:
     verdict = preview.verdict
-    previous = instance.tx.models.get(instance.tx.connection, source)
+    previous = instance.tx.models.get(instance.tx.connection, plan.source)
     details: dict[str, object] = {
         "plan": verdict.plan_id,
         "from": previous.definition.version,
@@ -201,6 +201,7 @@ def _audit_details(
         key: [[step.id, step.name or step.id] for step in steps]
         for key, steps in (("skipped", skipped), ("returned_to", returned_to))
     }
+    optional_details["legal_bases"] = {step: plan.legal_bases[step].strip() for step in verdict.protected}
     return details | {name: value for name, value in optional_details.items() if value}
 
 

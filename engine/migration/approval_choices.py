@@ -40,7 +40,9 @@ class ApprovalOutcome:
     """What becomes of the approvals that one instance would pass. IDs are those of the new version."""
 
     undecided: list[Obstacle] = field(default_factory=list)
+    passed: list[str] = field(default_factory=list)  # The undecided and the skipped approvals.
     skipped: list[str] = field(default_factory=list)
+    left_behind: list[str] = field(default_factory=list)  # Those passed that the old version still has ahead.
     returns: list[tuple[str, str]] = field(default_factory=list)  # Each cancelled step and where the instance goes.
     returned_to: list[str] = field(default_factory=list)
     final_steps: list[str] = field(default_factory=list)  # The removed steps, by old ID, without which it may end.
@@ -93,6 +95,8 @@ class ApprovalChoices:
                 self.obstacles.append(Obstacle(ObstacleCode.CANNOT_GO_BACK, to=step))
                 return
             tried.add(step)
+        self.outcome.passed = passed
+        self.outcome.left_behind = [step for step in passed if origins.get(step) in to_repeat]
         self.outcome.skipped = [step for step in passed if step in choices]
         self.outcome.undecided = [
             Obstacle(ObstacleCode.APPROVAL_UNDECIDED, to=step) for step in passed if step not in choices

@@ -227,7 +227,12 @@ class MigrationBatches:
             "target_id": plan.target,
             "undoes": undoes,
             "plan": codec.dumps(
-                {"elements": dict(plan.elements), "times": dict(plan.times), "approvals": dict(plan.approvals)}
+                {
+                    "elements": dict(plan.elements),
+                    "times": dict(plan.times),
+                    "approvals": dict(plan.approvals),
+                    "legal_bases": dict(plan.legal_bases),
+                }
             ).decode(),
             "reason": reason,
             "asked_by": tx.actor.id,
@@ -296,7 +301,7 @@ def _parse_plan(row: Row[Any]) -> MigrationPlan:
     stored_plan = codec.loads(row.plan)
     times = {name: TimeChoice(choice) for name, choice in stored_plan["times"].items()}
     return MigrationPlan(row.source_id, row.target_id, stored_plan["elements"], times).edited(
-        approvals=stored_plan.get("approvals")
+        approvals=stored_plan.get("approvals"), legal_bases=stored_plan.get("legal_bases")
     )
 
 

@@ -65,6 +65,7 @@ class ObstacleCode(StrEnum):
     # Obstacles in the approvals that an instance would pass.
     APPROVAL_UNDECIDED = "approval_undecided"  #: The plan needs an `ApprovalChoice` for the step `to`.
     WOULD_END = "would_end"  #: Leaving the removed step `element_id` may end the instance, so the plan must skip it.
+    MUST_DECIDE = "must_decide"  #: The instance depends on the protected decision `to`, so it cannot skip it.
     CANNOT_GO_BACK = "cannot_go_back"  #: The instance cannot return to the step `to` in a way that can be undone.
     # Obstacles in a running timer or due date.
     TIME_UNDECIDED = "time_undecided"  #: The plan needs a `TimeChoice` for a timer or due date.
@@ -146,6 +147,8 @@ class MigrationPlan:
     """The choice for each timer event or user task, by its ID in the new version."""
     approvals: Mapping[str, ApprovalChoice] = field(default_factory=dict)
     """The choice for each approval, by its ID in the new version, and for each removed last step, by its old ID."""
+    legal_bases: Mapping[str, str] = field(default_factory=dict)
+    """The law or rule that allows each protected approval to be skipped, by its ID in the new version."""
 
     @property
     def id(self) -> str:
@@ -158,6 +161,8 @@ class MigrationPlan:
         ]
         if self.approvals:  # A plan without them keeps the ID that stored promises have.
             content.append({element_id: str(choice) for element_id, choice in self.approvals.items()})
+        if self.legal_bases:
+            content.append(dict(self.legal_bases))
         return hashlib.sha256(codec.dumps_canonical(content)).hexdigest()[:16]
 
     def edited(
@@ -165,6 +170,7 @@ class MigrationPlan:
         elements: Mapping[str, str | None] | None = None,
         times: Mapping[str, TimeChoice | str] | None = None,
         approvals: Mapping[str, ApprovalChoice | str] | None = None,
+        legal_bases: Mapping[str, str] | None = None,
     ) -> MigrationPlan:
         """Return a copy with updated element mappings and choices. Mapping an element to None unmaps it."""
         element_map = {**self.elements, **(elements or {})}
@@ -176,6 +182,7 @@ class MigrationPlan:
                 **self.approvals,
                 **{name: ApprovalChoice(choice) for name, choice in (approvals or {}).items()},
             },
+            legal_bases={**self.legal_bases, **(legal_bases or {})},
         )
 
 
@@ -280,6 +287,7 @@ class MigrationVerdict:
     """The pairs in `steps` whose step is cancelled, so that the other element starts instead."""
     skipped: tuple[str, ...] = ()  #: The approvals of the new version that the instance skips on record.
     final_steps: tuple[str, ...] = ()  #: The removed steps that it skips on record, after which it may end.
+    protected: tuple[str, ...] = ()  #: The passed approvals that can be skipped only with a legal basis.
 
     @property
     def undecided_approvals(self) -> tuple[str, ...]:

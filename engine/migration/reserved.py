@@ -13,6 +13,7 @@ from saanphaen.engine.bpmn.model import Process
 from saanphaen.engine.execution.reserved import (
     find_bypassed_step,
     find_decisions_recorded_without_step,
+    is_legal_basis,
     mandatory_steps,
 )
 from saanphaen.engine.execution.transaction import Transaction
@@ -20,6 +21,7 @@ from saanphaen.engine.migration import mapping
 from saanphaen.engine.migration.plan import MigrationPlan, Obstacle, ObstacleCode
 from saanphaen.engine.migration.redirects import next_elements, split_redirects
 from saanphaen.engine.migration.rows import load_entry_times
+from saanphaen.engine.migration.state import MigratedState
 
 
 def find_bypassed_decisions(
@@ -77,6 +79,47 @@ def find_bypassed_decisions(
             bypassed_step = next(find_decisions_recorded_without_step(reserved, new, new_id), None)
         if bypassed_step is not None:
             yield Obstacle(ObstacleCode.DECIDED_THERE, bypassed_step, new_id)
+
+
+def find_protected_approvals(
+    tx: Transaction,
+    plan: MigrationPlan,
+    new: Process,
+    migrated: MigratedState,
+    *,
+    calls: Callable[[int], Sequence[str]],
+) -> tuple[str, ...]:
+    """Return the approvals that an instance would pass and that are mandatory."""
+    reserved = tx.ports.reserved
+    if reserved is None or not migrated.approvals.passed:
+        return ()
+    mandatory_ids = mandatory_steps(reserved, new, calls(plan.target))
+    return tuple(step for step in migrated.approvals.passed if step in mandatory_ids)
+
+
+def find_unlawful_skips(
+    tx: Transaction, plan: MigrationPlan, new: Process, migrated: MigratedState, protected: Sequence[str]
+) -> Iterator[Obstacle]:
+    """Yield an obstacle for each protected approval that the plan skips without a legal basis, or may not skip.
+
+    Staying on the old version would miss a new approval too. If it is still ahead there, or a later step would
+    record its result, only a repair may skip it, because the application then supplies the result and tells the body.
+    """
+    if (reserved := tx.ports.reserved) is None:
+        return
+    for step in (step for step in protected if step in migrated.approvals.skipped):
+        is_still_recorded = any(
+            step in decision_steps
+            and any(
+                Bypasses(new).opens_path_without_stops(position.element_id, recording_step, decision_steps)
+                for position in migrated.new_positions
+            )
+            for recording_step, decision_steps in reserved.records(new).items()
+        )
+        if is_still_recorded or step in migrated.approvals.left_behind:
+            yield Obstacle(ObstacleCode.MUST_DECIDE, to=step)
+        elif not is_legal_basis(plan.legal_bases.get(step, "")):
+            yield Obstacle(ObstacleCode.NO_BASIS, to=step)
 
 
 def find_repeated_records(tx: Transaction, new: Process, returned_to: Sequence[str]) -> Iterator[Obstacle]:

@@ -31,7 +31,13 @@ from saanphaen.engine.migration.plan import (
 )
 from saanphaen.engine.migration.preview import MigrationPreview, preview_migration
 from saanphaen.engine.migration.promises import broken_promises
-from saanphaen.engine.migration.reserved import find_awaited_decisions, find_bypassed_decisions, find_repeated_records
+from saanphaen.engine.migration.reserved import (
+    find_awaited_decisions,
+    find_bypassed_decisions,
+    find_protected_approvals,
+    find_repeated_records,
+    find_unlawful_skips,
+)
 from saanphaen.engine.migration.rows import load_last_migration
 from saanphaen.engine.migration.step_changes import step_changes
 from saanphaen.engine.migration.version_analysis import VersionAnalysis
@@ -243,6 +249,7 @@ class Migrations:
         migration_preview = preview_migration(
             self._tx, row, plan, (self._version_analysis(plan.source), self._version_analysis(plan.target))
         )
+        questions = list(migration_preview.migrated.approvals.undecided)
         if migration_preview.verdict.moves:
             versions = self._load_both_processes(plan.source, plan.target)
             calls = partial(find_calls_with_decisions, self._tx, instance_id=row["id"])
@@ -255,8 +262,11 @@ class Migrations:
             awaited = find_awaited_decisions(self._tx, row["id"], versions, migration_preview.verdict.steps)
             if blockers := (*bypassed, *awaited, *self._find_changed_calls(plan, migration_preview)):
                 return refused(*blockers)
+            protected = find_protected_approvals(self._tx, plan, versions[1], migration_preview.migrated, calls=calls)
+            questions += find_unlawful_skips(self._tx, plan, versions[1], migration_preview.migrated, protected)
             migration_preview.verdict = replace(
                 migration_preview.verdict,
+                protected=protected,
                 changes=step_changes(
                     self._version_analysis(plan.source),
                     self._version_analysis(plan.target),
@@ -266,8 +276,7 @@ class Migrations:
                 resumes_at=tuple(dict.fromkeys(migration_preview.migrated.stuck.values())),
             )
         verdict = migration_preview.verdict
-        obstacles = (*migration_preview.migrated.approvals.undecided, *verdict.obstacles)
-        return replace(verdict, obstacles=obstacles), migration_preview
+        return replace(verdict, obstacles=(*questions, *verdict.obstacles)), migration_preview
 
     def _version_analysis(self, definition_id: int) -> VersionAnalysis:
         """Return a version for the step forecast. All previews of this transaction share it."""

@@ -17,6 +17,7 @@ from saanphaen.engine.execution.reserved import (
     find_decisions_recorded_without_step,
     find_step_owning_variables,
     find_subject_variables,
+    is_legal_basis,
     mandatory_steps,
 )
 from saanphaen.engine.execution.transaction import LockedInstance
@@ -82,7 +83,7 @@ def find_decision_obstacles(
                 yield Obstacle(
                     ObstacleCode.MOVED_ON if has_missing_tokens else ObstacleCode.CANNOT_SKIP, *current_ids[:1]
                 )
-            elif not any(character.isalpha() for character in step.basis):
+            elif not is_legal_basis(step.basis):
                 yield Obstacle(ObstacleCode.NO_BASIS, *current_ids)
 
 

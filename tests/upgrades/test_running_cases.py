@@ -291,6 +291,7 @@ def migrate_to_newest(engine, instance_ids):
             plan = uow.migrations.between(process, instance.version, newest)
             plan, verdict = uow.migrations.try_with_default_times(plan, instance_id)
             plan = plan.edited(approvals=dict.fromkeys(verdict.undecided_approvals, "skip"))
+            plan = plan.edited(legal_bases=dict.fromkeys(verdict.undecided_approvals, "บทเฉพาะกาล"))
             obstacles = uow.migrations.try_out(plan, instance_id).obstacles
             new_times = (obstacle.to for obstacle in obstacles if obstacle.code is ObstacleCode.NOTHING_TO_KEEP)
             plan = plan.edited(times=dict.fromkeys(new_times, TimeChoice.RESTART))

@@ -27,9 +27,17 @@ def command() -> None:
 @click.argument("target", type=_VERSION)
 @click.option("--go-back", "returns", metavar="STEP", multiple=True, help="Send instances back to this approval.")
 @click.option("--skip", "skips", metavar="STEP", multiple=True, help="Skip this approval or removed last step.")
+@click.option("--basis", default="", metavar="TEXT", help="The law or rule that allows a protected step to be skipped.")
 @click.option("--json", "as_json", is_flag=True, help="Print JSON.")
 def preview(
-    *, process: str, source: int, target: int, returns: tuple[str, ...], skips: tuple[str, ...], as_json: bool
+    *,
+    process: str,
+    source: int,
+    target: int,
+    returns: tuple[str, ...],
+    skips: tuple[str, ...],
+    basis: str,
+    as_json: bool,
 ) -> None:
     """Show what migrating from version SOURCE of PROCESS to version TARGET would do to each running instance.
 
@@ -41,7 +49,8 @@ def preview(
 
     with open_installation() as engine:
         choices = dict.fromkeys(skips, "skip") | dict.fromkeys(returns, "go_back")
-        verdicts = list(_verdicts(engine, engine.plan_migration(process, source, target).edited(approvals=choices)))
+        plan = engine.plan_migration(process, source, target)
+        verdicts = list(_verdicts(engine, plan.edited(approvals=choices, legal_bases=dict.fromkeys(skips, basis))))
     if as_json:
         print_as_json([_verdict_as_json(instance, verdict) for instance, verdict in verdicts])
         return

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from flask_babel import gettext as _
 
 from saanphaen.engine import ApprovalChoice, MigrationPlan, MigrationVerdict
-from saanphaen.web.processes.migrations.forms import APPROVAL_FIELD_PREFIX
+from saanphaen.web.processes.migrations.forms import APPROVAL_FIELD_PREFIX, BASIS_FIELD_PREFIX
 
 
 @dataclass(frozen=True, slots=True)
@@ -19,13 +19,16 @@ class ApprovalQuestion:
     text: str
     chosen: str
     options: Mapping[str, str]
+    basis_field: str  # It is empty unless a skip needs a legal basis.
+    basis: str
 
 
 def approval_questions(
-    plan: MigrationPlan, verdicts: Iterable[MigrationVerdict], old: Mapping[str, str], new: Mapping[str, str]
+    plan: MigrationPlan, verdicts: Sequence[MigrationVerdict], old: Mapping[str, str], new: Mapping[str, str]
 ) -> list[ApprovalQuestion]:
     """Return the open questions and those already answered. `old` and `new` are the step names of both versions."""
     steps = dict.fromkeys((*plan.approvals, *(step for verdict in verdicts for step in verdict.undecided_approvals)))
+    protected = {*plan.legal_bases, *(step for verdict in verdicts for step in verdict.protected)}
     questions = []
     for step in steps:
         options = {str(ApprovalChoice.SKIP): _("Skip it, and record my name in the history")}
@@ -39,5 +42,14 @@ def approval_questions(
                 "Without “%(step)s”, the cases that wait there may end at once. What should they do?", step=old[step]
             )
         options[""] = _("Stay on their version")
-        questions.append(ApprovalQuestion(APPROVAL_FIELD_PREFIX + step, text, plan.approvals.get(step, ""), options))
+        questions.append(
+            ApprovalQuestion(
+                field=APPROVAL_FIELD_PREFIX + step,
+                text=text,
+                chosen=plan.approvals.get(step, ""),
+                options=options,
+                basis_field=BASIS_FIELD_PREFIX + step if step in protected else "",
+                basis=plan.legal_bases.get(step, ""),
+            )
+        )
     return sorted(questions, key=lambda question: question.field)

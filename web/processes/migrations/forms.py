@@ -12,6 +12,7 @@ from saanphaen.web.processes.inputs import ReasonForm
 STEP_FIELD_PREFIX: Final = "place:"
 DEADLINE_FIELD_PREFIX: Final = "time:"
 APPROVAL_FIELD_PREFIX: Final = "approval:"
+BASIS_FIELD_PREFIX: Final = "basis:"
 
 
 class MigrationChoices(Action):
@@ -22,6 +23,7 @@ class MigrationChoices(Action):
     places = ByKey(STEP_FIELD_PREFIX)
     times = ByKey(DEADLINE_FIELD_PREFIX)
     approvals = ByKey(APPROVAL_FIELD_PREFIX)
+    legal_bases = ByKey(BASIS_FIELD_PREFIX)
 
     def carried_inputs(self) -> list[tuple[str, object]]:
         """Return the choices as inputs, which the next form must submit again."""
@@ -30,6 +32,7 @@ class MigrationChoices(Action):
             *((STEP_FIELD_PREFIX + step, place) for step, place in self.places.items()),
             *((DEADLINE_FIELD_PREFIX + step, choice) for step, choice in self.times.items()),
             *((APPROVAL_FIELD_PREFIX + step, choice) for step, choice in self.approvals.items()),
+            *((BASIS_FIELD_PREFIX + step, basis) for step, basis in self.legal_bases.items()),
         ]
 
 

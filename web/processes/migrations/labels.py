@@ -57,8 +57,13 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ObstacleCode.WOULD_END: _l(
         "Without “%(step)s” the case may end at once. Choose to skip it, or choose another step."
     ),
+    ObstacleCode.NO_BASIS: _l("Write the law or rule by which the case continues without “%(step)s”."),
+    ObstacleCode.MUST_DECIDE: _l(
+        "This case still needs the decision at “%(step)s”. Go back to it, or leave the case on its version."
+    ),
     ObstacleCode.CANNOT_GO_BACK: _l(
-        "It cannot go back to “%(step)s” from where it is now. Skip that step, or leave the case on its version."
+        "It cannot go back to “%(step)s” now, for example because it waits for another process or is stuck. "
+        "Migrate it after it has moved on, or skip that step."
     ),
     ObstacleCode.TIME_UNDECIDED: _l("Choose how to handle the deadline of “%(step)s”."),
     ObstacleCode.NOTHING_TO_KEEP: _l("The deadline of “%(step)s” is new or of a different type, so it cannot be kept."),

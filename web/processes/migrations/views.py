@@ -71,7 +71,9 @@ VERSIONS_SHOWN: Final = 50
 _UNMAPPED_STEP_OBSTACLES: Final = frozenset(
     {ObstacleCode.NO_PLACE, ObstacleCode.UNKNOWN_ELEMENT, ObstacleCode.KIND_CHANGED}
 )
-_QUESTIONS: Final = frozenset({ObstacleCode.TIME_UNDECIDED, ObstacleCode.APPROVAL_UNDECIDED, ObstacleCode.WOULD_END})
+_QUESTIONS: Final = frozenset(
+    {ObstacleCode.TIME_UNDECIDED, ObstacleCode.APPROVAL_UNDECIDED, ObstacleCode.WOULD_END, ObstacleCode.NO_BASIS}
+)
 _RUNNING_STATES: Final = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
 
 
@@ -230,7 +232,8 @@ def _build_plan(
         for step, choice in form.approvals.items()
         if (step in new.elements or step in old.elements) and choice in set(ApprovalChoice)
     }
-    return read.migrations.propose(source.id, target.id).edited(places, times, approvals)
+    legal_bases = {step: basis for step, basis in form.legal_bases.items() if step in new.elements}
+    return read.migrations.propose(source.id, target.id).edited(places, times, approvals, legal_bases)
 
 
 def _read_promises(

@@ -1,5 +1,7 @@
 """A migration neither passes an approval nor ends an instance without a choice, and can be undone after either."""
 
+from types import SimpleNamespace
+
 import pytest
 
 from saanphaen.engine import BatchedMigrations, MigrationState
@@ -180,6 +182,47 @@ def test_a_skip_is_on_record_and_is_not_asked_again(memory_driver):
     assert (entry.actor, entry.details["skipped"]) == ("admin", [["review", "review"]])
     memory_driver.deploy(line("draft", "review", "audit", "sign"))
     assert engine.try_migration(engine.plan_migration("p", 2, 3), run).undecided_approvals == ("audit",)
+
+
+def protect_review(driver, recorded_by=()):
+    reserved = SimpleNamespace(
+        messages=(),
+        steps=lambda version: {"review": ()} if "review" in version.elements else {},
+        required=lambda _version: (),
+        records=lambda _version: dict.fromkeys(recorded_by, ("review",)),
+        subjects=lambda _version: (),
+        awaits_word=lambda *_arguments: "",
+    )
+    driver.plug(reserved=reserved, duties=[BatchedMigrations()])
+
+
+def test_a_protected_approval_is_skipped_only_with_a_legal_basis(memory_driver):
+    protect_review(memory_driver)
+    engine = memory_driver.engine
+    moving = plan(memory_driver, line("draft", "sign"), line("draft", "review", "sign"))
+    skipping = moving.edited(approvals={"review": "skip"})
+    run = start(memory_driver, "draft")
+    assert codes(memory_driver, skipping, run) == ["no_basis"]
+    assert codes(memory_driver, skipping.edited(legal_bases={"review": " - "}), run) == ["no_basis"]
+
+    with engine.unit_of_work() as uow:
+        uow.migration_batches.begin(skipping.edited(legal_bases={"review": "Section 12"}))
+    engine.run_due()
+
+    (entry,) = (entry for entry in engine.history(run) if entry.kind == "instance_migrated")
+    assert entry.details["legal_bases"] == {"review": "Section 12"}
+
+
+@pytest.mark.parametrize(
+    ("old", "recorded_by"), [(line("draft", "sign", "review"), []), (line("draft", "sign"), ["end"])]
+)
+def test_a_protected_approval_that_was_ahead_or_will_be_recorded_cannot_be_skipped(memory_driver, old, recorded_by):
+    protect_review(memory_driver, recorded_by)
+    moving = plan(memory_driver, old, line("draft", "review", "sign")).edited(legal_bases={"review": "Section 12"})
+    run = start(memory_driver, "draft")
+
+    assert codes(memory_driver, moving.edited(approvals={"review": "skip"}), run) == ["must_decide"]
+    assert codes(memory_driver, moving.edited(approvals={"review": "go_back"}), run) == []
 
 
 def test_a_new_call_is_an_approval_and_a_running_call_cannot_be_left(memory_driver):
