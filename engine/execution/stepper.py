@@ -45,6 +45,7 @@ from saanphaen.engine.store.task import OPEN as OPEN_TASK
 from saanphaen.engine.views import Token
 
 __all__ = [
+    "FailedVariables",
     "LoadedProcess",
     "StepAction",
     "StepFailed",

@@ -65,6 +65,7 @@ class ObstacleCode(StrEnum):
     # Obstacles in the approvals that an instance would pass.
     APPROVAL_UNDECIDED = "approval_undecided"  #: The plan needs an `ApprovalChoice` for the step `to`.
     WOULD_END = "would_end"  #: Leaving the removed step `element_id` may end the instance, so the plan must skip it.
+    NO_BASIS = "no_basis"  #: Skipping the step requires a legal `basis`, and none was given.
     MUST_DECIDE = "must_decide"  #: The instance depends on the protected decision `to`, so it cannot skip it.
     CANNOT_GO_BACK = "cannot_go_back"  #: The instance cannot return to the step `to` in a way that can be undone.
     # Obstacles in a running timer or due date.
@@ -100,7 +101,6 @@ class ObstacleCode(StrEnum):
     NO_SCOPE = "no_scope"  #: The token given as `scope` has no local variables.
     NOTHING_TO_RETRY = "nothing_to_retry"
     NOT_ALONE = "not_alone"  #: `RepairAct.END` cannot be combined with other repair steps.
-    NO_BASIS = "no_basis"  #: Skipping the step requires a legal `basis`, and none was given.
     IS_CALLED = "is_called"  #: A called instance can only be ended through its parent.
     SKIP_INSIDE = "skip_inside"  #: Another instance is waiting for a message from the called process.
 

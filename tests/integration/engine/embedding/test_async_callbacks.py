@@ -67,6 +67,8 @@ def test_an_async_callback_is_refused_when_it_is_registered(callback):
         for register in (Worker(engine).job("work"), engine.verify_audit, lambda stop: engine.run_due(stopping=stop)):
             with pytest.raises(AsyncCallback):
                 register(callback)
+        with pytest.raises(AsyncCallback):
+            engine.on_due = callback
 
 
 @pytest.mark.parametrize("result", [coroutine, generator, Awaitable])

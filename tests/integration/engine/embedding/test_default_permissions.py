@@ -36,6 +36,13 @@ def test_an_outsider_neither_lists_nor_claims_nor_completes_the_task(engine, act
             act(task.id, actor=actor)
 
 
+def test_a_task_that_the_system_has_claimed_is_not_its_namesakes(engine):
+    task = engine.claim(engine.tasks()[0].id, actor=SYSTEM)
+
+    with pytest.raises(NotAuthorized):
+        engine.complete(task.id, actor="system")
+
+
 def test_the_audit_log_tells_a_user_named_system_from_the_system(engine):
     engine.start("p")
     first, second = engine.tasks()
