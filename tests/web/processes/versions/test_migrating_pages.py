@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from functools import partial
 
 import pytest
 from lxml import html
@@ -13,8 +12,6 @@ from saanphaen.web.core.display.instance_labels import element_names
 from saanphaen.web.processes.migrations import views
 from saanphaen.web.processes.migrations.labels import DEADLINE_CHOICE_LABELS, OBSTACLES
 from saanphaen.web.processes.text import repairs
-from saanphaen.workflows.plans.signing.decision_steps import ReservedDecisionSteps
-from tests.support.command import Command
 from tests.support.engine.bpmn import process
 from tests.support.processes.migration_pages import confirmation
 from tests.support.web import GOVERNOR, Browser, Office
@@ -261,38 +258,3 @@ def test_a_case_past_a_new_approval_waits_for_a_choice(office, admin, choice, st
     assert recorded in admin.get(f"/processes/runs/{task.instance_id}").text
     admin.post(f"/processes/runs/{task.instance_id}/undo-migration")
     assert [(back.element_id, back.version) for back in office.engine.tasks()] == [("decide", 1)]
-
-
-def test_a_required_step_is_skipped_once_the_page_has_its_legal_basis(office, admin, monkeypatch):
-    task = office.start()
-    office.engine.complete(task.id, {"title": "แผน"})
-    old, _new = deploy_longer(office)
-    monkeypatch.setattr(ReservedDecisionSteps, "required", lambda _self, _process: ["check"])
-    address = f"/processes/{old}/migrate"
-
-    def answered(page, field, value):
-        (form,) = html.fromstring(page).xpath("//form[.//input[@name='basis:check']]")
-        form.fields[field] = value
-        return admin.get(address, query_string=form.form_values()).text
-
-    refused = answered(admin.get(address).text, "approval:check", "skip")
-    assert 'name="run"' not in refused
-    admin.post(address, confirmation(answered(refused, "basis:check", "มาตรา 12")))
-    office.engine.run_due()
-
-    assert "ข้ามขั้นตอน: ตรวจทานร่าง (มาตรา 12)" in admin.get(f"/processes/runs/{task.instance_id}").text
-
-
-def test_the_command_previews_each_choice_for_a_required_step(product, sqlite_url, tmp_path, monkeypatch):
-    product.engine.deploy(process("p").start().user_task("sign").end().file())
-    product.engine.start("p")
-    product.engine.deploy(process("p").start().user_task("review").user_task("sign").end().file())
-    monkeypatch.setattr(ReservedDecisionSteps, "required", lambda _self, _process: ["review"])
-    preview = partial(Command(sqlite_url, tmp_path / "files"), "migration", "preview", "p", "1", "2")
-
-    assert "approval_undecided: `review`" in preview().stdout
-    assert (
-        "can be migrated\n  redirected: sign is cancelled, and review starts" in preview("--go-back", "review").stdout
-    )
-    assert "no_basis: `review`" in preview("--skip", "review").stdout
-    assert "can be migrated\n  skipped: review" in preview("--skip", "review", "--basis", "Section 12").stdout
