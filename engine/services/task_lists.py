@@ -260,19 +260,19 @@ class TaskLists:
 
     def _after_task(self, after: str | Task, order: str) -> ColumnElement[bool]:
         """Return the condition that a task sorts after the last task of the previous page."""
-        key = after.id if isinstance(after, Task) else after
-        row = _FIND.row(self._tx.connection, {"key": parse_id(key, TaskNotFound)})
-        if row is None:
-            raise TaskNotFound(task_id=key)
+        if isinstance(after, Task):  # Its row is not read, because a purge may have deleted it.
+            task_id, ended_at, due = parse_id(after.id, TaskNotFound), after.ended_at, after.due_at
+        elif row := _FIND.row(self._tx.connection, {"key": parse_id(after, TaskNotFound)}):
+            task_id, ended_at, due = row["id"], row["ended_at"], row["due_at"]
+        else:
+            raise TaskNotFound(task_id=after)
         if order == "created":
-            return _TASK.id > parse_id(key, TaskNotFound)
+            return _TASK.id > task_id
         if order == "ended":
-            ended_at = row["ended_at"]
-            return or_(_TASK.ended_at < ended_at, and_(_TASK.ended_at == ended_at, _TASK.id < row["id"]))
-        due = row["due_at"]
+            return or_(_TASK.ended_at < ended_at, and_(_TASK.ended_at == ended_at, _TASK.id < task_id))
         if due is None:
-            return and_(_TASK.due_at.is_(None), _TASK.id > row["id"])
-        later = and_(_TASK.due_at == due, _TASK.id > row["id"])
+            return and_(_TASK.due_at.is_(None), _TASK.id > task_id)
+        later = and_(_TASK.due_at == due, _TASK.id > task_id)
         return or_(_TASK.due_at > due, later, _TASK.due_at.is_(None))
 
 
