@@ -54,7 +54,6 @@ class PurgeVerbs(Units):
             actor, lambda uow: (_time_before(uow.now, older_than), uow.purges.authorize_by_age(process_id))
         )
         report = self._summarize(self._remove_ended(versions, before, actor, progress))
-        self._run_command(SYSTEM, lambda uow: uow.outbox.tidy())
         own_versions = None if process_id is None else versions
         while self._run_command(actor, lambda uow: uow.purges.remove_spent_rows(before, own_versions)):
             pass

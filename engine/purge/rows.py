@@ -13,10 +13,11 @@ from typing import Any, Final
 from sqlalchemy import ColumnElement, Table, bindparam, delete, or_, select, tuple_, update
 
 from saanphaen.engine.execution.transaction import Transaction
+from saanphaen.engine.purge.references import is_unreferenced
 from saanphaen.engine.states import JobState
 from saanphaen.engine.store import Base
 from saanphaen.engine.store.last_id import remember_last_ids
-from saanphaen.engine.store.message import PURGED, SPENT
+from saanphaen.engine.store.message import BUFFERED, PURGED, SPENT
 from saanphaen.engine.store.task import EXCLUDED
 
 ROWS_PER_STATEMENT: Final = 5_000
@@ -25,6 +26,7 @@ SPENT_ROWS_PER_BATCH: Final = 1_000
 _TABLES: Final = Base.metadata.tables
 _INSTANCES: Final = _TABLES["bpm_process_instance"]
 _CANDIDATES: Final = _TABLES["bpm_task_candidate"]
+_COMMANDS: Final = _TABLES["bpm_command"]
 _INCIDENTS: Final = _TABLES["bpm_incident"]
 _JOBS: Final = _TABLES["bpm_job"]
 _MESSAGES: Final = _TABLES["bpm_message"]
@@ -82,7 +84,7 @@ def make_end_final(tx: Transaction, root_id: int) -> None:
 
 
 def delete_spent_rows(tx: Transaction, before: dt.datetime, definition_ids: Sequence[int] | None) -> int:
-    """Delete one batch of the finished jobs of start events and of spent messages, and return the number of rows."""
+    """Delete one batch of finished start jobs, spent messages and old idempotency keys, and return their number."""
     remember_last_ids(tx.connection)
     job = _JOBS.c
     start_jobs = select(job.id).where(
@@ -90,15 +92,23 @@ def delete_spent_rows(tx: Transaction, before: dt.datetime, definition_ids: Sequ
         job.state.in_((JobState.DONE, JobState.CANCELLED)),
         job.created_at < before,
         or_(job.due_at < before, job.state == JobState.CANCELLED),
+        is_unreferenced(tx.connection, _JOBS),
     )
     if definition_ids is not None:
         start_jobs = start_jobs.where(job.definition_id.in_(definition_ids))
     job_ids = tx.connection.scalars(start_jobs.limit(SPENT_ROWS_PER_BATCH).with_for_update(skip_locked=True)).all()
     tx.connection.execute(delete(_INCIDENTS).where(_INCIDENTS.c.job_id.in_(job_ids)))
     count = tx.connection.execute(delete(_JOBS).where(job.id.in_(job_ids))).rowcount
-    for state, cutoff in (("expired", before), (PURGED, tx.now - tx.config.command_memory)):
-        is_old = (_MESSAGES.c.state == state) & (_MESSAGES.c.published_at < cutoff)
-        count += _delete_some(tx, _MESSAGES, is_old & SPENT, SPENT_ROWS_PER_BATCH, {})
+    message = _MESSAGES.c
+    is_free = is_unreferenced(tx.connection, _MESSAGES)
+    remembered_since = tx.now - tx.config.command_memory
+    for table, is_spent in (
+        (_MESSAGES, (message.expires_at <= tx.now) & (message.published_at < before) & BUFFERED & is_free),
+        (_MESSAGES, (message.state == "expired") & (message.published_at < before) & SPENT & is_free),
+        (_MESSAGES, (message.state == PURGED) & (message.published_at < remembered_since) & SPENT & is_free),
+        (_COMMANDS, _COMMANDS.c.at < remembered_since),
+    ):
+        count += _delete_some(tx, table, is_spent, SPENT_ROWS_PER_BATCH, {})
     return count
 
 

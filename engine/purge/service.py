@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Any, Final
 
-from sqlalchemy import ColumnElement, Row, and_, func, insert, literal, select, text, tuple_
+from sqlalchemy import ColumnElement, Row, and_, false, func, insert, literal, select, text, tuple_
 from sqlalchemy.exc import IntegrityError
 
 from saanphaen.engine.audit.anchors import format_audit_timestamp
@@ -23,6 +23,7 @@ from saanphaen.engine.execution.transaction import Transaction
 from saanphaen.engine.purge.references import find_references
 from saanphaen.engine.purge.report import LeftInstance, PurgeObstacle
 from saanphaen.engine.purge.rows import delete_instances, delete_spent_rows, make_end_final
+from saanphaen.engine.search_text import storable
 from saanphaen.engine.services.authority import check_permission
 from saanphaen.engine.services.instances import Instances
 from saanphaen.engine.store import DefinitionRow, InstanceRow, RemovalRow
@@ -87,7 +88,7 @@ class Purges:
         check_permission(self._tx, "purge")
         versions = select(_DEFINITION.id).order_by(_DEFINITION.id)
         if process_id is not None:
-            versions = versions.where(_DEFINITION.key == str(process_id))
+            versions = versions.where(_DEFINITION.key == str(process_id) if storable(str(process_id)) else false())
         definition_ids = list(self._tx.connection.scalars(versions))
         if process_id is not None and not definition_ids:
             raise ProcessNotFound(process_id=process_id)

@@ -19,6 +19,8 @@ def parse_id(text: str | int, error_class: type[NotFound]) -> int:
         InvalidArgument: The ID is neither a string nor an integer.
     """
     check_argument_type("id", text, (str, int))
+    if isinstance(text, bool):  # SQLite would take `True` for the ID 1.
+        raise error_class(id=text)
     if isinstance(text, int):
         return text
     if text.isascii() and text.isdigit() and len(text) <= _MAX_DIGITS and int(text) <= _MAX_ID:

@@ -8,10 +8,12 @@ import psycopg
 import pytest
 from sqlalchemy import make_url
 
-from saanphaen.engine import sqlite3
+from saanphaen.engine import ProcessEngine, sqlite3
 from saanphaen.web.administration.backups.errors import BackupRefused, ValueNotMovable
 from saanphaen.web.administration.backups.sqlite_rows import TableCopy
 from tests.integration.administration.operations.conftest import Installation
+from tests.support.engine.bpmn import process
+from tests.support.engine.purging import EmbeddedDriver
 
 pytestmark = pytest.mark.both_databases
 
@@ -67,6 +69,32 @@ def test_a_failed_move_leaves_nothing_and_a_corrected_one_goes_on_where_sqlite_s
     worked = target.rows()
     again = target("restore", str(tmp_path / "good.backup"))
     assert (again.exit_code, "holds data" in again.stderr, target.rows()) == (1, True, worked)
+
+
+def test_the_removal_records_of_an_extended_database_survive_a_move_and_a_dump(target, tmp_path):
+    embedded = EmbeddedDriver(f"sqlite:///{tmp_path / 'embedded.db'}")
+    embedded.deploy(process("simple").start().user_task("work").end())
+    embedded.start("simple")
+    purged_id = embedded.ended()
+    embedded.purge()
+    heads = embedded.engine.verify_audit().heads
+    embedded.close()
+    ProcessEngine.open(embedded.url, engine_only=False, migrate=True).close()
+    backed_up = Installation(embedded.url, tmp_path / "data")("backup", str(tmp_path / "sqlite.backup"))
+    assert backed_up.exit_code == 0, backed_up.output
+
+    for command in (
+        ("restore", str(tmp_path / "sqlite.backup")),
+        ("backup", str(tmp_path / "postgresql.backup")),
+        ("restore", str(tmp_path / "postgresql.backup"), "--force"),
+    ):
+        result = target(*command)
+        assert result.exit_code == 0, result.output
+
+    with ProcessEngine.open(target.url) as engine:
+        audit = engine.verify_audit()
+        assert (audit.verified, audit.removed, audit.heads) == (True, 1, heads)
+        assert int(engine.start("simple").id) > int(purged_id)
 
 
 def test_every_value_arrives_unchanged_or_is_refused_by_its_row(target):

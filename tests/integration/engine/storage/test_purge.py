@@ -17,6 +17,7 @@ from saanphaen.engine import (
     ProcessNotFound,
     PurgeRefused,
     PurgeReport,
+    TaskState,
     set_excluded_users,
 )
 from saanphaen.engine.purge import rows, service
@@ -95,9 +96,11 @@ def test_wrong_arguments_delete_nothing(embedded):
     for older_than in (-DAY, 30, None):
         with pytest.raises(InvalidArgument):
             embedded.engine.purge(older_than=older_than)
-    for process_id in ("misspelt", ""):
+    for process_id in ("misspelt", "", "\ud800"):
         with pytest.raises(ProcessNotFound):
             embedded.purge(process_id=process_id)
+    with pytest.raises(InstanceNotFound):
+        embedded.engine.purge_instance(True)
 
     assert embedded.ids() == [instance_id]
 
@@ -186,6 +189,7 @@ def deploy_order(embedded):
 @pytest.mark.both_databases
 def test_under_a_steady_load_only_the_removal_records_grow(embedded, monkeypatch):
     monkeypatch.setattr(rows, "ROWS_PER_STATEMENT", 4)
+    monkeypatch.setattr(rows, "SPENT_ROWS_PER_BATCH", 1)
     embedded.configure(element_instances=True, command_memory=DAY)
     deploy_order(embedded)
     embedded.purge()
@@ -254,6 +258,17 @@ def test_a_migration_batch_ends_although_its_instances_were_purged(embedded):
         assert uow.migration_batches.get(batch.id).ended_at is not None
 
 
+@pytest.mark.parametrize("order", ["created", "due", "ended"])
+def test_a_list_of_tasks_continues_after_a_purged_task(embedded, order):
+    for _ in range(3):
+        embedded.ended()
+    first, *others = embedded.engine.tasks(state=TaskState.COMPLETED, order=order)
+
+    embedded.engine.purge_instance(first.instance_id)
+
+    assert (len(others), embedded.engine.tasks(state=TaskState.COMPLETED, order=order, after=first)) == (2, others)
+
+
 def test_a_subject_stays_while_another_instance_has_its_key(embedded):
     embedded.ended("order-1")
     running = embedded.start("simple", business_key="order-1")
@@ -302,6 +317,22 @@ def test_a_cascade_works_and_one_that_is_blocked_keeps_only_its_tree(embedded):
     assert embedded.ids() == [blocked]
 
 
+@pytest.mark.both_databases
+@pytest.mark.parametrize("referred", ["bpm_message", "bpm_job"])
+def test_a_foreign_key_of_the_host_keeps_only_its_own_spent_row(embedded, referred):
+    embedded.deploy(process("alerted").start(signal="alarm").end())
+    for key in ("first", "second"):
+        embedded.engine.correlate("nobody waits", key)
+        embedded.engine.broadcast("alarm")
+    embedded.sql(
+        f"CREATE TABLE webhook (source BIGINT REFERENCES {referred})",
+        f"INSERT INTO webhook SELECT min(id) FROM {referred}",
+    )
+    embedded.clock.advance(days=40)
+
+    assert (embedded.purge().deleted, embedded.row_counts()[referred]) == (2, 1)
+
+
 @pytest.mark.parametrize("embedded", ["sqlite"], indirect=True)
 def test_no_statement_of_a_purge_reads_a_whole_growing_table(embedded, monkeypatch):
     monkeypatch.setattr(service, "INSTANCES_PER_BATCH", 2)
@@ -310,8 +341,7 @@ def test_no_statement_of_a_purge_reads_a_whole_growing_table(embedded, monkeypat
     plans = set()
 
     def explain(_connection, cursor, statement, parameters, _context, is_many):
-        is_tidying = statement.startswith("DELETE FROM bpm_state_part WHERE bpm_state_part.part =")
-        if "bpm_" in statement and not (is_many or is_tidying or "sqlite_master" in statement):
+        if "bpm_" in statement and not (is_many or "sqlite_master" in statement):
             plans.update(row[3] for row in cursor.connection.execute(f"EXPLAIN QUERY PLAN {statement}", parameters))
 
     with embedded.engine.reading() as uow:
