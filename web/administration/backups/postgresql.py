@@ -273,10 +273,13 @@ def _verification_script(counts: Mapping[str, int], audit: AuditState) -> str:
         f"""IF (SELECT count(*) FROM public."{name}") <> {rows} THEN RAISE EXCEPTION 'other rows in {name}'; END IF;"""  # noqa: S608
         for name, rows in counts.items()
     ]
+    chains = "SELECT id, history_count, history_head FROM public.bpm_process_instance"
+    if "bpm_removal" in counts:  # The backups of earlier releases have no such table.
+        chains += " UNION ALL SELECT instance_id, seq, hash FROM public.bpm_removal"
     heads = (
-        "SELECT encode(sha256(convert_to(coalesce(string_agg(id || ':' || history_count || ':' ||"
+        "SELECT encode(sha256(convert_to(coalesce(string_agg(id || ':' || history_count || ':' ||"  # noqa: S608
         " encode(history_head, 'hex') || chr(10), '' ORDER BY id), ''), 'UTF8')), 'hex')"
-        " FROM public.bpm_process_instance"
+        f" FROM ({chains}) AS chains"
     )
     checks.append(f"IF ({heads}) <> '{audit.heads}' THEN RAISE EXCEPTION 'other heads of the audit trail'; END IF;")
     return "DO $check$ BEGIN\n" + "\n".join(checks) + "\nEND $check$;\n"
