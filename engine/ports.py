@@ -423,5 +423,5 @@ class Ports:
     release_on_migration: bool = True
     """Whether a migration releases a claimed task that its assignee may not do in the new version."""
     tenancy: Tenancy | None = None
-    optional_variables: Callable[[Process, Sequence[bytes]], Collection[str]] | None = None
-    """Takes a process version and its forms, and names the variables and members that are null until they are set."""
+    optional_variables: Callable[[Process, Mapping[str, bytes]], Collection[str]] | None = None
+    """Takes a process version and its forms by ID, and names the variables and members that are null until set."""

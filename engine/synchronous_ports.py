@@ -42,6 +42,7 @@ def synchronous_ports(ports: Ports) -> Ports:
         handlers=SynchronousFunctions("Ports.handlers", ports.handlers),
         inverses=SynchronousFunctions("Ports.inverses", ports.inverses),
         mask_history=synchronous_or_none("Ports.mask_history", ports.mask_history),
+        optional_variables=synchronous_or_none("Ports.optional_variables", ports.optional_variables),
         tenancy=ports.tenancy and _synchronous_tenancy(ports.tenancy),
     )
 

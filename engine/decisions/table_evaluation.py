@@ -166,12 +166,18 @@ class _Matcher:
         value = scope.names["?"]
         if is_null(value) and column in self._columns_that_test_for_null:
             return compile_tree(test)(scope.inner({"?": None})) is True
-        has_mixed_types = fault.cause is Cause.WRONG_TYPE and _is_constant(test)
-        if has_mixed_types and type(value) is not Fault and kind_of(value) in self._types_by_column[column]:
+        if fault.cause is Cause.WRONG_TYPE and _is_constant(test) and self._expects(column, scope):
             return compile_tree(test)(scope) is True
         text = self._table.columns[column].text
         reason = fault.explanation.replace("`?`", f"`{text}`")
         return Fault(Cause.TABLE, f"in the column `{text}` of {self._table.name!r}, {reason}", is_null=False)
+
+    def _expects(self, column: int, scope: Scope) -> bool:
+        """Return whether a column with cells of several types is meant for its input. A text must match a cell."""
+        value = scope.names["?"]
+        if type(value) is Fault or kind_of(value) not in self._types_by_column[column]:
+            return False
+        return type(value) is not str or any(test(scope) is True for index, _, test in self._tests if index == column)
 
     @cached_property
     def _columns_that_test_for_null(self) -> set[int]:

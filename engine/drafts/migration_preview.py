@@ -45,8 +45,9 @@ class DraftMigration:
             note="",
             deployment_id=0,
         )
+        forms = {file.form_id: file.content for file in bundle.files.values() if file.form_id is not None}
         self._migrations = _MigrationsToDraft(
-            tx.with_models(tx.models.with_draft(drafted, bundle.process)), self.process.id, together
+            tx.with_models(tx.models.with_draft(drafted, bundle.process, forms)), self.process.id, together
         )
         self._plans: dict[int, MigrationPlan] = {}
 

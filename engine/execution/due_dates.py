@@ -9,20 +9,27 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Mapping
 
+from saanphaen.engine.bpmn.model import Expression, UserTaskSettings
 from saanphaen.engine.execution.calendar import IsoCalendar
 from saanphaen.engine.execution.transaction import Transaction
 from saanphaen.engine.interpreter.contract import StepFailed, Wait
+from saanphaen.engine.interpreter.expressions import with_source
 from saanphaen.engine.ports import SpelledDueDates
 
 DueMoments = tuple[dt.datetime | None, dt.datetime | None]
 
 
 def resolve_due_and_follow_up(
-    tx: Transaction, wait: Wait, variables: Mapping[str, object], now: dt.datetime
+    tx: Transaction,
+    wait: Wait,
+    variables: Mapping[str, object],
+    now: dt.datetime,
+    settings: UserTaskSettings | None = None,
 ) -> DueMoments:
     """Return a task's due time and follow-up time, counted from `now` with the variables in the task's scope.
 
     A task that resumes an earlier task either inherits its times, or is counted from the earlier task's start.
+    With the task's `settings`, an error names the expression at fault.
 
     Raises:
         StepFailed: A due date cannot be understood.
@@ -30,8 +37,10 @@ def resolve_due_and_follow_up(
     if wait.resumed is not None and wait.resumed.moments is not None:
         return wait.resumed.moments
     now = _period_start(wait, now)
-    return _resolve_date(tx, wait, wait.due_date, variables, now), _resolve_date(
-        tx, wait, wait.follow_up_date, variables, now
+    settings = settings or UserTaskSettings()
+    return (
+        _resolve_date(tx, wait, wait.due_date, variables, now, source=settings.due_date),
+        _resolve_date(tx, wait, wait.follow_up_date, variables, now, source=settings.follow_up_date),
     )
 
 
@@ -49,7 +58,13 @@ def _period_start(wait: Wait, now: dt.datetime) -> dt.datetime:
 
 
 def _resolve_date(
-    tx: Transaction, wait: Wait, value: object, variables: Mapping[str, object], now: dt.datetime
+    tx: Transaction,
+    wait: Wait,
+    value: object,
+    variables: Mapping[str, object],
+    now: dt.datetime,
+    *,
+    source: Expression | None,
 ) -> dt.datetime | None:
     if value is None or value == "":
         return None
@@ -58,4 +73,4 @@ def _resolve_date(
             return tx.ports.calendar.resolve(tx.session, value, now=now, variables=variables)
         return IsoCalendar(tx.config.zone).resolve(None, value, now=now, variables=variables)
     except (ValueError, TypeError, OverflowError) as error:
-        raise StepFailed(wait.element_id, "due_date_error", str(error), wait.token) from error
+        raise StepFailed(wait.element_id, "due_date_error", with_source(error, source), wait.token) from error

@@ -73,7 +73,8 @@ class EffectWriter:
             if not (wait.due_date is None and wait.follow_up_date is None and wait.resumed is None):
                 variables = variables_at(wait.id, wait.part)
                 dated_wait = replace(wait, due_date=describe_due_date(self._tx, wait, variables, self._tx.now))
-                self._due[wait.id] = resolve_due_and_follow_up(self._tx, dated_wait, variables, self._tx.now)
+                settings = self._instance.deployed.process.elements[wait.element_id].user_task
+                self._due[wait.id] = resolve_due_and_follow_up(self._tx, dated_wait, variables, self._tx.now, settings)
                 self._opened_waits[wait.id] = dated_wait
 
     def _serialize_variables(self, variables: Mapping[str, object]) -> str:

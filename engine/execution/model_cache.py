@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import copy
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Final
 
@@ -34,8 +34,8 @@ _BY_ID: Final = (
     .where(_DEFINITION.id == bindparam("key"), _BUNDLE_FILE.kind == "diagram")
 )
 _FORMS: Final = (
-    select(_RESOURCE.content)
-    .join(BundleFileRow.__table__, _RESOURCE.sha256 == _BUNDLE_FILE.sha256)
+    select(_BUNDLE_FILE.form_id, _RESOURCE.content)
+    .join(ResourceRow.__table__, _RESOURCE.sha256 == _BUNDLE_FILE.sha256)
     .where(_BUNDLE_FILE.definition_id == bindparam("key"), _BUNDLE_FILE.form_id.is_not(None))
 )
 
@@ -74,10 +74,10 @@ class ModelCache:
             return self.drafted[definition_id]
         return self._cache.get_or_load(definition_id, lambda: self._load(connection, definition_id))
 
-    def with_draft(self, definition: ProcessDefinition, process: Process) -> ModelCache:
+    def with_draft(self, definition: ProcessDefinition, process: Process, forms: Mapping[str, bytes]) -> ModelCache:
         """Return a copy of this cache in which an undeployed version can also be looked up by its ID."""
         extended = copy.copy(self)
-        extended.drafted = {definition.id: Deployed(definition, process, self._build(process, ()))}
+        extended.drafted = {definition.id: Deployed(definition, process, self._build(process, forms))}
         return extended
 
     def drop(self, definition_ids: Iterable[int]) -> None:
@@ -92,11 +92,11 @@ class ModelCache:
         definition = definition_view(row)
         definitions = read(row.content, row.file, self._limits)
         process = next(candidate for candidate in definitions.processes if candidate.id == row.key)
-        forms = connection.scalars(_FORMS, {"key": definition_id}) if self._optional_variables else ()
-        model = self._build(process, [bytes(form) for form in forms])
+        forms = connection.execute(_FORMS, {"key": definition_id}) if self._optional_variables else ()
+        model = self._build(process, {form_id: bytes(content) for form_id, content in forms})
         return Deployed(definition, process, model, bytes(row.content), jobs_see_scope=row.jobs_see_scope)
 
-    def _build(self, process: Process, forms: Sequence[bytes]) -> ProcessModel:
+    def _build(self, process: Process, forms: Mapping[str, bytes]) -> ProcessModel:
         if self._optional_variables is None:
             return build(process)
         return replace(build(process), optional=frozenset(self._optional_variables(process, forms)))

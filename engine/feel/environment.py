@@ -34,7 +34,7 @@ class Scope:
 class Evaluation(Scope):
     """The outermost scope of one evaluation, with its variables, current time and remaining steps."""
 
-    __slots__ = ("functions", "has_faults", "now", "optional", "steps_left", "zone")
+    __slots__ = ("functions", "has_faults", "now", "optional", "steps_left", "tested", "zone")
 
     def __init__(
         self, variables: Mapping[str, Value], now: dt.datetime, zone: dt.tzinfo, functions: HostFunctions | None
@@ -46,9 +46,11 @@ class Evaluation(Scope):
         self.zone = zone
         self.functions = functions
         self.steps_left = MAX_STEPS
-        # Only a checked evaluation uses these: whether it has met an error, and the names that may be missing.
+        # Only a checked evaluation uses these: whether it has met an error, the names that may be missing anywhere,
+        # and the paths that may be missing because the diagram tests them for null.
         self.has_faults = False
         self.optional: frozenset[str] = frozenset()
+        self.tested: frozenset[str] = frozenset()
 
     def spend(self, steps: int) -> None:
         """Deduct steps from the evaluation's budget.

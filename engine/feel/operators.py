@@ -301,6 +301,8 @@ def _compile_cell_test(node: Node, build: Build) -> Test:
         return test
 
     def evaluate(value: Value, scope: Scope) -> bool | None:
+        if value is None and isinstance(node, Literal):  # An empty input does not equal `true`.
+            return False
         if type(value) is not bool and closure(scope) is True:
             return True
         return test(value, scope)

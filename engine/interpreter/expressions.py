@@ -56,6 +56,8 @@ def evaluate_checked(
 ) -> tuple[Any, list[Fault]]:
     """Return an expression's value with a fault wherever an error affects it, and those faults.
 
+    A path counts as null while it is missing if it is in `tested_for_null`, or if the expression tests it for null.
+
     Raises:
         StepFailed: The expression exceeds a limit, or an `assert` fails.
     """
@@ -66,7 +68,15 @@ def evaluate_checked(
         value = compile_expression(expression.text).evaluate_checked(evaluation)
     except FeelError as error:
         raise StepFailed(element_id, code, f"{expression.text!r}: {error}") from error
-    return value, [fault for _, fault in faults_in(value)] if evaluation.has_faults else []
+    faults = [fault for _, fault in faults_in(value)] if evaluation.has_faults else []
+    if faults and (further := null_tests_in(expression) - tested_for_null):
+        tested = tested_for_null | further
+        second_value, remaining = evaluate_checked(
+            expression, scope, context, element_id, code=code, tested_for_null=tested
+        )
+        if not remaining:
+            return second_value, []
+    return value, faults
 
 
 def evaluate_strictly(
@@ -76,7 +86,7 @@ def evaluate_strictly(
     element_id: str,
     tested_for_null: frozenset[str] = frozenset(),
 ) -> Any:
-    """Return the value of an expression that no error may affect. The names in `tested_for_null` may be missing.
+    """Return the value of an expression that no error may affect. The paths in `tested_for_null` may be missing.
 
     Raises:
         StepFailed: An error affects the value.
@@ -93,6 +103,12 @@ def refusal(expression: Expression, fault: Fault, scope: Scope, element_id: str)
     if fault.cause in (Cause.MISSING, Cause.EMPTY) and (names := _without_value(expression, scope)):
         message += f" These are without a value: {names}."
     return StepFailed(element_id, EXPRESSION_ERROR, message)
+
+
+def with_source(error: Exception, *expressions: Expression | None) -> str:
+    """Return the message about an unusable date or period, with the expressions that have given it."""
+    sources = " and ".join(f"`{source.text.strip()}`" for source in expressions if source and source.is_feel)
+    return f"{str(error).removesuffix('.')}. The value comes from {sources}." if sources else str(error)
 
 
 def explain(fault: Fault) -> str:
@@ -146,10 +162,22 @@ def names_in(condition: Expression | None) -> frozenset[str]:
 
 
 def null_tests_in(condition: Expression | None) -> frozenset[str]:
-    """Return the names of the variables and members that a condition tests for null."""
+    """Return the variables and paths that a condition tests for null."""
     if condition is None or not condition.is_feel:
         return frozenset()
-    return frozenset(path.rpartition(".")[2] for path in compile_expression(condition.text).tested_for_null)
+    return compile_expression(condition.text).tested_for_null
+
+
+def correlation_key(expression: Expression | None, scope: Scope, context: StepContext, element_id: str) -> str | None:
+    """Evaluate a message's correlation key, which is None if the expression has no value.
+
+    Raises:
+        StepFailed: An error has chosen the key, or it is not usable as a string.
+    """
+    key = optional_text(expression, scope, context, element_id, expected="a correlation key")
+    if key is not None and expression is not None:
+        evaluate_strictly(expression, scope, context, element_id)
+    return key
 
 
 def optional_text(

@@ -10,7 +10,7 @@ from collections import ChainMap
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
-from saanphaen.engine.feel.checked.faults import Cause, Fault, faults_in
+from saanphaen.engine.feel.checked.faults import Cause, Fault, faults_in, is_tested
 from saanphaen.engine.feel.environment import Evaluation
 from saanphaen.engine.interpreter.contract import FailedValue, FailedVariables, StepContext
 from saanphaen.engine.interpreter.scopes import Scope
@@ -23,14 +23,15 @@ def checked_evaluation(
     marked: dict[str, Any] = {}
     for name, failures in scope.failed_variables().items():
         for failure in failures if name in variables else ():
-            own_name = next(filter(None, reversed(failure["path"])), name)
-            if not (failure["is_null"] and own_name in tested_for_null):
+            path = ".".join((name, *filter(None, failure["path"])))
+            if not (failure["is_null"] and is_tested(path, tested_for_null)):
                 fault = Fault(Cause(failure["cause"]), failure["reason"], failure["is_null"], failure["element"], name)
                 marked[name] = _with_fault(marked.get(name, variables[name]), failure["path"], fault)
     names = ChainMap(marked, variables) if marked else variables  # type: ignore[arg-type]
     evaluation = Evaluation(names, context.now, context.zone, context.functions)
     evaluation.has_faults = bool(marked)
-    evaluation.optional = scope.optional | tested_for_null if tested_for_null else scope.optional
+    evaluation.optional = scope.optional
+    evaluation.tested = tested_for_null
     return evaluation
 
 

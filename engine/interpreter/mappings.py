@@ -11,7 +11,7 @@ from typing import Any
 
 from saanphaen.engine.bpmn.model import Expression
 from saanphaen.engine.interpreter.contract import FailedValue, FailedVariables, StepFailed, Variables
-from saanphaen.engine.interpreter.expressions import compute, evaluate, names_in
+from saanphaen.engine.interpreter.expressions import compute, names_in
 from saanphaen.engine.interpreter.failed_values import at_target, by_variable, repeatable
 from saanphaen.engine.interpreter.instance import Instance
 from saanphaen.engine.interpreter.scopes import Scope
@@ -103,9 +103,10 @@ def _apply_keep_mappings(instance: Instance, token: Token) -> None:
     message_scope = Scope(token.id, element.id, dict(token.results or {}), token.scope)
     for mapping in element.keeps:
         if instance.scope.get(mapping.target) is None:
-            value = evaluate(mapping.source, message_scope, instance.context, element.id, code=_MAPPING_ERROR)
+            value, failures = compute(mapping.source, message_scope, instance.context, element.id, code=_MAPPING_ERROR)
             if value is not None:
-                write_variables(instance, instance.scope, {mapping.target: value})
+                failed = {mapping.target: failures} if failures else None
+                write_variables(instance, instance.scope, {mapping.target: value}, failed=failed)
 
 
 def write_variables(

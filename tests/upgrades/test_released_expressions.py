@@ -6,6 +6,7 @@ exceptions are the values in `ALWAYS_SET`, which the application supplies to eve
 
 import datetime as dt
 import gzip
+import json
 import sqlite3
 from contextlib import closing
 from functools import cache
@@ -149,7 +150,7 @@ def processes_in(files):
 def test_no_released_version_gains_an_incident_on_valid_answers():
     checks = set()
     for files in released_bundles():
-        forms = [content for name, content in files if name.endswith(".form")]
+        forms = {json.loads(content)["id"]: content for name, content in files if name.endswith(".form")}
         for process in processes_in(files):
             optional = optional_variables(process, forms)
             checks |= {(process.id, *expression, optional) for expression in steering_expressions(process)}

@@ -16,6 +16,7 @@ from saanphaen.engine.feel.checked.faults import (
     label,
     missing,
     new_fault,
+    path_text,
     unusable,
     without_fault,
 )
@@ -30,12 +31,13 @@ from saanphaen.engine.feel.values import FeelValueKind, Function, Value, kind_of
 # These functions do not read the items or members that they move or count, so a fault among them has no effect yet.
 _REARRANGING: Final = frozenset(
     {
-        *("count", "is empty", "append", "concatenate", "insert before", "remove", "reverse", "sublist", "flatten"),
+        *("count", "is empty", "append", "concatenate", "insert before", "remove", "reverse", "sublist"),
         *("partition", "get value", "get entries", "context put", "context merge"),
     }
 )
-_MAY_GIVE_NULL: Final = frozenset({"assert", "from json", "fromAi"})
+_MAY_GIVE_NULL: Final = frozenset({"assert", "fromAi"})
 _SEARCHING: Final = frozenset({"list contains", "index of"})
+_DECIDING_ITEM: Final = {"any": True, "all": False}
 _COUNTING: Final = frozenset({"count", "is empty"})
 
 
@@ -107,6 +109,10 @@ def _call_library(node: tree.Call, name: str, function: Function, values: list[V
         fault = next((value for value in values if type(value) is Fault), None)
     else:
         fault = first_fault(scope, *values)
+    if fault is not None and name in _DECIDING_ITEM:
+        items = values[0] if len(values) == 1 and type(values[0]) is list else values
+        if _invoke(node, function, [[*map(without_fault, items)]], scope) is _DECIDING_ITEM[name]:
+            return _DECIDING_ITEM[name]
     if fault is not None and not fault.is_null:
         return fault
     try:
@@ -120,7 +126,9 @@ def _check_result(node: tree.Call, name: str, values: list[Value], result: Value
     """Return a function's result, or a fault if it has none or has overlooked a wrong type."""
     if result is None and name == "get value":
         return _absent_member(node, values, scope)
-    if (result is None and name not in _MAY_GIVE_NULL) or (_hides_wrong_type(name, values) and not is_null_test(node)):
+    may_be_null = name in _MAY_GIVE_NULL or (name == "from json" and values in ([None], ["null"]))
+    hides_wrong_type = not is_null_test(node) and _hides_wrong_type(node, name, values, result)
+    if (result is None and not may_be_null) or hides_wrong_type:
         return unusable(scope, label(node.function), zip(node.arguments, values, strict=True)).for_result(result)
     return result
 
@@ -137,13 +145,15 @@ def is_null_test(node: tree.Call) -> bool:
     return False
 
 
-def _hides_wrong_type(name: str, values: list[Value]) -> bool:
+def _hides_wrong_type(node: tree.Call, name: str, values: list[Value], result: Value) -> bool:
     """Return whether a function has answered only because FEEL counts or searches values of any type."""
     if name in _COUNTING:
         return kind_of(values[0]) is not FeelValueKind.LIST
-    if name in _SEARCHING:
-        options, wanted = values if kind_of(values[0]) is FeelValueKind.LIST else reversed(values)
-        return is_foreign_to(options if kind_of(options) is FeelValueKind.LIST else [options], wanted)
+    if name in _SEARCHING and result is not True:
+        arguments = list(zip(node.arguments, values, strict=True))
+        is_list_first = kind_of(values[0]) is FeelValueKind.LIST
+        (list_node, options), (_, wanted) = arguments if is_list_first else reversed(arguments)
+        return is_foreign_to(list_node, options if kind_of(options) is FeelValueKind.LIST else [options], wanted)
     return False
 
 
@@ -160,7 +170,8 @@ def _absent_member(node: tree.Call, values: list[Value], scope: Scope) -> Value:
         if key not in member:
             is_written = tree.Literal(key) in node.arguments  # A computed key may be personal data.
             wanted = f"`{key}`" if is_written else f"named by {label(node.arguments[1])}"
-            return missing(scope, key, f"the member {wanted} of {label(node.arguments[0])}")
+            path = f"{path_text(node.arguments[0])}.{key}"
+            return missing(scope, key, path, f"the member {wanted} of {label(node.arguments[0])}")
         member = member[key]
     return member if type(member) is Fault else None
 

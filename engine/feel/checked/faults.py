@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
@@ -76,11 +76,16 @@ def new_fault(scope: Scope, cause: Cause, reason: str) -> Fault:
     return Fault(cause, reason)
 
 
-def missing(scope: Scope, name: str, description: str) -> Fault | None:
-    """Return the fault for a variable or member that does not exist, or null if its name is optional."""
-    if name in scope.evaluation.optional:
+def missing(scope: Scope, name: str, path: str, description: str) -> Fault | None:
+    """Return the fault for a variable or member that does not exist, or null if it may be missing."""
+    if name in scope.evaluation.optional or is_tested(path, scope.evaluation.tested):
         return None
     return new_fault(scope, Cause.MISSING, f"{description} does not exist")
+
+
+def is_tested(path: str, tested: Collection[str]) -> bool:
+    """Return whether a test for null covers a path. One for `order.note` also covers a missing `order`."""
+    return any(f"{other}.".startswith(f"{path}.") for other in tested)
 
 
 def unusable(scope: Scope, operation: str, operands: Iterable[tuple[tree.Node, Value]]) -> Fault:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from itertools import accumulate
 from typing import Any
 
 from saanphaen.engine.feel import loops, tree
@@ -45,7 +46,7 @@ def compile_name(node: tree.Name, _build: Build) -> Closure:
 
 def missing_variable(scope: Scope, name: str) -> Fault | None:
     """Return the value of a variable that does not exist."""
-    return missing(scope, name, f"the variable `{name}`")
+    return missing(scope, name, name, f"the variable `{name}`")
 
 
 def compile_path(node: tree.Path, build: Build) -> Closure:
@@ -56,7 +57,7 @@ def compile_path(node: tree.Path, build: Build) -> Closure:
         node = node.base
         names = (node.name, *names)
     base = build(node.base)
-    base_node = node.base
+    bases = list(accumulate(names[:-1], tree.Path, initial=node.base))  # for `a.b.c`: `a` and `a.b`
 
     def follow(value: Value, position: int, scope: Scope) -> Value:
         while position < len(names) and value is not None and type(value) is not Fault:
@@ -65,18 +66,20 @@ def compile_path(node: tree.Path, build: Build) -> Closure:
                 scope.evaluation.spend(len(value) * (len(names) - position))
                 return [follow(item, position, scope) for item in value]
             name = key = names[position]
+            owner = bases[position]
             position += 1
             if kind is FeelValueKind.CONTEXT:
                 while key not in value and position < len(names):  # A key can contain dots.
                     key = f"{key}.{names[position]}"
                     position += 1
                 if key not in value:
-                    return missing(scope, name, f"the member `{name}` of {f'`{text}`' if text else label(base_node)}")
+                    description = f"the member `{name}` of {f'`{text}`' if text else label(owner)}"
+                    return missing(scope, name, f"{path_text(owner)}.{name}", description)
                 value = value[key]
             elif name in PROPERTIES.get(kind, ()):
                 value = loops.get_member(value, name, scope.evaluation)
             else:
-                return unusable(scope, f"reading `{name}`", ((base_node, value),))
+                return unusable(scope, f"reading `{name}`", ((owner, value),))
         return value
 
     return lambda scope: follow(base(scope), 0, scope)
@@ -187,7 +190,8 @@ def compile_for(node: tree.For, build: Build) -> Closure:
 
 
 def _not_iterable(scope: Scope, operation: str, node: tree.For | tree.Quantified) -> Fault:
-    sources = " or ".join(label(iterator.source) for iterator in node.iterators)
+    parts = (part for iterator in node.iterators for part in (iterator.source, iterator.last) if part is not None)
+    sources = label(tree.ListLiteral(tuple(parts)))
     return new_fault(scope, Cause.WRONG_TYPE, f"{operation} needs a list or a range, but {sources} is neither")
 
 

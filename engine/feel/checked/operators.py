@@ -17,6 +17,7 @@ from saanphaen.engine.feel.checked.faults import (
 )
 from saanphaen.engine.feel.comparison import compare, equal, logical_and
 from saanphaen.engine.feel.environment import Closure, Scope
+from saanphaen.engine.feel.free_names import read_names
 from saanphaen.engine.feel.numeric import is_number
 from saanphaen.engine.feel.operators import OPERATIONS, TEST_INPUT_NAME, Build, passes_test
 from saanphaen.engine.feel.tree import Node
@@ -65,11 +66,20 @@ def compile_comparison(node: tree.Comparison, build: Build) -> Closure:
         if fault := first_fault(scope, a, b):
             return fault.swallowed() if is_equality else fault
         result = equal(a, b, scope.evaluation) if is_equality else compare(sign, a, b)
-        if result is None:
-            return unusable(scope, f"`{sign}`", ((node.left, a), (node.right, b)))
+        if result is None or (is_equality and not result and _differ_in_type(a, b)):
+            return unusable(scope, f"`{sign}`", ((node.left, a), (node.right, b))).for_result(result)
         return not result if sign == "!=" else result
 
     return evaluate
+
+
+def _differ_in_type(a: Value, b: Value) -> bool:
+    """Return whether two values, or their items or members, have different types, like `[9]` and `["9"]`."""
+    if type(a) is list and type(b) is list:
+        return len(a) == len(b) and any(map(_differ_in_type, a, b))
+    if type(a) is dict and type(b) is dict:
+        return a.keys() == b.keys() and any(_differ_in_type(member, b[name]) for name, member in a.items())
+    return a is not None and b is not None and kind_of(a) is not kind_of(b)
 
 
 def _compile_null_test(operand: Closure, *, wants_null: bool) -> Closure:
@@ -182,16 +192,15 @@ def _compile_test(node: Node, subject: Node, build: Build, *, may_be_condition: 
             return expected if type(expected) is Fault else expected is True
         if fault := first_fault(scope, value, expected):
             return fault
-        if may_be_condition and type(expected) is bool and type(value) is not bool:
-            # A cell such as `limit > 5` ignores its input. The cell `true` also matches any such input, as in FEEL.
-            is_literal = isinstance(node, tree.Literal)
-            if not is_literal or value is None:
-                return expected
-            return unusable(scope, "the test", ((subject, value), (node, expected)))
+        is_condition = may_be_condition and type(expected) is bool and not isinstance(node, tree.Literal)
+        if is_condition and type(value) is not bool:
+            return expected  # A cell such as `limit > 5` ignores its input.
         passed = passes_test(expected, value, scope.evaluation)
-        if passed is None or (not passed and is_foreign_to(expected, value)):
+        if passed is None or (not passed and is_foreign_to(node, expected, value)):
             operands = [(subject, value), (node, expected)]
-            if isinstance(expected, Range):
+            if isinstance(expected, Range) and isinstance(node, tree.RangeLiteral):
+                operands[1:] = ((node.start, expected.start), (node.end, expected.end))
+            elif isinstance(expected, Range):
                 operands[1] = (node, expected.start if expected.end is None else expected.end)
             return unusable(scope, "the test", operands).for_result(passed)
         return passed
@@ -199,8 +208,11 @@ def _compile_test(node: Node, subject: Node, build: Build, *, may_be_condition: 
     return test
 
 
-def is_foreign_to(options: Value, value: Value) -> bool:
-    """Return whether `options` is a list with no item that could equal or contain a value, because of their types."""
+def is_foreign_to(node: Node, options: Value, value: Value) -> bool:
+    """Return whether `options` is a list in which a search for a value may have failed only because of its type.
+
+    A list of constants may mix types on purpose, as in `["none", 0]`. In any other list, every item must fit.
+    """
     if kind_of(options) is not FeelValueKind.LIST:
         return False
     kinds = {
@@ -209,7 +221,9 @@ def is_foreign_to(options: Value, value: Value) -> bool:
     } - {FeelValueKind.NULL}
     if value is None:
         return any(type(option) is Range for option in options)
-    return bool(kinds) and kind_of(value) not in kinds
+    if kind_of(value) not in kinds:
+        return bool(kinds)
+    return len(kinds) > 1 and bool(read_names(node))
 
 
 def _passes_any(tests: list[_Test], value: Value, scope: Scope) -> Value:

@@ -14,11 +14,12 @@ from saanphaen.engine.bpmn.model import Element, ElementKind, EventDefinition, E
 from saanphaen.engine.interpreter.contract import CloseReason, StepFailed, Wait, WaitKind
 from saanphaen.engine.interpreter.elements.node import RoutingNode
 from saanphaen.engine.interpreter.expressions import (
+    correlation_key,
     evaluate_strictly,
     explain_null,
     names_in,
-    optional_text,
     required_text,
+    with_source,
 )
 from saanphaen.engine.interpreter.instance import Instance
 from saanphaen.engine.interpreter.scopes import Scope
@@ -143,7 +144,7 @@ class ListeningNode(RoutingNode):
         try:
             due = resolve_timer(timer, value, context.now, context.zone, until)
         except UnreadableTimer as error:
-            raise StepFailed(self.element.id, "timer_error", str(error)) from error
+            raise StepFailed(self.element.id, "timer_error", with_source(error, timer.value, timer.until)) from error
         if isinstance(due, Cycle):
             token.cycle = due
             self._open_cycle(instance, token, due, group)
@@ -164,7 +165,7 @@ class ListeningNode(RoutingNode):
         if message is None:
             raise StepFailed(element_id, "expression_error", "Expected a message to wait for, but there is none.")
         name = required_text(message.name, scope, context, element_id, expected="a message's name")
-        key = optional_text(message.correlation_key, scope, context, element_id, expected="a correlation key")
+        key = correlation_key(message.correlation_key, scope, context, element_id)
         key_expression = message.correlation_key
         if key is None and message.any_until is not None:
             # Accept a message with any key until this variable has a value.

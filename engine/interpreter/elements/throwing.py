@@ -29,9 +29,9 @@ from saanphaen.engine.interpreter.elements.listening import EventPart, Listening
 from saanphaen.engine.interpreter.elements.repeated_activity import RepeatedActivity
 from saanphaen.engine.interpreter.expressions import (
     EXPRESSION_ERROR,
-    evaluate,
+    correlation_key,
+    evaluate_strictly,
     explain_null,
-    optional_text,
     required_text,
 )
 from saanphaen.engine.interpreter.instance import Instance
@@ -182,7 +182,7 @@ def publish(token: Token, message: Message | None) -> None:
     if message is None:
         raise StepFailed(element_id, EXPRESSION_ERROR, "Expected a message to send, but there is none.")
     name = required_text(message.name, scope, context, element_id, expected="a message's name")
-    key = optional_text(message.correlation_key, scope, context, element_id, expected="a correlation key")
+    key = correlation_key(message.correlation_key, scope, context, element_id)
     if key is None and message.correlation_key is not None:
         source = message.correlation_key
         reason = f"Expected a correlation key from {source.text!r}, but got {explain_null(source, scope)}."
@@ -243,7 +243,7 @@ def _best_match(
         for definition in (definition for definition in spec.definitions if definition.kind is thrown.kind):
             if definition.code is None:
                 catch_all = catch_all or (spec, definition)
-            elif evaluate(definition.code, scope, instance.context, spec.element.id) == thrown.code:
+            elif evaluate_strictly(definition.code, scope, instance.context, spec.element.id) == thrown.code:
                 return spec, definition
             # `any_code` marks an event that has a code but also catches other codes.
             elif definition.any_code:

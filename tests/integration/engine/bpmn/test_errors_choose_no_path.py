@@ -163,6 +163,7 @@ def test_a_failed_output_is_remembered_across_a_wait_until_it_is_corrected(drive
         lambda: start().user_task("work", groups='=if deadline = "a" then "managers" else "clerks"'),
         lambda: start().catch("work", timer='=if deadline = "a" then "P1D" else "P9D"'),
         lambda: start().user_task("host").end("done").boundary("host", "work", condition='=deadline = "a"'),
+        lambda: start().receive("work", message="paid", key_='=if deadline = "a" then "a" else "b"'),
         lambda: start().user_task("work", loop='=deadline = "a"', before="yes"),
         lambda: start().script("work", "=1", "one", each="=[1]", until='=deadline = "a"'),
     ],
@@ -187,9 +188,13 @@ def test_a_missing_variable_stops_every_kind_of_setting_but_a_null_does_not(driv
         (decided(table({"get or else(amount, 9)": "number"}, [("> 5", "true"), ("-", "false")])), {}),
         (decided(table({"risk": "tRisk"}, [('"low"', "false"), ("-", "true")])), {"risk": None}),
         (decided(table({"amount": "Any"}, [('"none"', "false"), ("> 5", "true")])), {"amount": 9}),
+        (decided(table({"amount": "Any"}, [("> 5", "false"), ('"none"', "true")])), {"amount": "none"}),
+        (decided(table({"exempt": "boolean"}, [("true", "false"), ("-", "true")])), {"exempt": None}),
         (decided(table({"amount": "number", "risk": "tRisk"}, APPROVAL_RULES)), {"amount": 900_000}),
         (decided(cells("literalExpression", ["years = 0 or yearly > 5"]), "amount / years"), {"amount": 9, "years": 0}),
         (approval_if(start().script("script", "=amount / 0", "yearly"), "=yearly = null"), {"amount": 9}),
+        (approval_if(start(), '=if risk = "low" then false else risk = null'), {}),
+        (approval_if(start(), '=if order.risk = "low" then false else order.risk = null'), {}),
         (approval_if(start().script("script", "=amount / 0", "unused"), "=amount > 5"), {"amount": 9}),
         (
             start()
@@ -211,6 +216,33 @@ def test_a_diagram_that_provides_for_an_error_or_does_not_depend_on_it_keeps_wor
     run(driver, variables)
 
     assert (driver.open(), driver.engine.incidents()) == (["approve"], [])
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        start().user_task("work", due="=amount").end().file(),
+        start().catch("work", timer="=amount").end().file(),
+        decided(table({"amount": "Any"}, [('"none"', "false"), ("> 5", "true"), ("-", "false")])),
+    ],
+)
+def test_the_incident_of_an_unusable_text_names_its_variable(driver, files):
+    driver.engine.deploy(files)
+
+    run(driver, {"amount": "900 baht"})
+
+    (incident,) = driver.engine.incidents()
+    assert "`amount`" in incident.message
+
+
+def test_a_test_for_null_excuses_no_other_value_of_the_same_name(driver):
+    gateway = start().exclusive("gate").flow_if('=risk = "high"').user_task("approve").end()
+    driver.deploy(gateway.at("gate").flow_if("=order.risk != null").end("skipped"))
+
+    run(driver, {"order": {"risk": "high"}})
+
+    (incident,) = driver.engine.incidents()
+    assert "the variable `risk` does not exist" in incident.message
 
 
 def test_a_plain_catch_event_waits_for_a_missing_variable_but_not_for_one_of_the_wrong_type(driver):

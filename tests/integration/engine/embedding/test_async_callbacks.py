@@ -52,7 +52,7 @@ def ports_with(callback):
     yield from (Ports(**{name: [callback]}) for name in lists)
     yield from (Ports(**{name: {"work": callback}}) for name in ("handlers", "inverses"))
     yield Ports(duties=[SimpleNamespace(earliest=allow, run=callback)])
-    yield Ports(mask_history=callback)
+    yield from (Ports(**{name: callback}) for name in ("mask_history", "optional_variables"))
     yield Ports(tenancy=Tenancy(allow, task_refusal=callback))
 
 

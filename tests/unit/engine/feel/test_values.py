@@ -209,6 +209,7 @@ UNARY = [
     ("count(allowed) = 2", 99, True),
     ("not(null)", 1, True),
     ("false", False, True),
+    ("true", None, False),
     ('@"2025-01-01"', "2025-01-01", None),
 ]
 
