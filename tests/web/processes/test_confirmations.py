@@ -3,7 +3,9 @@
 import io
 
 import pytest
+from flask_babel import force_locale
 
+from saanphaen.web.processes.repairs.preview import describe_derived_state
 from saanphaen.workflows.processes.tasks.assignment import reassign_task
 from tests.support.engine.bpmn import process
 from tests.support.pages.flashed import DONE, NOT_DONE, assert_confirms_once, confirmations, open_form, tones
@@ -72,3 +74,23 @@ def test_the_start_page_says_what_became_of_the_case(drafting, build, message):
     ((_tone, text),) = confirmations(open_form(admin, "/start?process=own", name="v:subject"), {"v:subject": "ลอง"})
 
     assert message in text
+
+
+def test_a_corrected_value_leaves_a_task_with_its_position_and_due_date_as_the_preview_says(drafting):
+    engine = drafting.engine
+    case = process("own", "เรื่องทั่วไป").start().user_task("ask", groups="=who", due="=until", form="decide").end()
+    engine.deploy(case.file() | dict([DECIDE_FILE]))
+    corrected = {"who": "province_strategy@TH-52", "until": "2030-02-04"}
+    with engine.unit_of_work() as uow:
+        instance = uow.instances.start("own", {"who": "governor@TH-52", "until": "2030-01-07"})
+        (before,) = uow.tasks.open_in(instance.id, limit=2)
+    with drafting.app.test_request_context(), force_locale("en"), engine.reading() as read:
+        assignee_warning, due_warning = describe_derived_state(read, instance, corrected)
+
+    with engine.unit_of_work() as uow:
+        uow.instances.set_variables(instance.id, corrected)
+
+    after = engine.task(before.id)
+    assert "the task stays with" in assignee_warning
+    assert due_warning.endswith("was taken from this value, and stays.")
+    assert (after.candidate_groups, after.due_at) == (("governor@TH-52",), before.due_at)

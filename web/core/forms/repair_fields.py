@@ -90,9 +90,9 @@ def has_words(typed: str) -> bool:
 
 
 def reason_problem(reason: str) -> str:
-    """Validate a reason for an instance's history. Return an error message, or an empty string."""
+    """Validate a reason that stays on record. Return an error message, or an empty string."""
     if not has_words(reason):
-        return str(_("Enter a reason. It is kept in the plan's history."))
+        return str(_("Enter a reason. It stays on record."))
     if len(reason) > MAX_REASON_LENGTH:
         return str(_("The reason is longer than 5,000 characters: shorten it."))
     return ""

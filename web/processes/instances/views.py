@@ -130,7 +130,7 @@ class InstanceAction:
 INSTANCE_ACTIONS: Final[dict[str, InstanceAction]] = {
     "suspend": InstanceAction(
         lambda uow, instance_id, reason: uow.instances.suspend(instance_id, reason=reason),
-        _l("Paused: nobody can finish a step, and no time limit takes effect, until you resume it."),
+        _l("Paused: nobody can finish a step until you resume it. Due dates stay, and reminders are still sent."),
     ),
     "resume": InstanceAction(
         lambda uow, instance_id, _reason: uow.instances.resume(instance_id),

@@ -57,7 +57,7 @@ REASON_MESSAGES: Final[Mapping[StaffImportReason, LazyString | str]] = {
     StaffImportReason.OVER: _l("This term has ended. Add its start date if you want to record it."),
     StaffImportReason.PERIOD: _l("The last day is before the first."),
     StaffImportReason.KNOWN_EMAIL: _l(
-        "%(text)s has the same address: what is sent there reaches both, and only one of them signs in with it."
+        "%(text)s has the same address: what is sent there reaches both, and at most one of them signs in with it."
     ),
     StaffImportReason.SHARED_EMAIL: _l("Row %(line)s has the same address: what is sent there reaches both."),
     StaffImportReason.UNREADABLE: _l("“%(text)s” cannot be read."),
