@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Final
 
-from flask import Blueprint, flash, redirect, render_template, url_for
+from flask import Blueprint, redirect, render_template, url_for
 from flask_babel import force_locale
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -24,6 +24,7 @@ from saanphaen.engine import Draft, DraftChanged, DraftNotEditable, DraftState, 
 from saanphaen.web.core.composition import Reading, reading
 from saanphaen.web.core.display.change_authors import describe_authors
 from saanphaen.web.core.forms.change_commands import register_change_command, register_value_kind
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.inputs import OneOf, Parameter, Query, QueryOrAction
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -165,11 +166,11 @@ def save() -> Response | str | tuple[str, int]:
         with reading() as read:
             return _page(read, selection, form, example=form.text())
     try:
-        if _save(selection, form):
+        if saved := _save(selection, form):
             message = _("Saved. New messages will use this template.")
             if selection.draft is not None:
                 message = _("Saved. It will be part of the version deployed from this draft.")
-            flash(message, "done")
+            confirm_edit(saved.result, message)
             return redirect(selection.address("message_texts.edit"), code=303)
     except (WordingChanged, DraftChanged):
         with reading() as read:
@@ -189,7 +190,9 @@ def _form(read: Reading, selection: TemplateSelection, initial: Mapping[str, obj
     return TemplateForm(read, load, initial, language=selection.language, needs_reason=selection.draft is None)
 
 
-def _save(selection: TemplateSelection, form: TemplateForm) -> Saved[None] | None:
+def _save(selection: TemplateSelection, form: TemplateForm) -> Saved[bool] | None:
+    """Save the form, and return whether anything was stored. A general template always gets a new version."""
+
     def command() -> ChangeMessageText:
         text = form.text()
         return ChangeMessageText(
@@ -202,14 +205,14 @@ def _save(selection: TemplateSelection, form: TemplateForm) -> Saved[None] | Non
         )
 
     if (draft := selection.draft) is None:
-        return form.submit_change(command)
+        return Saved(result=True) if form.submit_change(command) else None
     return form.submit(lambda uow: _save_in_draft(uow, draft.id, selection, form.text(), form.record.version))
 
 
 def _save_in_draft(
     uow: UnitOfWork, draft_id: int, selection: TemplateSelection, template: MessageTemplate, seen_version: int
-) -> None:
-    """Save a text in a draft, as a change that can be undone.
+) -> bool:
+    """Save a text in a draft, as a change that can be undone. Return false if the draft already has it.
 
     Raises:
         WordingChanged: The template has changed since the user loaded it.
@@ -221,7 +224,9 @@ def _save_in_draft(
             f"Expected the text {seen_version}, but the draft has {current_version}.", version=current_version
         )
     content = template_language.write_text(template.subject, template.body) if template.body else None
+    is_changed = uow.drafts.files(draft.id).get(selection.file) != content
     uow.drafts.save(draft.id, {selection.file: content}, revision=draft.revision, undoable=True)
+    return is_changed
 
 
 def _page(

@@ -20,6 +20,7 @@ from saanphaen.workflows.notifications.templates import newest_wording
 from saanphaen.workflows.organization.models import Person
 from tests.support.engine.bpmn import process
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value, send_edit_form
+from tests.support.pages.flashed import DONE, NOT_DONE, tones
 from tests.support.product import Product
 from tests.support.web import Browser
 
@@ -145,6 +146,15 @@ def test_a_text_is_tried_saved_and_taken_back(product: Product, admin: Browser) 
     assert newest is not None
     assert (newest.version, newest.body) == (2, "")
     assert "{{sentence}}" in admin.get(OVERDUE_TEXT).text
+
+
+def test_an_unchanged_text_of_a_draft_is_not_confirmed_as_saved(product: Product, admin: Browser) -> None:
+    with product.engine.reading() as read:
+        process = read.deployments.latest("provincial-plan")
+    draft = admin.post("/processes/drafts", {"definition": process.id}).location.split("/")[3]
+    page = f"{TEXTS}?draft_id={draft}&name=due_soon&language=th"
+
+    assert [tones(OpenForm(admin, page), {**GOOD, "act": "save"}) for _save in range(2)] == [[DONE], [NOT_DONE]]
 
 
 def test_a_text_of_one_process_is_written_in_its_draft_and_never_over_another(product: Product, admin: Browser) -> None:

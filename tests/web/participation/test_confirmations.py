@@ -58,6 +58,19 @@ def test_an_agenda_item_is_a_repeat_only_under_the_same_heading(office):
     assert tones(outdated, move) == [NOT_DONE]
 
 
+def test_an_unchanged_save_of_a_meeting_or_its_seats_is_not_confirmed(office):
+    meeting, secretary = MeetingInSession(office), office.browser("secretary")
+    changes_by_page = {
+        f"/meetings/{meeting.id}/schedule": ("v:place", "ห้องประชุมชั้น 5"),
+        f"/meetings/{meeting.id}/attendance": ("guests", "นายสมชาย ใจดี"),
+        f"/meetings/{meeting.id}/items/{meeting.item('งานประจำปี').id}": ("discussion", "อภิปรายแล้ว"),
+        f"/participation/{office.unit}/meetings/seats": ("notice_days", "9"),
+    }
+    for page, (name, value) in changes_by_page.items():
+        assert tones(open_form(secretary, page, name=name)) == [NOT_DONE], page
+        assert tones(open_form(secretary, page, name=name), {name: value}) == [DONE], page
+
+
 @pytest.mark.parametrize(
     "button", [{}, {"v:outcome": "approve", "recused": ["2", "3", "4"]}], ids=["save", "no quorum"]
 )

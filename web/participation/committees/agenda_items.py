@@ -14,6 +14,7 @@ from werkzeug.wrappers import Response
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.budget.evaluation.page import scope_url
 from saanphaen.web.core.composition import Reading, directory, present_user, reading
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.http.post_redirect_get import keep_page
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
@@ -72,7 +73,7 @@ def item(meeting_id: int, item_id: int) -> str | tuple[str, int] | Response:
         if form and (has_entries or notes.votes()):
             return _render_unresolved(notes, pending_item, form)
         if not notes.resolves:
-            flash(_("The meeting is saved."), "done")
+            confirm_edit(notes.is_changed or notes.refresh, _("The meeting is saved."))
         return redirect(url_for("committees.item", meeting_id=meeting_id, item_id=item_id), 303)
     with reading() as read:
         page = _render_item(read, read.session.get_one(Meeting, meeting_id), notes, pending_item, form)

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from flask import flash, redirect, url_for
+from flask import redirect, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from saanphaen.web.core.composition import reading
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
@@ -35,7 +36,7 @@ def seats(unit: str) -> ResponseReturnValue:
         current_seats = held_seats(read.session, committee, day_of(read.now)) if committee else []
         posts = [] if committee else posts_at(read.session, unit, read.now)
         form = SeatsForm(unit, committee, offices, [post.title for post in posts if post.is_ex_officio])
-    if not form.submit(lambda uow: save_committee(uow, unit, form.listed_seats(), form.rules())):
+    if not (saved := form.submit(lambda uow: save_committee(uow, unit, form.listed_seats(), form.rules()))):
         return render("seats", unit, form=form, held=current_seats), form.status
-    flash(_("The committee is saved. Seats: %(count)s.", count=len(form.listed_seats())), "done")
+    confirm_edit(saved.result, _("The committee is saved. Seats: %(count)s.", count=len(form.listed_seats())))
     return redirect(url_for("committees.index", unit=unit), 303)

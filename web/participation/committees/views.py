@@ -15,7 +15,7 @@ from werkzeug.wrappers import Response
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import current_access, present_user, reading, unit_of_work
-from saanphaen.web.core.forms.confirmations import confirm_count
+from saanphaen.web.core.forms.confirmations import confirm_count, confirm_edit
 from saanphaen.web.core.inputs import Action, Button, Code, Parameter, Query, RecordId
 from saanphaen.web.core.pagination import offset_page
 from saanphaen.web.core.permissions import expect
@@ -199,8 +199,8 @@ def schedule(meeting_id: int) -> tuple[str, int] | Response:
         meeting = load_meeting(read, meeting_id, write=True)
         form = forms.RescheduleForm(meeting)
         refusal = why_not_rearrange(meeting)
-    if form.submit(lambda uow: meetings.reschedule(uow, meeting_id, form.schedule())):
-        return redirect_after_save(meeting_id)
+    if saved := form.submit(lambda uow: meetings.reschedule(uow, meeting_id, form.schedule())):
+        return _redirect_after_edit(meeting_id, is_changed=saved.result)
     return render("schedule", meeting.unit, form=form, meeting=meeting, waiting=(), refusal=refusal), form.status
 
 
@@ -216,8 +216,13 @@ def attendance(meeting_id: int) -> tuple[str, int] | Response:
         form = AttendanceForm(meeting, all_ticked=MeetingQuery().all_members)
         refusal = attendance_refusal(read, meeting, load_waiting_states(read, MEETING, [meeting])[0])
     if form.submit(lambda uow: record_attendance(uow, meeting_id, form.attendance())):
-        return redirect_after_save(meeting_id)
+        return _redirect_after_edit(meeting_id, is_changed=form.is_changed)
     return render("attendance", meeting.unit, meeting=meeting, form=form, refusal=refusal), form.status
+
+
+def _redirect_after_edit(meeting_id: int, *, is_changed: bool) -> Response:
+    confirm_edit(is_changed, _("The meeting is saved."))
+    return redirect(url_for("committees.show", meeting_id=meeting_id), 303)
 
 
 def _add_items(meeting: Meeting) -> tuple[str, int] | Response:

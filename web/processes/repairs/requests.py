@@ -21,6 +21,7 @@ from saanphaen.engine import ObstacleCode, RepairRefused, UnitOfWork
 from saanphaen.web.core.composition import Reading, composition, directory, reading, transact
 from saanphaen.web.core.display.instance_labels import element_names
 from saanphaen.web.core.forms.change_commands import ACTION_LABELS, register_change_command, register_value_kind
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.forms.repair_fields import reason_problem
 from saanphaen.web.core.pagination import cursor_page, int_cursor
 from saanphaen.web.core.permissions import expect
@@ -136,6 +137,8 @@ def save_repair_rule() -> Response | tuple[str, int]:
     """Save which actions need two-person approval. Removing an action needs approval itself."""
     with reading() as read:
         form = ApprovalRuleForm(actions_needing_approval(read.session))
+        # Saving the rule in force withdraws a removal that waits for a second administrator.
+        had_pending_removals = bool(pending_rule_removals(read.session))
     saved = form.submit_change(lambda: ChangeApprovalRule(tuple(form.acts), form.reason))
     if saved is None:
         with reading() as read:
@@ -143,7 +146,7 @@ def save_repair_rule() -> Response | tuple[str, int]:
     if saved.result:
         flash(_("Removing a requirement takes effect only after a second administrator agrees."), "due")
     else:
-        flash(_("Saved. This applies to all future repairs."), "done")
+        confirm_edit(form.is_changed or had_pending_removals, _("Saved. This applies to all future repairs."))
     return redirect(url_for("processes.repair_requests"), code=303)
 
 

@@ -100,13 +100,14 @@ def plan_meeting(uow: UnitOfWork, unit: str, number: str, schedule: Schedule) ->
     return meeting
 
 
-def reschedule(uow: UnitOfWork, meeting_id: int, schedule: Schedule) -> None:
-    """Change the time or place.
+def reschedule(uow: UnitOfWork, meeting_id: int, schedule: Schedule) -> bool:
+    """Change the time or place, and return whether anything changed.
 
     After the notice, another day needs a new reason and clears the attendance. On the same day, the reason that the
     notice gave stays unless the schedule has a new one.
     """
     meeting = _lock_unresolved_meeting(uow, meeting_id)
+    before = _stored_schedule(meeting)
     is_moved = schedule.day != meeting.day
     if meeting.stage == MeetingStage.CALLED and is_moved:
         if not schedule.reason.strip():
@@ -122,11 +123,14 @@ def reschedule(uow: UnitOfWork, meeting_id: int, schedule: Schedule) -> None:
     elif meeting.stage == MeetingStage.CALLED and not schedule.reason.strip():
         schedule = replace(schedule, reason=meeting.reason)
     _apply_schedule(uow, meeting, schedule)
+    if _stored_schedule(meeting) == before:
+        return False
     if is_moved:
         refresh_holders(uow.session, meeting)
         _move_due_date(uow, meeting)
     if meeting.stage == MeetingStage.CALLED:
         order_pack(uow, meeting_id)
+    return True
 
 
 def cancel(uow: UnitOfWork, meeting_id: int, reason: str) -> None:
@@ -201,6 +205,10 @@ def _used_numbers(session: Session, unit: str) -> set[str]:
     return set(
         session.scalars(select(Meeting.number).where(Meeting.unit == unit, Meeting.stage != MeetingStage.CANCELLED))
     )
+
+
+def _stored_schedule(meeting: Meeting) -> Schedule:
+    return Schedule(meeting.day, meeting.starts, meeting.place, meeting.reason)
 
 
 def _apply_schedule(uow: UnitOfWork, meeting: Meeting, schedule: Schedule) -> None:

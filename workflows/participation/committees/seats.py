@@ -70,8 +70,11 @@ def lock_committee(uow: Context, unit: str) -> Committee | None:
     return committee
 
 
-def save_committee(uow: Context, unit: str, seats: Sequence[tuple[str, str]], rules: Rules) -> None:
-    """Replace the seats and rules of a committee, and of its open meetings that have no resolution."""
+def save_committee(uow: Context, unit: str, seats: Sequence[tuple[str, str]], rules: Rules) -> bool:
+    """Replace the seats and rules of a committee, and of its open meetings that have no resolution.
+
+    Return whether any of them changed.
+    """
     access_of(uow).require_write(unit)
     if not MIN_SEATS <= len(seats) <= MAX_SEATS:
         raise InvalidSeats(field="seats")
@@ -80,18 +83,27 @@ def save_committee(uow: Context, unit: str, seats: Sequence[tuple[str, str]], ru
     if not 0 <= rules.notice_days <= MAX_NOTICE_DAYS:
         raise InvalidEntry(field="notice_days")
     committee = lock_committee(uow, unit) or Committee(unit=unit)
+    open_meetings = uow.session.scalars(select(Meeting).where(Meeting.unit == unit, Meeting.stage.in_(OPEN_STAGES)))
+    unresolved_meetings = [meeting for meeting in open_meetings.all() if not meeting.has_resolved]
+    before = _seats_and_rules(committee, unresolved_meetings)
     committee.settings = dump_payload(rules)
     references = {seat.title: seat.reference for seat in committee.seats}
     committee.seats = [Seat(title=title, holder=holder, reference=references.get(title)) for title, holder in seats]
     uow.session.add(committee)
     for seat, held_seat in zip(committee.seats, held_seats(uow.session, committee, day_of(uow.now)), strict=True):
         seat.reference = held_seat.reference or None
-    for meeting in uow.session.scalars(
-        select(Meeting).where(Meeting.unit == unit, Meeting.stage.in_(OPEN_STAGES))
-    ).all():
-        if not meeting.has_resolved:
-            copy_seats(uow.session, committee, meeting)
+    for meeting in unresolved_meetings:
+        copy_seats(uow.session, committee, meeting)
     uow.session.flush()
+    return _seats_and_rules(committee, unresolved_meetings) != before
+
+
+def _seats_and_rules(committee: Committee, meetings: Sequence[Meeting]) -> object:
+    return (
+        committee.settings,
+        [(seat.title, seat.holder, seat.reference) for seat in committee.seats],
+        [[member.label for member in meeting.members] for meeting in meetings],
+    )
 
 
 def refresh_holders(session: Session, meeting: Meeting) -> None:

@@ -9,6 +9,7 @@ from sqlalchemy import text
 from saanphaen.engine import InstanceState, Task
 from saanphaen.workflows.organization.safeguards.two_person_rule import TWO_PERSON_DEFAULTS
 from tests.support.pages.edit_forms import OpenForm, send_edit_form
+from tests.support.pages.flashed import DONE, NOT_DONE, tones
 from tests.support.processes.repairs import (
     WHY,
     hidden_preview_fields,
@@ -154,6 +155,12 @@ def test_an_installation_with_one_administrator_says_so_in_the_history(sqlite_ur
     assert open_steps(office, run) == ["decide"]
     assert "ดำเนินการคนเดียว ไม่มีผู้อนุมัติคนที่สอง" in admin.get(f"/processes/runs/{run}").text
     office.close()
+
+
+def test_an_unchanged_rule_is_not_confirmed_as_saved(admin: Browser) -> None:
+    entries = {"act": ["cancel"], "reason": WHY}
+
+    assert [tones(OpenForm(admin, "/processes/repairs", "act"), entries) for _save in range(2)] == [[DONE], [NOT_DONE]]
 
 
 def test_an_older_rule_form_does_not_drop_what_a_colleague_has_added(admin: Browser, second: Browser) -> None:
