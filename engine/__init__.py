@@ -219,7 +219,15 @@ if TYPE_CHECKING:
     from saanphaen.engine.store.sqlite import sqlite3
     from saanphaen.engine.store.tables import EngineTables
     from saanphaen.engine.unit_of_work import UnitOfWork
-    from saanphaen.engine.validation import GATE_RULES, GateResult, Limits, is_variable_path, validate, validate_each
+    from saanphaen.engine.validation import (
+        GATE_RULES,
+        OPEN_WAYS,
+        GateResult,
+        Limits,
+        is_variable_path,
+        validate,
+        validate_each,
+    )
     from saanphaen.engine.validation.causes import ProblemGroup, group_by_cause
     from saanphaen.engine.validation.expressions import expressions_in
 
@@ -240,6 +248,7 @@ __all__ = [
     "FEEL_FUNCTIONS",
     "GATE_RULES",
     "ONE_WORD",
+    "OPEN_WAYS",
     "PART_LIMIT",
     "SYSTEM",
     "THAI_MARKS",

@@ -31,6 +31,7 @@ MODULES: Final = {
     "BatchedMigrations": "saanphaen.engine.process_engine.duties",
     "AnchorSeries": "saanphaen.engine.audit.anchor_series",
     "GATE_RULES": "saanphaen.engine.validation",
+    "OPEN_WAYS": "saanphaen.engine.validation",
     "GateResult": "saanphaen.engine.validation",
     "ProblemGroup": "saanphaen.engine.validation.causes",
     "group_by_cause": "saanphaen.engine.validation.causes",

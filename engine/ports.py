@@ -411,17 +411,19 @@ class Ports:
     """The function that undoes each handler, by job type."""
     change_rules: Sequence[ChangeRule] = ()
     need_grounds: Collection[str] = ()
-    """The codes of warnings that a proposal must justify. Each such warning needs a `name` fact."""
+    """The codes of warnings that only a justified proposal can pass. Each such warning needs a `name` fact."""
     version_rules: Sequence[VersionRule] = ()
-    not_approved: Collection[str] = ()  #: The codes of warnings that block a proposal.
+    not_approved: Collection[str] = ()  #: The codes of warnings that block a deployment or a proposal.
     mask_history: Callable[[str, Mapping[str, object]], Mapping[str, object]] | None = None
     """Takes a process ID and the details of a history entry, and returns the details to hash and store."""
     refuse_stuck: bool = False
-    """Whether to refuse proposals of, and migrations into, a version in which an instance certainly gets stuck."""
+    """Whether to refuse deploying, proposing or migrating into a version in which an instance certainly gets stuck."""
     proposal_rules: Sequence[Callable[[Sequence[Problem], str, WithFiles, WithFiles | None], list[Problem]]] = ()
-    """Each takes the problems so far, a file name, a proposed process and its current version, and revises the list."""
+    """Each takes the problems so far, a file name, a new process and its current version, and revises the list."""
     release_on_migration: bool = True
     """Whether a migration releases a claimed task that its assignee may not do in the new version."""
     tenancy: Tenancy | None = None
     optional_variables: Callable[[Process, Mapping[str, bytes]], Collection[str]] | None = None
     """Takes a process version and its forms by ID, and names the variables and members that are null until set."""
+    start_refusal: Callable[[Session, Process, Variables], Exception | None] | None = None
+    """Returns the error to raise if a process must not start with these variables, whoever or whatever starts it."""

@@ -49,6 +49,7 @@ from saanphaen.workflows.notifications.area import AREA as NOTIFICATIONS
 from saanphaen.workflows.organization.approvals.commands import register
 from saanphaen.workflows.organization.approvals.undo import UndoImport
 from saanphaen.workflows.organization.area import AREA as ORGANIZATION
+from saanphaen.workflows.organization.custom_cases import why_not_start
 from saanphaen.workflows.organization.declarations import AreaDeclarations
 from saanphaen.workflows.organization.geography import NATION, areas_or_nation
 from saanphaen.workflows.organization.models import Unit
@@ -87,7 +88,6 @@ from saanphaen.workflows.processes.deploy_rules.required_steps import (
     legally_protected_steps,
     required_steps,
 )
-from saanphaen.workflows.processes.deploy_rules.table_contracts import DECISION_MISTAKES
 from saanphaen.workflows.processes.deploy_rules.validation import NOT_APPROVED, definition_rules, known_offices
 from saanphaen.workflows.processes.optional_variables import optional_variables
 from saanphaen.workflows.processes.shipped.commands import deploy_if_missing, upgrade_all
@@ -300,12 +300,13 @@ def open_with(
         version_rules=(lost_results, exempting_answers),
         # the problems that are accepted only with a justification
         need_grounds=NEED_GROUNDS,
-        # the problems that block a version's approval
-        not_approved=NOT_APPROVED | DECISION_MISTAKES,
+        # the warnings that block a deployment
+        not_approved=NOT_APPROVED,
         refuse_stuck=True,
         proposal_rules=(default_outcomes, playable_findings),
         tenancy=TENANCY,
         optional_variables=optional_variables,
+        start_refusal=why_not_start,
         mask_history=masked_history,
         messages=messages(),
         listeners=(*in_order(planning_listeners), *listeners),

@@ -136,7 +136,7 @@ class Proposals:
                     "Expected an earlier version, but this one is in force.", definition_id=definition_id
                 )
             files = self._deployments.files(definition_id)
-            self._require_justified(self._deployments.check_proposed(files, goes_back=True), lambda _name: False)
+            self._require_justified(self._deployments.check_proposed(files), lambda _name: False)
             draft = self._drafts.create(files, title=title, base_id=definition_id)
             return self._mark_proposed(draft.id, draft.revision, note)
 
@@ -324,7 +324,7 @@ class Proposals:
         return to_draft(self._rows.read(draft_id))
 
     def _deploy(self, row: Row[Any]) -> None:
-        deployment = self._deployments.deploy(
+        deployment = self._deployments.deploy_approved(
             self._rows.files(row.id), note=row.note, version_tag=row.version_tag, author=row.proposed_by
         )
         self._rows.change(row, state=str(DraftState.DEPLOYED), deployment_id=deployment.id)

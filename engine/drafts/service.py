@@ -111,11 +111,7 @@ class Drafts:
 
     def problems(self, draft_id: int) -> list[Problem]:
         """Validate a draft with the rules used at approval, and return all errors and warnings."""
-        row = self._rows.read(draft_id)
-        files = self.files(draft_id)
-        is_submitted = row.state not in {str(DraftState.EDITING), str(DraftState.DISCARDED)}
-        is_rollback = is_submitted and row.base_id is not None and files == self._deployments.files(row.base_id)
-        return self._deployments.check_proposed(files, goes_back=is_rollback)
+        return self._deployments.check_proposed(self.files(draft_id))
 
     def bundles(self, draft_id: int, *, instead: Mapping[str, bytes] | None = None) -> list[Bundle]:
         """Return the processes that a draft would deploy, omitting unreadable diagrams.

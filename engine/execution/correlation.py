@@ -16,7 +16,7 @@ from __future__ import annotations
 
 import datetime as dt
 import hashlib
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, Final
 
 from sqlalchemy import and_, bindparam, delete, func, insert, or_, select, text, update
@@ -179,11 +179,13 @@ def publish(
     time_to_live: dt.timedelta | None = None,
     message_id: str | None = None,
     tenant: str = "",
+    check_start: Callable[[AnyRow], None] | None = None,
 ) -> AnyRow:
     """Publish a message and schedule its delivery.
 
     `message_id` is the sender's ID for detecting duplicates. If a delivered or still buffered message has the same ID,
-    name, key and tenant, that message is returned and nothing is published.
+    name, key and tenant, that message is returned and nothing is published. If no instance waits for the message,
+    `check_start` gets the subscription of the start event that it would trigger, and can refuse it by raising.
 
     Returns:
         The row of `bpm_message`.
@@ -197,6 +199,10 @@ def publish(
             if is_waiting or duplicate.state in ("delivered", PURGED):
                 return duplicate
             tx.connection.execute(_RELEASE_ID, {"message": duplicate.id})
+    if check_start is not None:
+        starts = find_start_events(tx, "message", name, tenant)
+        if starts and not _is_awaited(tx, name, key, tenant):
+            check_start(starts[0])
     lifetime = tx.config.message_time_to_live if time_to_live is None else time_to_live
     row_id: int = tx.connection.execute(
         _PUBLISH,
@@ -340,12 +346,23 @@ def broadcast(
             instance_id=instance_id,
             payload={**payload, "waits": [[row.wait_id, row.part, row.element_id] for row in rows]},
         )
-    starts = tx.connection.execute(_STARTS, {"kind": "signal", **parameters}).all()
+    starts = find_start_events(tx, "signal", name, tenant)
     for row in starts:
         insert_immediate_job(
             tx, JobKind.SIGNAL, definition_id=row.definition_id, element_id=row.element_id, payload=payload
         )
     return len(waits) + len(starts)
+
+
+def find_start_events(tx: Transaction, kind: str, name: str, tenant: str) -> Sequence[AnyRow]:
+    """Return the subscriptions of the start events that a tenant's `message` or `signal` can trigger, oldest first."""
+    parameters = {"kind": kind, "name": name, "tenant": tenant, "protected": protected_process_ids(tx)}
+    return tx.connection.execute(_STARTS, parameters).all()
+
+
+def _is_awaited(tx: Transaction, name: str, key: str, tenant: str) -> bool:
+    parameters = {"name": name, "key": key, "tenant": tenant, "protected": protected_process_ids(tx)}
+    return any(tx.connection.execute(query, parameters).first() for query in (_WAITING, _WAITING_FOR_ANY))
 
 
 def _route_message(
@@ -360,7 +377,7 @@ def _route_message(
         while (wait := tx.connection.execute(query, parameters).mappings().first()) is not None:
             if _deliver(tx, message, wait["id"], wait):
                 return str(wait["instance_id"])
-    start = tx.connection.execute(_STARTS, {"kind": "message", **parameters}).first()
+    start = next(iter(find_start_events(tx, "message", name, tenant)), None)
     if start is None or has_instance_started_by(tx, name, key, except_instance_id=except_instance_id, tenant=tenant):
         return None
     _set_message_state(tx, message, "delivered", None)

@@ -25,6 +25,7 @@ NON_RETRYABLE_CODES: Final = frozenset(
         "task_outside_tenant",
         "job_type_reserved",
         "no_start",
+        "start_refused",
         "decision_error",
         "decision_not_found",
         "ad_hoc_elements",

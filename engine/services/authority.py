@@ -120,16 +120,35 @@ def check_permission(tx: Transaction, action: str, instance: Instance | None = N
 
 
 def check_start(
-    tx: Transaction, definition_id: int, variables: Variables, tenant: str | None = None, key: str | None = None
+    tx: Transaction,
+    definition_id: int,
+    variables: Variables,
+    tenant: str | None = None,
+    key: str | None = None,
+    *,
+    action: str = "start",
+    start_event: str = "",
 ) -> None:
-    """Check with the host's policy whether the actor may start a process version."""
+    """Check that the actor may start a process version, and that the host accepts its variables.
+
+    `action` is the command that causes the start, such as `correlate`, and `start_event` the event that it triggers.
+    """
     policy: object = tx.ports.authority
     if tx.actor is SYSTEM or tx.approves or not isinstance(policy, StartPolicy):
         check_permission(tx, "start")
-        return
-    process = tx.models.get(tx.connection, definition_id).model.process
-    policy.check_start(tx.session, process, variables, tx.actor, tx.now)
-    check_target(tx, "start", processes=[process], tenants=[tenant], variables=variables, business_key=key)
+    else:
+        process = tx.models.get(tx.connection, definition_id).model.process
+        policy.check_start(tx.session, process, variables, tx.actor, tx.now)
+        facts = {"processes": [process], "tenants": [tenant], "variables": variables, "business_key": key}
+        check_target(tx, action, starts=True, element_id=start_event, **facts)
+    if refusal := start_refusal(tx, definition_id, variables):
+        raise refusal
+
+
+def start_refusal(tx: Transaction, definition_id: int, variables: Variables) -> Exception | None:
+    """Return the host's reason against starting a process version with these variables, if it has one."""
+    refusal = tx.ports.start_refusal
+    return refusal and refusal(tx.session, tx.models.get(tx.connection, definition_id).model.process, variables)
 
 
 def check_ad_hoc_permission(tx: Transaction, instance: Instance, element_id: str) -> None:

@@ -7,7 +7,7 @@ Each version has a bundle: its diagram with its forms, decisions and texts. File
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from functools import lru_cache
 from typing import Any, Final
 
@@ -30,13 +30,14 @@ from saanphaen.engine.services.authority import check_permission
 from saanphaen.engine.services.bundles import Bundle, Files, build_bundle, stored_bundle
 from saanphaen.engine.services.decision_versions import deployed_decisions, store_content, store_decision_versions
 from saanphaen.engine.services.pagination import bounded_page_size
-from saanphaen.engine.services.stuck_versions import proposal_problems
+from saanphaen.engine.services.stuck_versions import blocking_problems
 from saanphaen.engine.services.targets import check_target
 from saanphaen.engine.services.version_lock import lock_versions
 from saanphaen.engine.services.version_rules import apply_proposal_rules, find_change_problems
 from saanphaen.engine.store import BundleFileRow, DefinitionRow, DeploymentRow, ResourceRow, TaskNameRow
 from saanphaen.engine.store.prepared import Prepared
 from saanphaen.engine.validation import (
+    OPEN_WAYS,
     START_EVENT_VALUE,
     GateResult,
     Known,
@@ -102,25 +103,20 @@ class Deployments:
         self._tx = tx
 
     def check(self, files: Files) -> list[Problem]:
-        """Validate files without deploying them, and return all errors and warnings."""
+        """Validate files without deploying them, and return the errors and warnings that concern running them."""
         return list(self._validate(files).problems)
 
-    def check_proposed(self, files: Files, *, goes_back: bool = False) -> list[Problem]:
-        """Validate files with the stricter rules for approving a draft, and return all problems.
-
-        Paths without an end event, and the warnings in `Ports.not_approved` and `Ports.need_grounds`, become errors.
-        For a rollback (`goes_back`), whose files cannot be edited, only those in `need_grounds` do,
-        and `Ports.proposal_rules` do not apply.
-        With `Ports.refuse_stuck`, a path that certainly gets stuck is an error in both cases (a `StuckProblem`).
-        """
-        result = self._validate(files)
-        problems = proposal_problems(self._tx, result, files, is_rollback=goes_back)
-        return problems if goes_back else apply_proposal_rules(self._tx, self, result, files, problems)
+    def check_proposed(self, files: Files) -> list[Problem]:
+        """Return the problems of a draft. They are those of `deploy`, but a path without an end event is an error."""
+        return self._apply_gate(self._validate(files), files, also_blocking=OPEN_WAYS)
 
     def deploy(
         self, files: Files, *, note: str = "", version_tag: str | None = None, author: str | None = None
     ) -> Deployment:
         """Validate and deploy files. Each process whose files differ from its latest version gets a new version.
+
+        What the application's `Ports` refuse in a draft is refused here too. That includes the warnings in
+        `need_grounds`, because only a proposal can justify them.
 
         Args:
             files: The content of the diagrams, forms, decisions and texts, by file name.
@@ -132,6 +128,18 @@ class Deployments:
             DeploymentRejected: The files fail validation. The error's `problems` lists the reasons.
             NotAuthorized: The actor lacks permission.
         """
+        result = self._validate_permitted(files)
+        problems = self._apply_gate(result, files)
+        return self._store(dataclasses.replace(result, problems=tuple(problems)), files, note, version_tag, author)
+
+    def deploy_approved(
+        self, files: Files, *, note: str = "", version_tag: str | None = None, author: str | None = None
+    ) -> Deployment:
+        """Deploy files that have passed the application's checks already, as an approved draft or with its release."""
+        return self._store(self._validate_permitted(files), files, note, version_tag, author)
+
+    def _validate_permitted(self, files: Files) -> GateResult:
+        """Lock the versions and validate files, if the actor may deploy them."""
         tx = self._tx
         check_permission(tx, "deploy")
         lock_versions(tx)
@@ -139,6 +147,17 @@ class Deployments:
         processes = [process for file in result.definitions for process in executable_processes(file)]
         decisions = [decision.id for file in result.decisions.files.values() for decision in file.own()]
         check_target(tx, "deploy", processes=processes, decisions=decisions)
+        return result
+
+    def _apply_gate(self, result: GateResult, files: Files, *, also_blocking: Collection[str] = ()) -> list[Problem]:
+        """Return the problems of validated files as the application's `Ports` judge them."""
+        problems = blocking_problems(self._tx, result, files, also_blocking)
+        return apply_proposal_rules(self._tx, self, result, files, problems)
+
+    def _store(
+        self, result: GateResult, files: Files, note: str, version_tag: str | None, author: str | None
+    ) -> Deployment:
+        tx = self._tx
         if not result.deployable:
             raise DeploymentRejected(result.problems)
         warnings = [dataclasses.asdict(problem) for problem in result.warnings]

@@ -23,8 +23,9 @@ from saanphaen.engine.execution.start_events import next_start_timer
 from saanphaen.engine.execution.stepper import LoadedProcess, StepFailed
 from saanphaen.engine.execution.tenants import call_refusal, has_restricted_author
 from saanphaen.engine.execution.transaction import LockedInstance, Transaction
+from saanphaen.engine.services.authority import start_refusal
 from saanphaen.engine.services.parallel_starts import StartTrigger, collect_start_trigger, parallel_trigger_index
-from saanphaen.engine.services.starting import find_called_version, start_instance
+from saanphaen.engine.services.starting import find_called_version, message_start_variables, start_instance
 from saanphaen.engine.services.steering import steering_variables_to_drop
 from saanphaen.engine.states import InstanceState, JobKind
 from saanphaen.engine.store import InstanceRow
@@ -192,10 +193,7 @@ def _start_by_message(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> 
         return
     start = _start_event_of(tx, job)
     trigger_index = parallel_trigger_index(start, EventKind.MESSAGE, message.name)
-    variables = stepper.read_variables(message.variables)
-    # Store the correlation key in its variable (named in `keeps`), even if the message's variables omit it.
-    if message.correlation_key and len(start.keeps) == 1:
-        variables = {start.keeps[0].target: message.correlation_key, **variables}
+    variables = message_start_variables(start, message.correlation_key, stepper.read_variables(message.variables))
     cause = {"message": message.name, "key": message.correlation_key}
     trigger = StartTrigger(
         part=trigger_index or 0,
@@ -225,6 +223,9 @@ def _trigger_start_event(
     tx: Transaction, job: Job, trigger_index: int | None, trigger: StartTrigger, **columns: Any
 ) -> LockedInstance | None:
     """Start an instance, or store the trigger if the start event is still waiting for other triggers."""
+    # A process can send the event too, and a newer version can have been deployed since it was sent.
+    if refusal := start_refusal(tx, job["definition_id"], trigger.variables):
+        raise StepFailed(job["element_id"], "start_refused", str(refusal))
     if trigger_index is not None:
         return collect_start_trigger(
             tx, job["definition_id"], job["element_id"], len(awaited_events(_start_event_of(tx, job))), trigger

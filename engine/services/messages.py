@@ -6,7 +6,7 @@ import datetime as dt
 from collections.abc import Mapping
 from typing import Any, Final
 
-from sqlalchemy import bindparam, select
+from sqlalchemy import Row, bindparam, select
 
 from saanphaen.engine.bpmn.model import EventKind
 from saanphaen.engine.errors import DecidedByOthers, InvalidArgument
@@ -17,12 +17,12 @@ from saanphaen.engine.execution.tenants import checked_tenant
 from saanphaen.engine.execution.transaction import LockedInstance, Transaction
 from saanphaen.engine.ports import SYSTEM
 from saanphaen.engine.search_text import storable
-from saanphaen.engine.services.authority import check_permission
+from saanphaen.engine.services.authority import check_permission, check_start
 from saanphaen.engine.services.checked_variables import checked_variables
 from saanphaen.engine.services.idempotency import Commands
 from saanphaen.engine.services.pagination import bounded_page_size
 from saanphaen.engine.services.parallel_starts import StartTrigger, collect_start_trigger, parallel_trigger_index
-from saanphaen.engine.services.starting import start_instance
+from saanphaen.engine.services.starting import message_start_variables, start_instance
 from saanphaen.engine.store import SubscriptionRow
 from saanphaen.engine.store.message import PURGED
 from saanphaen.engine.views import Awaited, Message
@@ -66,6 +66,7 @@ class Messages:
         event, or else is buffered for `time_to_live`. A repeated `message_id` is treated as the same message,
         unless the first expired undelivered. With a `tenant`, it reaches or starts only that tenant's instances.
         A message with a non-empty key starts no instance while one that this name and key started is still running.
+        A message that starts an instance gets the checks of a start.
 
         Raises:
             InvalidArgument: The name is empty, or a text contains characters that cannot be stored.
@@ -88,6 +89,13 @@ class Messages:
         if valid_tenant := checked_tenant(tenant):
             arguments["tenant"] = valid_tenant
 
+        def check_start_event(start: Row[Any]) -> None:
+            element = self._tx.models.get(self._tx.connection, start.definition_id).process.elements[start.element_id]
+            start_variables = message_start_variables(element, key, valid_variables)
+            check_start(
+                self._tx, start.definition_id, start_variables, tenant, action="correlate", start_event=element.id
+            )
+
         def publish() -> Message:
             row = correlation.publish(
                 self._tx,
@@ -97,6 +105,7 @@ class Messages:
                 time_to_live=time_to_live,
                 message_id=message_id,
                 tenant=valid_tenant,
+                check_start=check_start_event if _checks_starts(self._tx) else None,
             )
             self._tx.dispatch()
             return Message(
@@ -124,7 +133,8 @@ class Messages:
     ) -> int:
         """Send a signal to all waiting instances and signal start events, and return the number of receivers.
 
-        With a `tenant`, the signal reaches and starts only instances of that tenant.
+        With a `tenant`, the signal reaches and starts only instances of that tenant. If one of its starts fails the
+        checks of a start, the signal is not sent.
 
         Raises:
             InvalidArgument: The name is empty or contains characters that cannot be stored.
@@ -135,9 +145,19 @@ class Messages:
             raise InvalidArgument("Expected the name of a signal, but got none.")
         _must_be_storable(signal)
         check_permission(self._tx, "broadcast", name=signal, tenants=[tenant], variables=variables or {})
-        receivers = correlation.broadcast(
-            self._tx, signal, checked_variables(self._tx, variables), tenant=checked_tenant(tenant)
-        )
+        valid_variables = checked_variables(self._tx, variables)
+        valid_tenant = checked_tenant(tenant)
+        if _checks_starts(self._tx):
+            for start in correlation.find_start_events(self._tx, "signal", signal, valid_tenant):
+                check_start(
+                    self._tx,
+                    start.definition_id,
+                    valid_variables,
+                    tenant,
+                    action="broadcast",
+                    start_event=start.element_id,
+                )
+        receivers = correlation.broadcast(self._tx, signal, valid_variables, tenant=valid_tenant)
         actor = self._tx.actor
         self._tx.emit(
             SignalBroadcast(at=self._tx.now, actor=actor.id, capacity=actor.capacity, name=signal, receivers=receivers)
@@ -169,7 +189,10 @@ class Messages:
         check_permission(self._tx, "evaluate_conditions")
         valid_variables = checked_variables(self._tx, variables)
         instance_ids = []
-        for definition_id, element in find_triggered_starts(self._tx, valid_variables):
+        starts = list(find_triggered_starts(self._tx, valid_variables))
+        for definition_id, _element in starts:
+            check_start(self._tx, definition_id, valid_variables, key=business_key)
+        for definition_id, element in starts:
             trigger_index = parallel_trigger_index(element, EventKind.CONDITIONAL)
             cause = {"condition": element.id}
             columns: dict[str, Any] = {"business_key": business_key}
@@ -191,6 +214,10 @@ class Messages:
             if instance is not None:
                 instance_ids.append(str(instance.id))
         return instance_ids
+
+
+def _checks_starts(tx: Transaction) -> bool:
+    return tx.ports.authority is not None or tx.ports.start_refusal is not None
 
 
 def _must_be_storable(text: str) -> None:

@@ -7,7 +7,7 @@ from typing import Any, Final
 
 from sqlalchemy import Row, bindparam, select
 
-from saanphaen.engine.bpmn.model import ElementKind
+from saanphaen.engine.bpmn.model import Element, ElementKind
 from saanphaen.engine.errors import InvalidArgument, ProcessNotFound
 from saanphaen.engine.events import InstanceStarted
 from saanphaen.engine.execution import stepper
@@ -101,6 +101,11 @@ def checked_start_event(tx: Transaction, definition_id: int, element_id: str) ->
             f"Expected one of the plain start events {choices}, but got {element_id!r}.", start_event=element_id
         )
     return element_id
+
+
+def message_start_variables(start: Element, key: str, variables: Mapping[str, object]) -> dict[str, object]:
+    """Return a message's variables for a start event. The key goes into its variable if the message omits that."""
+    return {start.keeps[0].target: key, **variables} if key and len(start.keeps) == 1 else dict(variables)
 
 
 def start_instance(

@@ -7,7 +7,7 @@ process. A `ProcessSource` is the input of the search: a process with its forms,
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
@@ -43,12 +43,12 @@ _SOURCES: Final[Cache[str, ProcessSource]] = Cache(64)
 _MAX_CALL_DEPTH: Final = 8
 
 
-def proposal_problems(tx: Transaction, result: GateResult, files: Files, *, is_rollback: bool) -> list[Problem]:
-    """Apply the stricter rules for proposals to a validation result. See `Deployments.check_proposed`."""
+def blocking_problems(
+    tx: Transaction, result: GateResult, files: Files, also_blocking: Collection[str]
+) -> list[Problem]:
+    """Return a result's problems, with the warnings that the application refuses as errors, and the stuck paths."""
     ports = tx.ports
-    # These warnings become errors: those that need a justification and, except in a rollback, paths without an end
-    # event (`OPEN_WAYS`) and the rules that the application does not approve.
-    blocking_rules = {*ports.need_grounds, *(() if is_rollback else (*OPEN_WAYS, *ports.not_approved))}
+    blocking_rules = {*ports.need_grounds, *ports.not_approved, *also_blocking}
     problems = [
         replace(problem, severity=Severity.ERROR) if problem.rule in blocking_rules else problem
         for problem in result.problems

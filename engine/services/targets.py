@@ -53,10 +53,11 @@ class CommandTarget:
     tenants: Collection[str | None] | None = None  #: The tenants that the command reaches, or None for all.
     process_ids: Collection[str] | None = None  #: The processes whose jobs are fetched, or None for all.
     name: str = ""  #: The name of the message or signal, or the job type.
-    element_id: str = ""  #: The element of the task or job.
+    element_id: str = ""  #: The element of the task or job, or the start event of a message or signal.
     business_key: str | None = None  #: The business key of the new or existing instance.
     isolated: bool = True  #: False for an instance whose calls `Tenancy` does not restrict.
     variables: Mapping[str, object] = field(default_factory=dict)  #: The variables that the command writes.
+    starts: bool = False  #: Whether the command, which may be a message or a signal, starts the one process.
 
 
 class TargetPolicy(Protocol):
@@ -77,7 +78,7 @@ def check_target(tx: Transaction, action: str, *, instance_id: int | str | None 
     if not hasattr(policy, "restricts") or not policy.restricts(tx.actor):
         return
     definitions: list[int] = []
-    if action in _EVENT_KIND_BY_ACTION:
+    if action in _EVENT_KIND_BY_ACTION and "processes" not in facts:
         definitions += tx.connection.scalars(_STARTS, {"kind": _EVENT_KIND_BY_ACTION[action], "name": facts["name"]})
     # Walk up from the instance through its callers to the root instance.
     while instance_id is not None:

@@ -26,7 +26,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
             yield run.row(f"stuck-paths/{process_id}/cpu", search_time(engine, process_id))
             for kind, element_id, files in islice(injected(process_id), run.full_or_quick(None, 1)):
                 with engine.reading() as read:
-                    problems = read.deployments.check_proposed(files, goes_back=True)
+                    problems = read.deployments.check_proposed(files)
                 errors = [(problem.rule, problem.element_id) for problem in problems if problem.severity == "error"]
                 injected_counts[kind] += 1
                 if errors:

@@ -192,8 +192,11 @@ def is_standalone(process: Process) -> bool:
     return bool(_plain_start_events(process))
 
 
-def first_positions(process: Process, variables: Mapping[str, object]) -> set[str]:
-    """Return the positions that may get the first task of an instance that starts with these variables."""
+def first_positions(process: Process, variables: Mapping[str, object], start_event: str = "") -> set[str]:
+    """Return the positions that may get the first task of an instance that starts with these variables.
+
+    It starts at a start event without a trigger, unless `start_event` names another.
+    """
 
     def following(element_id: str) -> list[str]:
         element = process.elements[element_id]
@@ -203,7 +206,8 @@ def first_positions(process: Process, variables: Mapping[str, object]) -> set[st
             return _plain_start_events(process, element_id)
         return [process.flows[flow].target for flow in element.outgoing]
 
-    reachable = (process.elements[reached_id] for reached_id in walk_from(_plain_start_events(process), following))
+    starts = [start_event] if start_event else _plain_start_events(process)
+    reachable = (process.elements[reached_id] for reached_id in walk_from(starts, following))
     return {
         position
         for element in reachable

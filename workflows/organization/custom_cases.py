@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
@@ -112,19 +112,6 @@ def why_not_start(session: Session, process: Process, variables: Mapping[str, ob
     return None
 
 
-def start_instance(
-    uow: UnitOfWork, process_id: str, variables: Mapping[str, object], business_key: str | None, **options: Any
-) -> Instance:
-    """Start an instance with the options of `uow.instances.start`, or raise what `why_not_start` returns.
-
-    The engine goes first, because it checks the actor's permission and chooses the version.
-    """
-    instance = uow.instances.start(process_id, variables, business_key, **options)
-    if refusal := why_not_start(uow.session, uow.deployments.process(instance.definition_id), variables):
-        raise refusal
-    return instance
-
-
 def start_case(
     uow: UnitOfWork,
     new_case: NewCase,
@@ -173,7 +160,7 @@ def start_case(
             "secretariat": group(secretariat, area.code),
         }
     business_key = case_business_key(subject, owner.name_th)
-    return start_instance(uow, new_case.process_id, variables, business_key, idempotency_key=idempotency_key)
+    return uow.instances.start(new_case.process_id, variables, business_key, idempotency_key=idempotency_key)
 
 
 def is_own_case(read: UnitOfWork, instance: Instance, person_id: str) -> bool:

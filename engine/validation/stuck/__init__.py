@@ -1,6 +1,6 @@
 """Finds a path on which a process instance certainly gets stuck.
 
-With `Ports.refuse_stuck`, such a path blocks proposals, migrations and their undo, but not `validate` or `deploy`.
+With `Ports.refuse_stuck`, such a path blocks deployments, proposals, migrations and their undo, but not `validate`.
 
 The search assumes that drawn flows and events can occur, and that variables from outside the diagram are independent. A
 case without a flow is certain if:

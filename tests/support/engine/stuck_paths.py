@@ -43,7 +43,7 @@ FORMS = (
 def stuck_in(engine, files):
     """Return the stuck paths of files that can be deployed."""
     with engine.reading() as read:
-        problems = read.deployments.check_proposed({**FORMS, **files}, goes_back=True)
+        problems = read.deployments.check_proposed({**FORMS, **files})
     assert [
         problem for problem in problems if problem.severity == "error" and not isinstance(problem, StuckProblem)
     ] == []

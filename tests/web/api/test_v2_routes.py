@@ -18,6 +18,7 @@ from saanphaen.web.api.v2.aliases import from_api_id, to_api_id
 from saanphaen.web.api.v2.keys import KeyKind, decode_key, element_key, instance_of_element
 from tests.support.api.api_models import DESK, OTHER, OWN, THAI_ID, files, post, search, start, upload
 from tests.support.api.client import ALL, Api, api
+from tests.support.engine.bpmn import process
 
 __all__ = ["api"]
 Route = tuple[str, str, str, dict[str, Any]]
@@ -203,6 +204,30 @@ def test_a_case_starts_only_for_a_unit_at_which_its_roles_exist(api: Api, own: F
         assert refusal["code"] == "unit_not_suitable"
     assert search(national, "process-instances") == []
     start(own, "archive", variables={"unit": "kg"})
+
+
+@pytest.mark.parametrize(
+    ("event", "path", "field"),
+    [
+        ("message", "messages/publication", "name"),
+        ("message", "messages/correlation", "name"),
+        ("signal", "signals/broadcast", "signalName"),
+    ],
+)
+def test_a_message_or_signal_that_starts_a_case_gets_the_checks_of_a_start(
+    api: Api, own: FlaskClient, event, path, field
+):
+    by_event = process("by-event").start(**{event: "wanted"})
+    by_event.user_task("check", groups='="province_strategy@" + unit', form="review-form").end()
+    api.engine.deploy({**by_event.file(), "review.form": files()["review.form"]})
+    national, sent = api.client(), {field: "wanted", "tenantId": OWN}
+
+    assert post(own, path, 400, **sent, variables={"unit": "TH52"})["code"] == "unit_not_suitable"
+    assert f"cannot send a task to {OTHER}" in post(national, path, 403, **sent, variables={"unit": OTHER})["detail"]
+    assert search(national, "process-instances") == []
+
+    post(api.client(OWN, scopes=["messages"]), path, **sent, variables={"unit": OWN})
+    assert [task.candidate_groups for task in api.engine.tasks()] == [(DESK,)]
 
 
 def test_variables_are_plain_exact_json(api: Api, own: FlaskClient) -> None:

@@ -24,7 +24,6 @@ from saanphaen.web.api.v2.visibility import checked_tenant, get_visible_record
 from saanphaen.web.api.v2.waiting import deadline_after, reserve_result_waiter
 from saanphaen.web.core.composition import reading
 from saanphaen.workflows.core.form_values import MAX_REASON_LENGTH
-from saanphaen.workflows.organization import custom_cases
 
 _LATEST_VERSION: Final = -1
 _STATES: Final[dict[str, str]] = {
@@ -121,8 +120,7 @@ def _start(body: JsonBody, variables: Mapping[str, object], uow: UnitOfWork) -> 
         version = definition.version
     if tag and version != _LATEST_VERSION:
         raise invalid("Choose the version by its key, its number or its tag, not by several of them.")
-    return custom_cases.start_instance(
-        uow,
+    return uow.instances.start(
         process_id,
         variables,
         body.text("businessId", MAX_NAME) or None,

@@ -30,7 +30,8 @@ _NEXT_STEP: Final[dict[str, str]] = {
 def command(ctx: click.Context, *, files: tuple[Path, ...], note: str, version_tag: str | None) -> None:
     """Deploy FILES (BPMN diagrams and their forms, or folders of them) as one bundle.
 
-    If validation fails, nothing is deployed and the exit status is 1. Each problem is printed on one line as
+    The files get the checks of a draft. If they fail, nothing is deployed and the exit status is 1. A change to a step
+    that the law requires can only be proposed on the pages. Each problem is printed on one line as
     `file:element: rule: what is wrong · remedy`. Deploying unchanged files does not create a new version.
 
     Without FILES, the command deploys the processes that ship with Saanphaen. A process that your office has customised

@@ -1,4 +1,4 @@
-"""`saanphaen validate`: report every problem that would prevent a deployment, without using a database.
+"""`saanphaen validate`: report the problems that would prevent a deployment, as far as they need no database.
 
 The engine calls its validation the "gate". A bundle is a set of diagrams, forms and decisions deployed together.
 """
@@ -76,7 +76,8 @@ def command(ctx: click.Context, *, files: tuple[str, ...], as_json: bool, togeth
 
     Each file is checked separately, together with the processes, forms and decisions in FILES that it refers to. The
     application has rules about roles, forms and handlers in addition to the engine's rules; these produce only warnings
-    unless you pass --product. Nothing is stored, and no database is needed.
+    unless you pass --product. Nothing is stored, and no database is needed. `deploy` also searches for paths that get
+    stuck, and compares each process with the version in force.
 
     Each problem is printed on one line as `file:element: rule: what is wrong · remedy`. Warnings have `warning:` before
     the rule. The exit status is 0 if all files can be deployed (even with warnings), 1 if a file has errors, and 2 if a
@@ -84,6 +85,7 @@ def command(ctx: click.Context, *, files: tuple[str, ...], as_json: bool, togeth
     """
     from saanphaen.engine import Limits, Severity
     from saanphaen.web.cli.processes.validation_problems import write_problems
+    from saanphaen.workflows.processes.deploy_rules.validation import NOT_APPROVED
 
     limits = Limits(max_problems=1_000_000)
     inputs = _read_inputs(dict.fromkeys(files), limits.max_bytes)
@@ -95,6 +97,11 @@ def command(ctx: click.Context, *, files: tuple[str, ...], as_json: bool, togeth
     repeated = {problem.summary for problem in application_problems}
     engine_problems = [problem for problem in result.problems if inputs.contents and problem.summary not in repeated]
     problems = [*inputs.problems, *engine_problems, *application_problems]
+    if product:
+        problems = [
+            replace(problem, severity=Severity.ERROR) if problem.rule in NOT_APPROVED else problem
+            for problem in problems
+        ]
     problems.sort(key=lambda problem: file_order.get(problem.file, -1))
     verdicts = {name: _verdict(name, result, problems, inputs) for name in dict.fromkeys(files)}
     worst = max(*verdicts.values(), _verdict_of_the_bundle(problems))

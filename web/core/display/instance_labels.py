@@ -123,6 +123,7 @@ INCIDENT_MESSAGES: Final[dict[str, LazyString]] = {
     "process_not_found": _l("The process that should be called is not deployed."),
     "job_type_reserved": _l("A connected system cannot use a built-in job type."),
     "task_outside_tenant": _l("A connected system cannot send this task to an unrelated unit."),
+    "start_refused": _l("A message or signal started no case, because its unit or office does not suit the process."),
     "unhandled_error": _l("A step reported an error that the diagram does not handle."),
     "error_uncaught": _l("The case reported an error that the diagram does not handle."),
     "invalid_variables": _l("Data cannot be stored: it is too large or of an unknown kind."),

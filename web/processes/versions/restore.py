@@ -40,7 +40,7 @@ def undone(definition_id: int) -> str:
         bundle = read.deployments.bundle(definition_id)
         changes = changes_between(read, read.deployments.bundle(newest.id), bundle)
         files = read.deployments.files(definition_id)
-        problems = describe_problems(read.deployments.check_proposed(files, goes_back=True), files)
+        problems = describe_problems(read.deployments.check_proposed(files), files)
         try:
             scenarios = scenarios_undone_by_rollback(read, definition_id)
         except DeploymentRejected:  # Submitting the form reports this error.

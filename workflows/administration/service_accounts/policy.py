@@ -125,6 +125,13 @@ class ServiceAuthority(Authority):
             require_caller(session, actor, at).require(_REQUIRED_SCOPE_BY_ACTION[act])
 
     @override
+    def check_start(
+        self, session: Session, process: Process, variables: Mapping[str, object], actor: Actor, at: dt.datetime
+    ) -> None:
+        if not is_service(actor.id):  # `check_target` knows whether an account starts by a command or by a message.
+            super().check_start(session, process, variables, actor, at)
+
+    @override
     def check_task(
         self, session: Session, act: str, task: Task, actor: Actor, at: dt.datetime, *, assignee: str | None = None
     ) -> None:
@@ -158,6 +165,8 @@ class ServiceAuthority(Authority):
         """Keep an account within its units and lists, and away from statutory work (engine.TargetPolicy)."""
         caller = require_caller(session, actor, at)
         scope = _REQUIRED_SCOPE_BY_ACTION[act]
+        if target.starts:
+            caller.require(scope)
         if scope == "deploy":
             _check_deployment(caller, target)
             return
@@ -171,14 +180,15 @@ class ServiceAuthority(Authority):
         if scope == "jobs":
             _check_job(caller, act, target)
             return
-        if scope == "messages":
+        if scope == "messages" and not target.starts:
             if target.name in statutory_processes.shipped_events():
                 raise DecidedByOthers(f"Only the statutory processes may send {target.name!r}. Use another name.")
             _check_listed(caller.messages, [target.name], "message or signal")
             receivers = _approved_receivers(session, target)
             _check_processes(receivers, replace(target, isolated=False), statutory_processes.shipped_events())
         _check_processes(target.processes, target, statutory_processes.shipped_events())
-        if scope == "start" and not caller.is_national:
+        # A message or signal confines its instance to the tenant, even if a national account sends it.
+        if target.starts and (scope == "messages" or not caller.is_national):
             _check_first_task(session, target)
         if scope == "tasks" and target.element_id in _reserved_steps(target.processes[0]):
             raise DecidedByOthers("The law requires this step, so a person must do it.")
@@ -201,7 +211,7 @@ def _check_units(session: Session, caller: Caller, target: CommandTarget) -> Non
 
 def _check_first_task(session: Session, target: CommandTarget) -> None:
     """Refuse to start an instance whose first task would go to an unrelated unit."""
-    positions = first_positions(target.processes[0], target.variables)
+    positions = first_positions(target.processes[0], target.variables, target.element_id)
     for tenant in filter(None, target.tenants or ()):
         if refusal := positions_refusal(session, tenant, positions):
             raise NotAuthorized(refusal)

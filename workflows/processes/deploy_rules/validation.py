@@ -15,7 +15,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
-from saanphaen.engine import DefinitionRule, ElementKind, Problem, Rule, Severity
+from saanphaen.engine import OPEN_WAYS, DefinitionRule, ElementKind, Problem, Rule, Severity
 from saanphaen.workflows.core.fiscal_years import to_common_year
 from saanphaen.workflows.core.job_types import NOTIFY
 from saanphaen.workflows.organization.assignees import (
@@ -75,7 +75,7 @@ from saanphaen.workflows.processes.deploy_rules.shared_results import (
     find_uncollected_answers,
     shared_results,
 )
-from saanphaen.workflows.processes.deploy_rules.table_contracts import TABLE_RULES, table_contracts
+from saanphaen.workflows.processes.deploy_rules.table_contracts import DECISION_MISTAKES, TABLE_RULES, table_contracts
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
@@ -212,19 +212,23 @@ _ASSIGNMENT_RULES: Final = (
     ANSWER_WITHOUT_ROLE,
     OTHER_ANSWER_WITHOUT_ROLE,
 )
-NOT_APPROVED: Final = frozenset(
-    rule.code
-    for rule in (
-        OUTCOME_WITHOUT_PATH,
-        OUTCOME_NOT_RECORDABLE,
-        ROLES_ALIKE,
-        RESULT_GONE,
-        ROLE_WITHOUT_AUTHORITY,
-        UNKNOWN_DUE_STEP,
-        *_ASSIGNMENT_RULES,
+NOT_APPROVED: Final = (
+    OPEN_WAYS
+    | DECISION_MISTAKES
+    | frozenset(
+        rule.code
+        for rule in (
+            OUTCOME_WITHOUT_PATH,
+            OUTCOME_NOT_RECORDABLE,
+            ROLES_ALIKE,
+            RESULT_GONE,
+            ROLE_WITHOUT_AUTHORITY,
+            UNKNOWN_DUE_STEP,
+            *_ASSIGNMENT_RULES,
+        )
     )
 )
-"""Warnings that block a proposal, because the diagram would run but not do what it appears to do."""
+"""Warnings that block a deployment, because the diagram would run but not do what it appears to do."""
 
 # A date whose year is 2400 to 2699, written as `2570-01-31` or `date(2570, …)`.
 _BUDDHIST_DATE = re.compile(r"(?<!\d)(2[4-6]\d\d)-\d\d-\d\d|\bdate\(\s*(2[4-6]\d\d)\s*,", re.ASCII)

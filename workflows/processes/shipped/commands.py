@@ -75,7 +75,7 @@ def upgrade(uow: UnitOfWork, process_id: str, release: Files) -> Deployment | Ke
     current = version_in_force(uow, process_id, updates)
     if current is None or not current.is_customised or current.files == release:
         _discard_unedited_drafts(uow, updates)
-        deployment = uow.deployments.deploy(release)
+        deployment = uow.deployments.deploy_approved(release)
         for definition in deployment.definitions:
             mark_shipped(uow, definition)
         return deployment

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import re
 
 import pytest
 from lxml import html
@@ -14,6 +15,7 @@ from saanphaen.workflows.notifications.messages import list_notifications
 from saanphaen.workflows.organization.models import PositionAppointment
 from saanphaen.workflows.organization.positions.appointments import end_appointment
 from tests.support.engine.bpmn import process
+from tests.support.engine.unchecked import deploy_unchecked
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.pages.form_users import send_drawn_form
 from tests.support.processes.drafts import revision
@@ -22,6 +24,7 @@ from tests.support.product import Product
 from tests.support.web import DECIDE_FILE, GOVERNOR
 
 ADMIN, OTHER = Actor(FIRST), Actor(SECOND)
+ALIKE = '=if total = true then "nesdc@TH" else if total = false then "nesdc@TH" else "nesdc@TH"'
 CHANGE = "พ.ร.ฎ. (ฉบับที่ 2) พ.ศ. 2570"
 
 
@@ -30,66 +33,54 @@ def product(shared_product: Product) -> Product:
     return shared_product
 
 
-def test_a_way_that_stops_is_deployed_with_a_warning_and_never_proposed(product: Product) -> None:
+def assert_refused_everywhere(product: Product, files, rules: set[str]) -> None:
+    for deploy in (lambda uow: uow.deployments.deploy(files), lambda uow: uow.proposals.submit(files, note="n")):
+        with pytest.raises(DeploymentRejected) as refused, product.engine.unit_of_work(ADMIN) as uow:
+            deploy(uow)
+        assert {problem.rule for problem in refused.value.problems if problem.severity is Severity.ERROR} == rules
+
+
+def test_a_way_that_stops_is_neither_deployed_nor_proposed(product: Product) -> None:
     files = files_of(process("plan").start().user_task("sign", groups=GOVERNOR, form="decide"))
 
-    assert "way_stops" in {one.rule for one in product.engine.deploy(files).warnings}
-    with pytest.raises(DeploymentRejected, match="path stops"), product.engine.unit_of_work(ADMIN) as uow:
-        uow.proposals.submit(files, note="n", grounds=CHANGE)
+    assert_refused_everywhere(product, files, {"way_stops"})
 
 
-def test_what_cannot_do_what_it_says_is_deployed_with_warnings_and_never_proposed(product: Product) -> None:
-    alike = '=if total = true then "nesdc@TH" else if total = false then "nesdc@TH" else "nesdc@TH"'
+def test_what_cannot_do_what_it_says_is_neither_deployed_nor_proposed(product: Product) -> None:
     before, after = process("idle").start().script("sum", "=true", "total"), process("idle").start()
     files = [
-        {**one.user_task("decide", groups=alike, form="decide").end().file(), DECIDE_FILE[0]: DECIDE_FILE[1]}
-        for one in (before, after)
+        {**diagram.user_task("decide", groups=ALIKE, form="decide").end().file(), DECIDE_FILE[0]: DECIDE_FILE[1]}
+        for diagram in (before, after)
     ]
+    assert_refused_everywhere(product, files[0], {"outcome_without_way", "roles_alike"})
 
-    warned = {one.rule for one in product.engine.deploy(files[0]).warnings}
-    with pytest.raises(DeploymentRejected) as refused, product.engine.unit_of_work(ADMIN) as uow:
-        uow.proposals.submit(files[1], note="n")
+    deploy_unchecked(product.engine, files[0])
 
-    assert warned == {"outcome_without_way", "roles_alike"}
-    assert {one.rule for one in refused.value.problems if one.severity is Severity.ERROR} == {*warned, "result_gone"}
+    assert_refused_everywhere(product, files[1], {"outcome_without_way", "roles_alike", "result_gone"})
 
 
-def test_the_way_back_is_open_to_a_version_with_such_faults_and_shows_them(product: Product) -> None:
-    alike = '=if total = true then "nesdc@TH" else if total = false then "nesdc@TH" else "nesdc@TH"'
-    faulty = (
-        process("back")
-        .start()
-        .user_task("decide", groups=alike, form="decide")
-        .user_task("s", form="decide", groups=GOVERNOR)
-    )
-    newer = (
-        process("back").start().script("sum", "=true", "total").user_task("decide", groups=alike, form="decide").end()
-    )
-    old, _new = (
-        product.engine.deploy({**one.file(), DECIDE_FILE[0]: DECIDE_FILE[1]}).definitions[0] for one in (faulty, newer)
-    )
-    admin, second = (product.browser(one, "system_admin@TH") for one in (FIRST, SECOND))
+def test_a_rollback_to_a_faulty_version_is_refused_and_leads_to_a_draft_of_it(product: Product) -> None:
+    faulty = process("back").start().user_task("sign", groups=GOVERNOR, form="decide")
+    (old,) = deploy_unchecked(product.engine, files_of(faulty)).definitions
+    (corrected,) = product.engine.deploy(files_of(faulty.end())).definitions
+    admin = product.browser(FIRST, "system_admin@TH")
+
+    refused = OpenForm(admin, f"/processes/{old.id}/history", "reason", containing="put-back").send({"reason": "ลองดู"})
+    preview = admin.get(f"/processes/{old.id}/put-back")
+    editor = OpenForm(admin, preview, "definition").send().location
+
+    assert (refused.status_code, "ลองดู" in refused.text) == (422, True)
+    assert not html.fromstring(preview.text).xpath("//form[contains(@action, 'put-back')]")
     with product.engine.reading() as read:
-        found = read.deployments.check_proposed(read.deployments.files(old.id))
-    refusing = {one.rule for one in found if one.severity is Severity.ERROR}
-    assert refusing == {"way_stops", "outcome_without_way", "roles_alike", "result_gone"}
+        assert read.deployments.latest("back").id == corrected.id
+        assert read.drafts.get(int(re.search(r"/drafts/(\d+)", editor)[1])).base_id == old.id
 
-    before = admin.get(f"/processes/{old.id}/put-back").text
-    taken_back = admin.post(f"/processes/{old.id}/put-back", {"reason": "ลองดู"}).location
-    admin.post(f"{taken_back}/withdraw", revision(admin.get(taken_back).text))
-    draft = admin.post(f"/processes/{old.id}/put-back", {"reason": "รุ่นใหม่ช้า"}).location
-    proposed = second.get(draft).text
-    approved = second.post(f"{draft}/approve", revision(proposed))
 
-    assert approved.status_code == 303
-    in_force = second.get(draft).text  # where no result is gone any more
-    for shown, count in ((before, len(found)), (proposed, len(found)), (in_force, len(found) - 1)):
-        (findings,) = html.fromstring(shown).find_class("problem-list")
-        assert (len(findings.find_class("chip-due")), findings.find_class("chip-late")) == (count, [])
-    with product.engine.reading() as read:
-        assert read.deployments.latest("back").bundle_hash == old.bundle_hash
-        edited = read.drafts.problems(int(taken_back.rpartition("/")[2]))
-    assert "way_stops" in {one.rule for one in edited if one.severity is Severity.ERROR}  # a change like any other
+def test_a_step_of_the_law_cannot_be_removed_by_a_direct_deployment(product: Product) -> None:
+    product.engine.deploy(statutory_process_files())
+
+    with pytest.raises(DeploymentRejected, match="required_step"):
+        product.engine.deploy(statutory_process_files(resolution=False))
 
 
 def test_a_step_of_the_law_goes_only_when_its_change_is_named_and_confirmed(product: Product) -> None:

@@ -1,8 +1,6 @@
-"""Adds the playable findings to a proposal, and decides which of them block it.
+"""Adds the playable findings to a new version, and decides which of them block it.
 
 A finding blocks only if it is certain and the version in force does not have it.
-
-These findings do not affect a rollback, a migration or `saanphaen deploy`.
 """
 
 from __future__ import annotations
