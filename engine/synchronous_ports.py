@@ -43,6 +43,7 @@ def synchronous_ports(ports: Ports) -> Ports:
         inverses=SynchronousFunctions("Ports.inverses", ports.inverses),
         mask_history=synchronous_or_none("Ports.mask_history", ports.mask_history),
         optional_variables=synchronous_or_none("Ports.optional_variables", ports.optional_variables),
+        start_refusal=synchronous_or_none("Ports.start_refusal", ports.start_refusal),
         tenancy=ports.tenancy and _synchronous_tenancy(ports.tenancy),
     )
 

@@ -27,14 +27,14 @@ def build_wheel(wheel_directory: str, config_settings: Any = None, metadata_dire
     """Build the wheel, and return its file name."""
     target = str(Path(wheel_directory).resolve())
     with _temporary_project():
-        return build_meta.build_wheel(target, config_settings)
+        return str(build_meta.build_wheel(target, config_settings))
 
 
 def build_sdist(sdist_directory: str, config_settings: Any = None) -> str:
     """Build an sdist, which needs only setuptools, and return its file name."""
     target = str(Path(sdist_directory).resolve())
     with _temporary_project():
-        return build_meta.build_sdist(target, config_settings)
+        return str(build_meta.build_sdist(target, config_settings))
 
 
 @contextmanager

@@ -139,7 +139,12 @@ def check_start(
     else:
         process = tx.models.get(tx.connection, definition_id).model.process
         policy.check_start(tx.session, process, variables, tx.actor, tx.now)
-        facts = {"processes": [process], "tenants": [tenant], "variables": variables, "business_key": key}
+        facts: dict[str, Any] = {
+            "processes": [process],
+            "tenants": [tenant],
+            "variables": variables,
+            "business_key": key,
+        }
         check_target(tx, action, starts=True, element_id=start_event, **facts)
     if refusal := start_refusal(tx, definition_id, variables):
         raise refusal
