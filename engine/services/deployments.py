@@ -79,6 +79,8 @@ _WARNINGS: Final = (
     .join(DefinitionRow.__table__, _DEFINITION.deployment_id == DeploymentRow.__table__.c.id)
     .where(_DEFINITION.id == bindparam("key"))
 )
+# A stored warning keeps these fields, and not the example path that some warnings add.
+_PROBLEM_FIELDS: Final = tuple(field.name for field in dataclasses.fields(Problem))
 _INSERT_DEPLOYMENT: Final = insert(DeploymentRow).returning(DeploymentRow.__table__.c.id)
 _INSERT_DEFINITION: Final = insert(DefinitionRow).returning(_DEFINITION.id)
 _INSERT_BUNDLE_FILE: Final = insert(BundleFileRow)
@@ -160,7 +162,7 @@ class Deployments:
         tx = self._tx
         if not result.deployable:
             raise DeploymentRejected(result.problems)
-        warnings = [dataclasses.asdict(problem) for problem in result.warnings]
+        warnings = [{name: getattr(problem, name) for name in _PROBLEM_FIELDS} for problem in result.warnings]
         deployment_id: int = tx.connection.execute(
             _INSERT_DEPLOYMENT,
             {

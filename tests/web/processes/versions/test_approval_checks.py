@@ -9,7 +9,7 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
-from saanphaen.engine import SYSTEM, Actor, DeploymentRejected, DraftState, NotAuthorized, Severity
+from saanphaen.engine import SYSTEM, Actor, DeploymentRejected, DraftState, NotAuthorized, PathProblem, Severity
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.messages import list_notifications
 from saanphaen.workflows.organization.models import PositionAppointment
@@ -74,6 +74,18 @@ def test_a_rollback_to_a_faulty_version_is_refused_and_leads_to_a_draft_of_it(pr
     with product.engine.reading() as read:
         assert read.deployments.latest("back").id == corrected.id
         assert read.drafts.get(int(re.search(r"/drafts/(\d+)", editor)[1])).base_id == old.id
+
+
+def test_the_page_of_a_version_shows_a_warning_that_had_an_example_path(product: Product) -> None:
+    diagram = process("unset").start().user_task("sign", groups='="governor@" + place', form="decide").end()
+
+    deployment = product.engine.deploy(files_of(diagram))
+
+    (version,) = deployment.definitions
+    assert [problem.rule for problem in deployment.warnings if isinstance(problem, PathProblem)] == ["name_never_set"]
+    assert product.browser(FIRST, "system_admin@TH").get(f"/processes/{version.id}/history").status_code == 200
+    with product.engine.reading() as read:
+        assert "name_never_set" in {problem.rule for problem in read.deployments.warnings(version.id)}
 
 
 def test_a_step_of_the_law_cannot_be_removed_by_a_direct_deployment(product: Product) -> None:
