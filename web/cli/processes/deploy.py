@@ -41,6 +41,7 @@ def command(ctx: click.Context, *, files: tuple[Path, ...], note: str, version_t
     from saanphaen.engine import DeploymentRejected
     from saanphaen.web.cli.context import open_installation, read_settings
     from saanphaen.web.cli.processes.validation_problems import write_problems
+    from saanphaen.workflows.processes.deploy_rules.required_steps import NEED_GROUNDS
     from saanphaen.workflows.processes.shipped.commands import KeptVersion, upgrade_all
     from saanphaen.workflows.simulation.test_runs.scenarios import inherit_scenarios
 
@@ -62,6 +63,9 @@ def command(ctx: click.Context, *, files: tuple[Path, ...], note: str, version_t
         except DeploymentRejected as rejected:
             write_problems(rejected.problems)
             click.echo(f"Nothing was deployed: {rejected.counted}.", err=True)
+            if any(problem.rule in NEED_GROUNDS for problem in rejected.problems):
+                upload_url = f"{read_settings().printed_site_url.rstrip('/')}/processes/deploy"
+                click.echo(f"If the law has changed, an administrator proposes these files at {upload_url}", err=True)
             ctx.exit(1)
 
 

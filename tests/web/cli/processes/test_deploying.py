@@ -10,6 +10,7 @@ from saanphaen.workflows.install import open_engine
 from saanphaen.workflows.organization.roles import ROLES
 from tests.support.command import Command
 from tests.support.engine.bpmn import process
+from tests.support.processes.statutory_step import statutory_process_files
 
 
 def test_the_shipped_processes_are_deployed_once(prepared: Command) -> None:
@@ -51,6 +52,18 @@ def test_a_way_that_stops_is_warned_of_by_validate_and_deploy_and_is_deployed(
         assert answer.exit_code == 0
         assert re.search(r"work\.bpmn:\S+ .*warning.*way_stops", answer.output), answer.output
     assert "work version 1: deployed" in deployed.stdout
+
+
+def test_removing_a_step_of_the_law_names_the_page_that_can_propose_it(prepared: Command, tmp_path: Path) -> None:
+    answers = []
+    for files in (statutory_process_files(), statutory_process_files(resolution=False)):
+        for name, content in files.items():
+            (tmp_path / name).write_bytes(content)
+        answers.append(prepared("deploy", *(str(tmp_path / name) for name in files)))
+
+    assert [answer.exit_code for answer in answers] == [0, 1]
+    assert "required_step_gone" in answers[1].stdout
+    assert answers[1].stderr.endswith("/processes/deploy\n")
 
 
 def test_problems_are_written_one_a_line_and_nothing_is_deployed(prepared: Command, tmp_path: Path) -> None:
