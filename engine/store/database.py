@@ -30,6 +30,7 @@ if TYPE_CHECKING:
 
     from saanphaen.engine.store.write_queue import WriteQueue
 
+_URL_FORMS: Final = "Write sqlite:///file.db for a file, or postgresql://user@host/name."
 _WRITE_QUEUE_TIMEOUT: Final = 1.0  # Seconds that a writer queues before it falls back to SQLite's own locking.
 _PING_TIMEOUT: Final = 5.0  # Seconds that the server has to answer a ping.
 
@@ -157,16 +158,15 @@ def open_database(
         parsed = make_url(url)
     except (ArgumentError, ValueError):
         # The original error can quote a password.
-        raise InvalidArgument(
-            "This is not the url of a database. Write sqlite:///file.db for a file, or postgresql://user@host/name.",
-            argument="url",
-        ) from None
+        raise InvalidArgument(f"This is not the url of a database. {_URL_FORMS}", argument="url") from None
     name = parsed.get_backend_name()
     if name == "sqlite":
+        if parsed.host or parsed.port or parsed.username or parsed.password:
+            raise InvalidArgument(f"Expected three slashes before the file of SQLite. {_URL_FORMS}", argument="url")
         return _open_sqlite(parsed, busy_timeout_ms)
     if name == "postgresql":
         return _open_postgresql(parsed, pool_size, patience)
-    raise InvalidArgument(f"Expected a url of SQLite or PostgreSQL, but got {name!r}.")
+    raise InvalidArgument(f"Expected a url of SQLite or PostgreSQL, but got {name!r}. {_URL_FORMS}", argument="url")
 
 
 def is_in_memory(url: URL) -> bool:

@@ -6,7 +6,15 @@ import pytest
 from sqlalchemy import Index, PrimaryKeyConstraint, UniqueConstraint, inspect, text
 from sqlalchemy.exc import DBAPIError, IntegrityError
 
-from saanphaen.engine import Base, ConcurrentUpdate, DatabaseUnavailable, ProcessEngine, open_database, upgrade
+from saanphaen.engine import (
+    Base,
+    ConcurrentUpdate,
+    DatabaseUnavailable,
+    InvalidArgument,
+    ProcessEngine,
+    open_database,
+    upgrade,
+)
 from tests.support.engine.bpmn import process
 
 pytestmark = pytest.mark.both_databases
@@ -95,3 +103,11 @@ def test_a_database_that_cannot_be_used_raises_our_error_with_the_cause(use, tmp
 
             assert refusal.value.facts["reason"] == reason
             assert "secret" not in str(refusal.value)
+
+
+@pytest.mark.parametrize("url", ["shop.db", "sqlite://shop.db", "postgres://me:secret@127.0.0.1/shop"])
+def test_a_mistyped_url_is_answered_with_the_right_forms(url):
+    with pytest.raises(InvalidArgument, match=r"sqlite:///file\.db .* postgresql://") as refusal:
+        ProcessEngine.open(url)
+
+    assert "secret" not in str(refusal.value)
