@@ -426,4 +426,4 @@ class Ports:
     optional_variables: Callable[[Process, Mapping[str, bytes]], Collection[str]] | None = None
     """Takes a process version and its forms by ID, and names the variables and members that are null until set."""
     start_refusal: Callable[[Session, Process, Variables], Exception | None] | None = None
-    """Returns the error to raise if a process must not start with these variables, whoever or whatever starts it."""
+    """Returns the error to raise if a command or an event must not start a process with these variables."""
