@@ -215,6 +215,7 @@ _ASSIGNMENT_RULES: Final = (
 NOT_APPROVED: Final = (
     OPEN_WAYS
     | DECISION_MISTAKES
+    | {"too_many_warnings"}  # One of those that are not listed could block.
     | frozenset(
         rule.code
         for rule in (
