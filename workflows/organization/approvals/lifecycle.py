@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Generic, TypeVar
 
 from sqlalchemy.orm import Session
 
-from saanphaen.engine import Actor, InvalidArgument, NotAuthorized
+from saanphaen.engine import SYSTEM, Actor, InvalidArgument, NotAuthorized
 from saanphaen.workflows.core.errors import N_, DomainError
 from saanphaen.workflows.organization.approvals.models import Request, RequestState
 from saanphaen.workflows.organization.approvals.notices import (
@@ -74,6 +74,8 @@ def load_request(session: Session, table: type[R], number: int) -> R:
 def as_requester(uow: UnitOfWork, request: Request | None = None) -> AbstractContextManager[None]:
     """Act as the author of a request, or else as the present actor, with the positions that they hold now."""
     actor = uow.actor if request is None else Actor.recorded(request.asked_by, request.capacity)
+    if actor is SYSTEM:  # A copy with groups would be an ordinary actor.
+        return uow.acting_as(SYSTEM)
     # The person is known only to the application that embeds this package.
     if request is not None and uow.session.get(Person, actor.id) is None:
         actor = replace(actor, groups=frozenset({request.capacity}))
