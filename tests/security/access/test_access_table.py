@@ -51,7 +51,7 @@ _Case = TypeVar("_Case")
 FEW = 6  # where no more are let in to the first object, each of them is asked
 _ASKED = re.compile(r"(?<![\w-])[\w-]*(?:TH-\d\d|NU1|FY\d{4}-NEW)[\w-]*|\b\d+\b")
 _REFERENCE = re.compile(r"\b[0-9a-f]{16}\b")
-_TOKEN = re.compile(r'(csrf[-_]token" (?:content|value)=")[^"]+')
+_TOKEN = re.compile(r'((?:csrf|form)[-_]token" (?:content|value)=")[^"]+')
 
 
 def answered(route: Route, answer: TestResponse) -> ExpectedResponse | int:
