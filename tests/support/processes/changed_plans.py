@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 from tests.acceptance.story import Story
+from tests.support.engine.unchecked import deploy_unchecked
 from tests.support.product import Product
 
 PLAN = "provincial-plan"
@@ -31,7 +32,9 @@ def deploy_with(engine, element: str, *, before: str, key: str = PLAN, condition
         targetRef="new" /><bpmn:sequenceFlow id="by" sourceRef="if" targetRef="{before}">
         <bpmn:conditionExpression>{bypass}</bpmn:conditionExpression></bpmn:sequenceFlow>"""
     xml = xml.replace(f'targetRef="{before}"', f'targetRef="{"if" if bypass else "new"}"')
-    engine.deploy({**files, first.file: xml.replace("</bpmn:process>", f"{element}</bpmn:process>").encode()})
+    deploy_unchecked(
+        engine, {**files, first.file: xml.replace("</bpmn:process>", f"{element}</bpmn:process>").encode()}
+    )
 
 
 class ProductStory(Story):

@@ -46,15 +46,15 @@ BEGINNING = {
 }
 
 
-def problems(engine, files, **options):
+def problems(engine, files):
     with engine.reading() as read:
-        return read.deployments.check_proposed(files, **options)
+        return read.deployments.check_proposed(files)
 
 
-def refused(engine, files, **options):
+def refused(engine, files):
     return [
         (problem.rule, problem.facts.get("name"))
-        for problem in problems(engine, files, **options)
+        for problem in problems(engine, files)
         if problem.severity == "error"
     ]
 

@@ -1,5 +1,6 @@
 """A token cannot choose who gets a task in an instance that a person started."""
 
+from tests.support.engine.unchecked import deploy_unchecked
 from tests.support.api.api_models import DESK, OWN, files, post, search, start
 from tests.support.api.client import api
 from tests.support.api.jobs import ANSWER, FORM, activate, deploy, own, report
@@ -20,7 +21,7 @@ def test_no_command_changes_the_variable_that_names_the_signer(api):
     client = api.client(OWN)
     steps = own().service_task("file", "external.file").user_task("check", groups=DESK, form="check")
     steps.catch("paid", message="paid", key_='="a"').catch("closed", signal="closed").catch("told", signal="told")
-    api.engine.deploy(signed(steps))
+    deploy_unchecked(api.engine, signed(steps))
     deploy(api.client(), own("relay").throw("tell", signal="told", inputs={"who": "=who"}).end())
     instance = api.engine.start("own", INITIAL)
     post(client, "messages/publication", name="paid", correlationKey="a", timeToLive=9000, variables=CHOICE | {"n": 1})

@@ -116,7 +116,9 @@ def test_simultaneous_requests_apply_and_undo_once(product, case):
         assert count(product, case.table) - before == (6 if case is CASES["projects"] else 3)  # with activities
         answers += pool.map(lambda tab: send(tab, case, pages[0]) if tab is tabs[0] else tab.post(UNDO, {}), tabs)
 
-    assert ([one.status_code for one in answers], states(product)) == ([303] * 6, ["undone"])
+    resent = answers.pop(3)
+    assert ([answer.status_code for answer in answers], states(product)) == ([303] * 5, ["undone"])
+    assert resent.status_code == 303 or "data-already-received" in resent.text, "an undo may have come in between"
 
 
 @every_kind

@@ -8,6 +8,7 @@ from types import SimpleNamespace
 
 import pytest
 
+from tests.support.engine.unchecked import deploy_unchecked
 from saanphaen.engine import SYSTEM, Actor, InboxFilter, NotAuthorized, TaskList, excluded_users
 from saanphaen.engine.validation import validate
 from saanphaen.web.processes.instances.earlier_answers import _from_first_difference, _is_outdated_decision
@@ -103,7 +104,7 @@ def answer(product, task, outcome="approve", *, confirms=False):
 
 
 def request(product, key, requester, roles, **settings):
-    product.engine.deploy(files(key, requester, roles, **settings))
+    deploy_unchecked(product.engine, files(key, requester, roles, **settings))
     with product.engine.unit_of_work(product.holder(requester).actor) as uow:
         case = start_case(uow, NewCase(key, key, "TH-52"))
     return answer(product, product.engine.tasks(instance_id=case.id)[0])

@@ -28,6 +28,7 @@ from tests.benchmarks.throwaway_postgres import Postgres
 from tests.soak.harness.site import free_port
 from tests.support.administration.installation import Machine
 from tests.support.engine.bpmn import process
+from tests.support.engine.unchecked import deploy_unchecked
 
 
 @pytest.fixture(params=["sqlite", "postgresql"])
@@ -208,7 +209,7 @@ def test_a_backup_comes_back_only_where_there_is_a_place(tmp_path: Path, monkeyp
 def test_a_process_that_was_changed_stays_as_it_is(alone: Machine) -> None:
     alone.begin()
     engine = open_engine(alone.url)
-    engine.deploy(process("consultation").start().script("do", "= 1", "x").end().file())
+    deploy_unchecked(engine, process("consultation").start().script("do", "= 1", "x").end().file())
     before = alone.count()["bpm_process_definition"]
     engine.close()
 

@@ -39,19 +39,20 @@ def test_files_and_folders_are_deployed_with_note_and_tag(prepared: Command, tmp
     assert (found.note, found.version_tag) == ("ทดลอง", "t1")
 
 
-def test_a_way_that_stops_is_warned_of_by_validate_and_deploy_and_is_deployed(
+def test_a_way_that_stops_is_a_warning_for_the_engine_and_refused_by_the_application(
     prepared: Command, tmp_path: Path
 ) -> None:
     (tmp_path / "work.bpmn").write_bytes(process("work").start().user_task("do", groups="nesdc@TH", form="do").xml())
     (tmp_path / "do.form").write_text('{"id": "do", "components": []}', "utf-8")
     files = [str(tmp_path / name) for name in ("work.bpmn", "do.form")]
 
-    checked, deployed = prepared("validate", *files), prepared("deploy", *files)
+    checked = prepared("validate", *files)
 
-    for answer in (checked, deployed):
-        assert answer.exit_code == 0
-        assert re.search(r"work\.bpmn:\S+ .*warning.*way_stops", answer.output), answer.output
-    assert "work version 1: deployed" in deployed.stdout
+    assert checked.exit_code == 0
+    assert re.search(r"work\.bpmn:\S+ .*warning.*way_stops", checked.output), checked.output
+    for refused in (prepared("validate", "--product", *files), prepared("deploy", *files)):
+        assert refused.exit_code == 1
+        assert re.search(r"work\.bpmn:do: way_stops", refused.output), refused.output
 
 
 def test_removing_a_step_of_the_law_names_the_page_that_can_propose_it(prepared: Command, tmp_path: Path) -> None:

@@ -57,13 +57,13 @@ def test_a_finding_quotes_a_cell_as_it_is_written(office, language, message):
         assert [finding.message for finding in describe_problems(validate(files).problems)] == [message]
 
 
-def test_a_wrong_call_blocks_a_proposal_but_not_a_deployment_or_a_rollback(product):
+def test_a_wrong_call_blocks_a_proposal_and_a_deployment(product):
     files = {"a.dmn": dmn(decision("route", literal("abs(m: 1)")))}
 
     with product.engine.unit_of_work(SYSTEM) as uow:
         assert [problem.severity for problem in uow.deployments.check_proposed(files)] == ["error"]
-        assert [problem.severity for problem in uow.deployments.check_proposed(files, goes_back=True)] == ["warning"]
-        uow.deployments.deploy(files)
+        with pytest.raises(DeploymentRejected, match="decision_unknown_argument"):
+            uow.deployments.deploy(files)
 
 
 @pytest.mark.parametrize(("column", "similar"), [("budgte", ["budget"]), ("budget", []), ("from_a_handler", [])])

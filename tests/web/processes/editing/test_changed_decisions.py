@@ -3,6 +3,7 @@
 import pytest
 from sqlalchemy import select
 
+from tests.support.engine.unchecked import deploy_unchecked
 from saanphaen.engine import DeploymentRejected, DiagramSteps
 from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
 from saanphaen.workflows.notifications.models import Notification
@@ -28,7 +29,7 @@ def with_committee_outcome(code):
 def test_an_outcome_is_refused_if_recording_it_fails(product, tmp_path, code, fails):
     engine, files = product.engine, with_committee_outcome(code)
     errors = refused(engine, files)
-    engine.deploy(files)
+    deploy_unchecked(engine, files)
     story = ReviewStory(product, tmp_path / "files")
     story.open_cycle(LAMPANG)
     story.to_draft(LAMPANG)

@@ -6,6 +6,7 @@ from contextlib import closing
 
 from lxml import html
 
+from tests.support.engine.unchecked import deploy_unchecked
 from saanphaen.engine import Actor, ProcessEngine
 from tests.support.engine.stuck_paths import version
 from tests.support.processes.statutory_step import FIRST, SECOND
@@ -31,7 +32,7 @@ def test_the_approver_of_an_older_proposal_sees_the_path_and_cannot_approve(prod
 
 def test_the_migration_pages_say_why_a_plan_stays(product):
     engine, admin = product.engine, product.browser(FIRST, "system_admin@TH")
-    engine.deploy(STUCK)
+    deploy_unchecked(engine, STUCK)
     run = engine.start("p")
     engine.deploy(SOUND)
     plan = engine.plan_migration("p", 1, 2)

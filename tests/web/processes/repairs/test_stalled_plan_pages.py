@@ -21,6 +21,7 @@ from saanphaen.workflows.organization.roles import ADMIN
 from saanphaen.workflows.plans.models import Document
 from saanphaen.workflows.processes.definitions import bundle
 from tests.support.engine.bpmn import process
+from tests.support.engine.unchecked import deploy_unchecked
 from tests.support.pages.form_users import FormUsers, text_at_xpath
 from tests.support.plans.approval_steps import OVER_AT_ONCE
 from tests.support.plans.reviewing_bodies import ReviewStory
@@ -169,7 +170,7 @@ def test_a_plan_that_no_body_has_is_listed_with_its_reason_and_healed_by_its_but
 ) -> None:
     with closing(Product(sqlite_url, tmp_path)) as product:
         story, clerks = ReviewStory(product, tmp_path / "files"), FormUsers(product)
-        product.engine.deploy({"national-review.bpmn": OVER_AT_ONCE})
+        deploy_unchecked(product.engine, {"national-review.bpmn": OVER_AT_ONCE})
         story.open_cycle("TH-50", "TH-52")
         story.to_review("TH-50")
         product.engine.deploy(bundle("national-review"))
