@@ -53,9 +53,7 @@ def problems(engine, files):
 
 def refused(engine, files):
     return [
-        (problem.rule, problem.facts.get("name"))
-        for problem in problems(engine, files)
-        if problem.severity == "error"
+        (problem.rule, problem.facts.get("name")) for problem in problems(engine, files) if problem.severity == "error"
     ]
 
 

@@ -300,7 +300,7 @@ def form_of(world: PermissionSite, who: Identity, endpoint: str, thing: str) -> 
         "cycles.reissue_submit": ANOTHER_DATE,
         "deadlines.give_cause": {"cause": "quorum", "note": "x"},  # in time, so that there is no cause
         "notifications.read_all": {"upto": UNKNOWN_ID},
-        "budget.schedule": {"v:reason": "x"},  # which removes the planned end
+        "budget.schedule": {"reason": "x"},  # which removes the planned end
         "findings.pin": {"uid": "none", "text": "x"},
         # The pages of these two have no form until an object is named, so they cannot supply the version.
         "findings.align": {"node": "none:none", "version:*": ""},

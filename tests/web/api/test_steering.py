@@ -1,10 +1,10 @@
 """A token cannot choose who gets a task in an instance that a person started."""
 
-from tests.support.engine.unchecked import deploy_unchecked
 from tests.support.api.api_models import DESK, OWN, files, post, search, start
 from tests.support.api.client import api
 from tests.support.api.jobs import ANSWER, FORM, activate, deploy, own, report
 from tests.support.engine.bpmn import bundle, process
+from tests.support.engine.unchecked import deploy_unchecked
 
 __all__ = ["api"]
 

@@ -8,7 +8,6 @@ from types import SimpleNamespace
 
 import pytest
 
-from tests.support.engine.unchecked import deploy_unchecked
 from saanphaen.engine import SYSTEM, Actor, InboxFilter, NotAuthorized, TaskList, excluded_users
 from saanphaen.engine.validation import validate
 from saanphaen.web.processes.instances.earlier_answers import _from_first_difference, _is_outdated_decision
@@ -43,6 +42,7 @@ from saanphaen.workflows.plans.process.plan_facts import read_plan_facts
 from saanphaen.workflows.processes.definitions import bundle
 from saanphaen.workflows.processes.step_edits import NewStep, insert_step
 from tests.support.engine.bpmn import process
+from tests.support.engine.unchecked import deploy_unchecked
 
 ADMIN = "system_admin@TH"
 PLANNER = "province_strategy@TH-52"

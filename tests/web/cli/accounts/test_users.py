@@ -123,7 +123,9 @@ def test_an_installation_without_an_administrator_gets_one_back(staffed: Command
     again = staffed("users", "make-administrator", "somsri")
     last = staffed("users", "disable", "somsri")
 
-    assert (made.exit_code, again.exit_code, made.stdout) == (0, 0, "somsri is an administrator.\n")
+    assert (made.exit_code, again.exit_code) == (0, 0)
+    assert made.stdout == "somsri is an administrator.\nThe account was disabled, and is now enabled.\n"
+    assert again.stdout == "somsri is already an administrator.\n"
     assert "ผู้ดูแลระบบ" in next(line for line in staffed("users", "list").stdout.splitlines() if "somsri" in line)
     assert last.exit_code == 1
     assert "this would end the last one" in last.stderr

@@ -191,7 +191,7 @@ def test_administrators_get_a_task_for_an_invitation_that_a_head_cannot_send(lam
     (number,) = lampang.waiting()
     assert (lampang.account(person), lampang.approvers(number)) == (None, {"admin"})
     assert lampang.ask(by, InvitePeople((person,))) == number
-    assert len(lampang.approve("admin", number)) == slips
+    assert len(lampang.approve("admin", number).slips) == slips
     assert lampang.rows(select(AccountAction.kind)) == [("invited_by_slip" if slips else "invited",)]
 
 
@@ -217,7 +217,7 @@ def test_a_head_s_list_invites_whom_it_can_and_makes_one_task_of_the_rest(lampan
 
     assert [letter["To"].addresses[0].username for letter in lampang.deliver()] == ["kong"]
     (number,) = lampang.waiting()
-    assert [slip.name for slip in lampang.approve("admin", number)] == ["นายบุญ สมมติ", "นายมาลี สมมติ"]
+    assert [slip.name for slip in lampang.approve("admin", number).slips] == ["นายบุญ สมมติ", "นายมาลี สมมติ"]
 
 
 def test_an_account_in_use_gets_no_invitation_and_its_owner_hears_of_an_appointment(lampang) -> None:

@@ -3,13 +3,13 @@
 import pytest
 from sqlalchemy import select
 
-from tests.support.engine.unchecked import deploy_unchecked
 from saanphaen.engine import DeploymentRejected, DiagramSteps
 from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
 from saanphaen.workflows.notifications.models import Notification
 from saanphaen.workflows.processes.definitions import bundle
 from saanphaen.workflows.processes.step_edits import NewStep, insert_step
 from tests.acceptance.story import MEETING
+from tests.support.engine.unchecked import deploy_unchecked
 from tests.support.pages.page_text import fetch_page
 from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.plans.signing_files import LAMPANG, add

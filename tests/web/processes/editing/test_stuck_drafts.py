@@ -6,9 +6,9 @@ from contextlib import closing
 
 from lxml import html
 
-from tests.support.engine.unchecked import deploy_unchecked
 from saanphaen.engine import Actor, ProcessEngine
 from tests.support.engine.stuck_paths import version
+from tests.support.engine.unchecked import deploy_unchecked
 from tests.support.processes.statutory_step import FIRST, SECOND
 from tests.support.web import GOVERNOR
 

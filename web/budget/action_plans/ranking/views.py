@@ -102,7 +102,7 @@ def sealed(document_id: int) -> str:
         view = RankedListView(read, document, content, number, ministries=_is_ministries())
         shows_conflicts = number == max(editions) and reads_working_copy(read, document)
         conflicts = funding_conflicts(read, content) if shows_conflicts else []
-        page = _render(view, editions=editions, may_rank=False, state="", step=None, conflicts=conflicts)
+        page = _render(view, editions=editions, may_rank=False, state="", step=None, conflicts=conflicts, error=None)
     log_file_access(file, FileAccessMethod.SHOWN, is_continuation=True)
     return page
 
