@@ -21,6 +21,7 @@ from saanphaen.workflows.processes.step_edits import (
     remove_step,
 )
 from saanphaen.workflows.processes.step_edits.assignees import candidate_group_for_role
+from tests.support.engine.unchecked import deploy_unchecked
 
 REFUSED = Path(__file__).parents[2] / "fixtures" / "refused_edits"
 KINDS = ("remove", "approve_before", "approve_after", "skip", "swap", "role")
@@ -156,7 +157,7 @@ def propose(engine, edit):
 def deploy_without_contracts(engine, files):
     """Deploy files as a release did that knew no contracts."""
     with patch.object(DeclaredSteps, "__call__", return_value=[]):
-        engine.deploy(files)
+        deploy_unchecked(engine, files)
 
 
 def is_accepted(engine, edit):

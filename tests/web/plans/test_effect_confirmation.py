@@ -12,6 +12,7 @@ from sqlalchemy import select
 from saanphaen.web.core.display.people_directory import OrganizationDirectory
 from saanphaen.web.processes.tasks.completion.confirmation import certain_next_step_name
 from saanphaen.workflows.plans.models import Consultation
+from tests.support.engine.unchecked import deploy_unchecked
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.participation.answers import single_form_consultation
 from tests.support.plans.task_steps import (
@@ -67,7 +68,7 @@ def test_closing_a_collection_names_who_has_not_answered_and_is_taken_back(produ
 
 
 def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(product: Product) -> None:
-    product.engine.deploy(single_form_consultation())
+    deploy_unchecked(product.engine, single_form_consultation())
     key = to_the_draft(product)
     draft = product.task(key, "draft")
     with product.engine.unit_of_work(product.holder(PLANNER).actor) as uow:

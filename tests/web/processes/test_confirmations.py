@@ -8,6 +8,7 @@ from flask_babel import force_locale
 from saanphaen.web.processes.repairs.preview import describe_derived_state
 from saanphaen.workflows.processes.tasks.assignment import reassign_task
 from tests.support.engine.bpmn import process
+from tests.support.engine.unchecked import deploy_unchecked
 from tests.support.pages.flashed import DONE, NOT_DONE, assert_confirms_once, confirmations, open_form, tones
 from tests.support.processes.drafts import RISKS
 from tests.support.web import DECIDE_FILE, plan_diagram
@@ -68,7 +69,7 @@ def test_reassigning_a_task_to_its_holder_changes_nothing(drafting):
     ids=["task", "timer", "end", "vacancy", "incident"],
 )
 def test_the_start_page_says_what_became_of_the_case(drafting, build, message):
-    drafting.engine.deploy(build(process("own", "เรื่องทั่วไป").start()).end().file() | dict([DECIDE_FILE]))
+    deploy_unchecked(drafting.engine, build(process("own", "เรื่องทั่วไป").start()).end().file() | dict([DECIDE_FILE]))
     admin = drafting.browser(drafting.holder("system_admin@TH").actor.id)
 
     ((_tone, text),) = confirmations(open_form(admin, "/start?process=own", name="v:subject"), {"v:subject": "ลอง"})

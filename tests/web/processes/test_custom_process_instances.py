@@ -20,6 +20,7 @@ from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.messages import list_notifications
 from saanphaen.workflows.processes.definitions import bundle
 from tests.support.engine.bpmn import Builder, process
+from tests.support.engine.unchecked import deploy_unchecked
 from tests.support.product import Product
 from tests.support.web import Browser
 
@@ -51,7 +52,7 @@ def _as(product: Product, position: str) -> Browser:
 
 
 def _start(product: Product, built: Builder, key: str, subject: str, unit: str = "TH-52") -> str:
-    product.engine.deploy(built.file() | FORMS)
+    deploy_unchecked(product.engine, built.file() | FORMS)
     assert _as(product, ADMIN).post("/start", {"process": key, "unit": unit, "v:subject": subject}).status_code == 303
     return product.engine.instances(process_id=key)[0].id
 

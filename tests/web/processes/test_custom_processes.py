@@ -22,6 +22,7 @@ from saanphaen.workflows.plans.tracking.waiting_for import PendingStep, WaitKind
 from saanphaen.workflows.processes.definitions import bundle
 from saanphaen.workflows.processes.deploy_rules.validation import NOT_APPROVED
 from tests.support.engine.bpmn import Builder, process
+from tests.support.engine.unchecked import deploy_unchecked, start_unchecked
 from tests.support.processes.repairs import WHY, preview_and_repair, repair_form
 from tests.support.product import Product
 from tests.support.web import Browser
@@ -63,7 +64,7 @@ def product(shared_product: Product) -> Product:
     own.user_task("decide", name="พิจารณาคำขอ", groups=BY_ANSWER, form="two").end()
     with product.engine.unit_of_work() as uow:
         add_office(uow.session, "TH-52", kind=UnitKind.AGENCY, name_th="แขวงทางหลวงลำปางที่ 2")
-    product.engine.deploy(own.file() | FORMS)
+    deploy_unchecked(product.engine, own.file() | FORMS)
     return product
 
 
@@ -240,7 +241,7 @@ def test_the_shipped_processes_have_neither_finding() -> None:
 
 
 def test_a_plan_whose_position_does_not_exist_leads_to_its_repair(product: Product, monkeypatch) -> None:
-    run = product.engine.start("change", {"unit": "TH-52", "starting_office": "TH-52"})
+    run = start_unchecked(product.engine, "change", {"unit": "TH-52", "starting_office": "TH-52"})
     (task,) = product.engine.tasks(instance_id=run.id)
     stuck = PendingStep("FY/TH-52", "แผน", "TH-52", "FY", WaitKind.VACANT, task.name, task.id, task.candidate_groups)
     monkeypatch.setattr(

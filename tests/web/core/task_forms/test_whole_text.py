@@ -15,6 +15,7 @@ from saanphaen.web.processes.tasks.completion.error_display import attach_error_
 from saanphaen.workflows.plans.errors import CalendarRefused, InputTooLate, NoticeTooShort, ReasonRequired
 from saanphaen.workflows.plans.models import Opinion
 from tests.support.core.task_forms import TEXT, form, typed
+from tests.support.engine.unchecked import deploy_unchecked
 from tests.support.participation.answers import single_form_consultation
 from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
 from tests.support.plans.task_steps import to_the_draft
@@ -82,7 +83,7 @@ def test_a_refusal_of_the_domain_stands_at_its_field(refused: NoticeTooShort, at
 
 
 def test_three_thousand_opinions_of_an_agency_are_kept_and_answered(product: Product, tmp_path: Path) -> None:
-    product.engine.deploy(single_form_consultation())
+    deploy_unchecked(product.engine, single_form_consultation())
     key, bodies, many = to_the_draft(product), ReviewStory(product, tmp_path / "files"), range(3_000)
     product.act(key, "draft", {"edition": 1})
     invited = product.engine.task(product.task(key, "plan_meeting").id).variables["suggested"]

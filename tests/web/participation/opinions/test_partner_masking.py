@@ -10,6 +10,7 @@ from saanphaen.workflows.core.personal_data.masking import NAME_PLACEHOLDER, NUM
 from saanphaen.workflows.plans.consultation.unamended_drafts import find_unamended_editions
 from saanphaen.workflows.plans.models import Consultation, Observation
 from saanphaen.workflows.simulation.replay.people import agency_position
+from tests.support.engine.unchecked import deploy_unchecked
 from tests.support.files.hostile_files import jpeg
 from tests.support.organization.demo_people import browser_in_position
 from tests.support.pages.page_text import fetch_texts
@@ -46,7 +47,7 @@ def to_the_meeting_with_a_list(product: Product) -> str:
 
 
 def test_texts_are_asked_about_once_and_partners_read_them_without_names(product: Product) -> None:
-    product.engine.deploy(single_form_consultation())
+    deploy_unchecked(product.engine, single_form_consultation())
     key = to_the_meeting_with_a_list(product)
     address = f"/plans/{key}"
     said = [{"sector": "citizen", "speaker": NAME, "on_what": "บ้านลุงอินทร์", "text": f"ขอฝาย โทร {PHONE}"}]

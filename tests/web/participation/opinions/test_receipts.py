@@ -106,7 +106,8 @@ def test_a_correction_is_neither_released_nor_answered_and_a_late_one_is_not_los
     hearing.clock.advance(days=11)
     late = post(hearing, f"{receipt}/correct", {"text": "ขอถนนคอนกรีต"})
     (form,) = html.fromstring(late.text).forms
-    assert (late.status_code, form.action, form.fields["text"], form.fields["next"]) == (409, SAY, "ขอถนนคอนกรีต", "1")
+    assert (late.status_code, form.action) == (409, f"{SAY}?send=1")
+    assert (form.fields["text"], form.fields["next"]) == ("ขอถนนคอนกรีต", "1")
     assert rows(hearing, Opinion.text, Opinion.group_id) == [("ขอถนนลาดยาง", None)]
 
 

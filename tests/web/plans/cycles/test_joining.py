@@ -44,10 +44,11 @@ def test_a_second_cycle_of_the_year_leads_to_joining_with_dates_from_today(produ
     assert asked.xpath("//input[@name='unit'][@checked]/@value") == ["TH-58"]
     assert not asked.xpath("//input[@name='unit'][@value='TH-52' or @value='NU1']")
     shown = clerks.send(NESDC, asked, "/units#will")
+    other_window = clerks.send(NESDC, clerks.read(NESDC, link), "/units#will")
     assert "แม่ฮ่องสอน" in text_at_xpath(shown, "//*[@id='will']")
     assert product.open(f"{CYCLE}/TH-58") == []
     board = clerks.send(NESDC, shown, "/units#will")
-    twice = clerks.send(NESDC, shown, "/units#will")
+    twice = clerks.send(NESDC, other_window, "/units#will")
 
     assert "TH-58" in rows(html.tostring(board, encoding="unicode"))
     assert "อยู่ในรอบแล้ว" in text_at_xpath(twice, "//*[@id='messages']")

@@ -10,6 +10,7 @@ from lxml import html
 from saanphaen.workflows.organization.positions.capacities import names_of_people
 from saanphaen.workflows.processes.definitions import form
 from tests.support.engine.bpmn import process
+from tests.support.engine.unchecked import deploy_unchecked
 from tests.support.product import Product
 from tests.support.web import GOVERNOR, PLANNERS
 
@@ -37,7 +38,7 @@ def test_the_checker_sees_the_added_field_and_his_reason_stays_his(tmp_path: Pat
     plan.user_task("check", name="ตรวจวงเงิน", groups=GOVERNOR, form="check")
     plan.user_task("amend", groups=PLANNERS, form="plan-amend").end()
     forms = {"plan-draft.form": json.dumps(drafting).encode(), "check.form": json.dumps(CHECK).encode()}
-    product.engine.deploy({**plan.file(), **forms, "plan-amend.form": form("plan-amend") or b""})
+    deploy_unchecked(product.engine, {**plan.file(), **forms, "plan-amend.form": form("plan-amend") or b""})
     product.engine.start("provincial-plan", business_key="p", variables={"unit": "TH-52"})
 
     def page(step: str) -> html.HtmlElement:

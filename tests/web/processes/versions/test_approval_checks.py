@@ -15,7 +15,7 @@ from saanphaen.workflows.notifications.messages import list_notifications
 from saanphaen.workflows.organization.models import PositionAppointment
 from saanphaen.workflows.organization.positions.appointments import end_appointment
 from tests.support.engine.bpmn import process
-from tests.support.engine.unchecked import deploy_unchecked
+from tests.support.engine.unchecked import deploy_unchecked, start_unchecked
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.pages.form_users import send_drawn_form
 from tests.support.processes.drafts import revision
@@ -41,7 +41,7 @@ def assert_refused_everywhere(product: Product, files, rules: set[str]) -> None:
 
 
 def test_a_way_that_stops_is_neither_deployed_nor_proposed(product: Product) -> None:
-    files = files_of(process("plan").start().user_task("sign", groups=GOVERNOR, form="decide"))
+    files = files_of(process("open").start().user_task("sign", groups=GOVERNOR, form="decide"))
 
     assert_refused_everywhere(product, files, {"way_stops"})
 
@@ -89,14 +89,14 @@ def test_the_page_of_a_version_shows_a_warning_that_had_an_example_path(product:
 
 
 def test_a_step_of_the_law_cannot_be_removed_by_a_direct_deployment(product: Product) -> None:
-    product.engine.deploy(statutory_process_files())
+    deploy_unchecked(product.engine, statutory_process_files())
 
     with pytest.raises(DeploymentRejected, match="required_step"):
-        product.engine.deploy(statutory_process_files(resolution=False))
+        deploy_unchecked(product.engine, statutory_process_files(resolution=False))
 
 
 def test_a_step_of_the_law_goes_only_when_its_change_is_named_and_confirmed(product: Product) -> None:
-    product.engine.deploy(statutory_process_files())
+    deploy_unchecked(product.engine, statutory_process_files())
     admin, second = (product.browser(one, "system_admin@TH") for one in (FIRST, SECOND))
     without = tuple(statutory_process_files(resolution=False).items())
 
@@ -116,13 +116,13 @@ def test_a_step_of_the_law_goes_only_when_its_change_is_named_and_confirmed(prod
 
 
 def test_a_step_that_the_law_has_asked_for_since_the_approval_holds_the_version_up(product: Product) -> None:
-    product.engine.deploy(statutory_process_files(resolution=False))
+    deploy_unchecked(product.engine, statutory_process_files(resolution=False))
     tomorrow = product.clock.now() + dt.timedelta(days=1)
     with product.engine.unit_of_work(ADMIN) as uow:
         draft = uow.proposals.submit(statutory_process_files(resolution=False), note="n", effective_at=tomorrow)
     with product.engine.unit_of_work(OTHER) as uow:
         uow.proposals.approve(draft.id, revision=draft.revision)
-    product.engine.deploy(statutory_process_files())
+    deploy_unchecked(product.engine, statutory_process_files())
 
     product.clock.advance(days=2)
     product.engine.run_due()
@@ -132,7 +132,7 @@ def test_a_step_that_the_law_has_asked_for_since_the_approval_holds_the_version_
 
 
 def test_whoever_has_edited_is_an_author_and_the_page_says_that_nobody_is_left(product: Product) -> None:
-    product.engine.deploy(statutory_process_files())
+    deploy_unchecked(product.engine, statutory_process_files())
     with product.engine.unit_of_work(OTHER) as uow:
         draft = uow.drafts.begin_from(uow.deployments.latest("plan").id, title="ร่าง")
     for actor, files in (
@@ -165,7 +165,7 @@ def test_whoever_has_edited_is_an_author_and_the_page_says_that_nobody_is_left(p
 )
 def test_a_position_that_is_none_is_not_deployed(product: Product, groups: str, rule: str) -> None:
     with pytest.raises(DeploymentRejected) as refused:
-        product.engine.deploy(statutory_process_files(groups=groups))
+        deploy_unchecked(product.engine, statutory_process_files(groups=groups))
 
     assert [(one.rule, one.element_id) for one in refused.value.problems if one.severity == "error"] == [(rule, "sign")]
 
@@ -180,9 +180,9 @@ def test_nobodys_task_is_stuck_and_reaches_whoever_can_appoint(product: Product)
                 if one.kind is MessageKind.NOBODYS_TASK
             ]
 
-    product.engine.deploy(statutory_process_files(resolution=False, groups='="governor@" + unit'))
+    deploy_unchecked(product.engine, statutory_process_files(resolution=False, groups='="governor@" + unit'))
     for unit in ("TH-XX", "TH-81", "TH-50"):
-        product.engine.start("plan", variables={"unit": unit})
+        start_unchecked(product.engine, "plan", {"unit": unit})
     assert sorted(map(str, told())) == ["governor@TH-81", "governor@TH-XX"]
     product.clock.advance(hours=1)
     with product.engine.unit_of_work() as uow:
@@ -199,7 +199,7 @@ def test_nobodys_task_is_stuck_and_reaches_whoever_can_appoint(product: Product)
 
 
 def test_the_legal_grounds_are_kept_while_the_files_are_chosen_again(product: Product) -> None:
-    product.engine.deploy(statutory_process_files())
+    deploy_unchecked(product.engine, statutory_process_files())
     admin = product.browser(FIRST, "system_admin@TH")
     asked = admin.deploy(*statutory_process_files(resolution=False).items())
 
