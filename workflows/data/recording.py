@@ -11,17 +11,19 @@ import datetime as dt
 from collections.abc import Callable, Collection, Iterable
 from dataclasses import replace
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import Actor
 from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_date
 from saanphaen.workflows.core.numbers import without_exponent
 from saanphaen.workflows.data import expiry
 from saanphaen.workflows.data.comparison import ObservationComparer
 from saanphaen.workflows.data.errors import InvalidLink, UnconfirmedJump
 from saanphaen.workflows.data.matching import SeriesMatcher, TargetSeries
 from saanphaen.workflows.data.measures import set_archived
-from saanphaen.workflows.data.models import Measure
+from saanphaen.workflows.data.models import Batch, Measure
 from saanphaen.workflows.data.observations import Changes, Observation, ObservationOrigin
 from saanphaen.workflows.data.permissions import DataAccess, access_of
 from saanphaen.workflows.data.versions import SeriesVersionHistory, Version, add_batch, append_versions, lock_catalogue
@@ -61,10 +63,12 @@ def record(
 
     Raises:
         NotAuthorized: The actor may not change one of the measures, or may not add one.
+        DateInFuture: The publication date is after today.
         UnconfirmedJump: A number differs more than tenfold from a stored one, and `confirmed` is false.
     """
     lock_catalogue(session, catalogue)
     access = access_of(session, actor, now)
+    _ensure_published(session, catalogue, origin.published_on, day_of(now))
     matching, comparison = _compare(session, catalogue, list(observations), origin, access=access, requested=requested)
     changes = comparison.changes
     if not confirmed and (jumps := changes.jumps):
@@ -123,6 +127,13 @@ def _compare(
     changes.new_series = len(matching.series) - len(stored)
     changes.measure_ids = [measure.id for measure in matching.measures.values()]
     return matching, comparison
+
+
+def _ensure_published(session: Session, catalogue: str, published_on: dt.date | None, today: dt.date) -> None:
+    """Refuse a publication date in the future, unless a corrected value keeps one that is stored."""
+    if published_on and published_on > today:
+        stored = select(Batch.published_on).where(Batch.catalogue == catalogue, Batch.published_on == published_on)
+        ensure_recorded_date(published_on, today, field="published_on", stored=session.scalar(stored.limit(1)))
 
 
 def _versions_to_store(

@@ -47,7 +47,7 @@ def import_opinions(uow, file, choices):
 
 
 def import_holidays(uow, file, choices):
-    parsed = read_table(uow.session, HolidayReader(find_area, "TH"), open_holidays(file), choices)
+    parsed = read_table(uow.session, HolidayReader(find_area, "TH", today=uow.now.date()), open_holidays(file), choices)
     stored = add_import(uow, ImportKind.HOLIDAYS, "", "list.xlsx", parsed)
     change = CalendarChange(add=[line.holiday for line in load_holidays(stored.content).lines])
     return changes.submit(uow, ChangeCalendar(change, "x", import_id=stored.id)).result

@@ -78,17 +78,16 @@ def answer(browser, page, **more):
 
 
 @pytest.mark.parametrize(
-    ("amounts", "values", "quoted", "baht"),
+    ("amounts", "quoted", "baht"),
     [
-        (["2,000,000,000"], {}, "2,000,000,000", 2_000_000_000),
-        (["19,000,000", "19,000,000"], {}, "38,000,000", 38_000_000),
-        (["1,000"], {"as_of:year": 2568}, "2568", 1_000),
+        (["2,000,000,000"], "2,000,000,000", 2_000_000_000),
+        (["19,000,000", "19,000,000"], "38,000,000", 38_000_000),
     ],
 )
-def test_an_implausible_letter_is_recorded_only_after_confirmation(office, amounts, values, quoted, baht):
+def test_an_implausible_letter_is_recorded_only_after_confirmation(office, amounts, quoted, baht):
     planner = planner_with_year(office)
 
-    asked = send(planner, *amounts, reference="1", **values)
+    asked = send(planner, *amounts, reference="1")
 
     assert quoted in html.fromstring(asked.text).xpath("string(//*[@data-questions])")
     assert f'value="{amounts[0]}"' in answer(planner, asked, effects_leave="1").text

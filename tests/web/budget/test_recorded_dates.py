@@ -7,6 +7,9 @@ from dataclasses import replace
 import pytest
 from lxml import html
 
+from saanphaen.web.api.common.problems import ApiProblem
+from saanphaen.web.api.v2.form_answers import read_submission
+from saanphaen.workflows.budget.action_plans.ministries.models import MinistryAnswer
 from saanphaen.workflows.budget.contracts.commands import amend_contract, record_contract
 from saanphaen.workflows.budget.ledger.contracts.values import Terms
 from saanphaen.workflows.budget.ledger.models import ContractVersion
@@ -17,12 +20,17 @@ from saanphaen.workflows.budget.project_changes.models import ChangeDecision
 from saanphaen.workflows.budget.project_changes.values import ProjectChangeStep
 from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.calendar.recorded_dates import DateOutOfOrder
+from saanphaen.workflows.plans.models import Decision
+from tests.support.budget.action_plans import ActionOffice
+from tests.support.budget.budget_pages import planner_with_year, send, total
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.progress import ReportOffice
 from tests.support.budget.project_changes import CUT, ChangeOffice
+from tests.support.budget.screening import submit_projects
 from tests.support.core.task_forms import date_fields
 from tests.support.pages.edit_forms import OpenForm
-from tests.support.pages.recorded_dates import message_at
+from tests.support.pages.recorded_dates import message_at, question_at, tick_and_send
+from tests.support.plans.paper_records import ADOPTED, ago
 
 PROJECT = "/budget/1/projects/1"
 YEAR_START = dt.date(2026, 10, 1)
@@ -74,9 +82,9 @@ def test_a_contract_from_before_the_ledger_is_recorded_once_its_work_has_a_plann
     prefix = "v:" if "v:planned_end:day" in schedule.values else ""
     assert schedule.send(date_fields("planned_end", dt.date(2027, 6, 30), prefix=prefix)).status_code == 303
     asked = OpenForm(planner, refused, "signed_on:day").send()
-    assert "ก่อนวันเริ่มปีงบประมาณ ถูกต้องหรือไม่" in asked.text
+    assert "ก่อนวันเริ่มปีงบประมาณ ถูกต้องหรือไม่" in question_at(asked, "signed_on:day")
 
-    assert OpenForm(planner, asked, "sure").send().status_code == 303
+    assert tick_and_send(planner, asked).status_code == 303
     assert [row.signed_on for row in office.rows(ContractVersion)] == [on_paper]
 
 
@@ -122,11 +130,16 @@ def test_a_decision_on_a_change_is_not_before_its_year_and_is_confirmed_if_befor
         assert "1 ตุลาคม 2569" in message_at(refused, "v:document_date:day")
         again = OpenForm(planner, refused, "v:document_date:day")
         asked = again.send({"v:outcome": "approve", **date_fields("document_date", YEAR_START)})
-        assert "ก่อนวันที่บันทึกเรื่องนี้เข้าระบบ ถูกต้องหรือไม่" in asked.text
+        assert "ก่อนวันที่บันทึกเรื่องนี้เข้าระบบ ถูกต้องหรือไม่" in question_at(asked, "v:document_date:day")
         assert office.rows(ChangeDecision) == []
 
-        assert OpenForm(planner, asked, "sure").send().status_code == 303
-        assert [(row.dated, row.reference) for row in office.rows(ChangeDecision)] == [(YEAR_START, "นร 0712/15")]
+        variables = {"document_number": "1", "outcome": "approve", "comment": "x", "document_date": str(YEAR_START)}
+        with office.app.test_request_context(), pytest.raises(ApiProblem, match="confirm it on the task's page"):
+            run(office, read_submission, office.task_of(change), variables, None)
+
+        assert tick_and_send(planner, asked, {"v:outcome": "approve"}).status_code == 303
+        (decision,) = office.rows(ChangeDecision)
+        assert (decision.dated, decision.reference, decision.comment) == (YEAR_START, "นร 0712/15", "เห็นควร")
 
 
 def test_a_paper_resolution_out_of_order_is_refused_before_a_colleague_is_asked(sqlite_url, tmp_path):
@@ -137,3 +150,77 @@ def test_a_paper_resolution_out_of_order_is_refused_before_a_colleague_is_asked(
 
         with pytest.raises(DateOutOfOrder):
             office.submit(replace(record, letter=replace(record.letter, dated=YEAR_START - DAY)))
+
+
+@pytest.mark.parametrize(("time", "year"), [("00:30", 2570), ("23:30", 2027)])
+def test_today_is_the_day_in_thailand_in_either_era(office, time, year):
+    today = dt.date(2027, 2, 10)
+    office.clock.set(f"{today}T{time}:00+07:00")
+    planner = office.browser("planner")
+    form = OpenForm(planner, f"{PROJECT}/contracts/new", "signed_on:day")
+
+    refused = form.send({"value": "1,000,000", **signed(today + DAY), "signed_on:year": year})
+    assert "10 กุมภาพันธ์ 2570" in message_at(refused, "signed_on:day")
+
+    assert OpenForm(planner, refused, "signed_on:day").send({"signed_on:day": 10}).status_code == 303
+    assert [row.signed_on for row in office.rows(ContractVersion)] == [today]
+
+
+def test_a_letter_of_allotment_with_a_wrong_year_is_refused_or_asked_about(sqlite_url, tmp_path):
+    with closing(ActionOffice(sqlite_url, tmp_path, opened=False)) as office:
+        planner = planner_with_year(office)
+
+        refused = send(planner, "1,000", reference="1", **{"as_of:year": 2567})
+        assert "1 ตุลาคม 2568" in message_at(refused, "v:as_of:day")
+        asked = OpenForm(planner, refused, "v:as_of:day").send(date_fields("as_of", dt.date(2025, 10, 1)))
+        assert "ถูกต้องหรือไม่" in question_at(asked, "v:as_of:day")
+
+        assert tick_and_send(planner, asked).status_code == 303
+        assert total(office).allotted == 1_000_00
+
+
+def test_a_ministrys_answer_is_not_in_the_future_and_is_asked_about_before_the_submission(sqlite_url, tmp_path):
+    with closing(ActionOffice(sqlite_url, tmp_path)) as office:
+        submit_projects(office)
+        planner = office.browser("planner")
+        form = OpenForm(planner, f"{office.url}/answers/bridge")
+
+        refused = form.send({"v:answer": "accepted", "v:letter": "คค 1/5", **date_fields("dated", ADOPTED + DAY)})
+        assert "24 พฤศจิกายน 2569" in message_at(refused, "v:dated:day")
+        asked = OpenForm(planner, refused).send(date_fields("dated", ago(365)))
+        assert "ก่อนวันที่ส่งแผน" in question_at(asked, "v:dated:day")
+
+        assert OpenForm(planner, asked).send(date_fields("dated", ADOPTED)).status_code == 303
+        assert [answer.dated for answer in office.rows(MinistryAnswer)] == [ADOPTED]
+
+
+def test_an_actual_end_before_the_fiscal_year_is_asked_about(office):
+    agency = office.browser("agency")
+    form = OpenForm(agency, "/budget/1/progress/report?project=1", "v:progress:1:expected_end")
+    entries = {"answer": "changed", "milestone": "finished", "percent": "100", "expected_end": "11/2568"}
+
+    asked = form.send({f"v:progress:1:{name}": text for name, text in entries.items()})
+
+    assert "ก่อนเริ่มปีงบประมาณ" in asked.text
+    assert tick_and_send(agency, asked).status_code == 303
+
+
+def test_an_action_plans_resolution_from_before_the_adoption_can_be_recorded(sqlite_url, tmp_path):
+    with closing(ActionOffice(sqlite_url, tmp_path)) as office:
+        office.play_to("committee_resolution")
+        office.clock.advance(hours=1)
+        secretary, task = office.browser("secretary"), office.task("committee_resolution")
+        form = OpenForm(secretary, f"/tasks/{task.id}", "v:meeting_date:day")
+        approve = {"v:outcome": "approve"}
+        resolution = {"v:meeting_no": "3/2569", "v:comment": "ตามที่เสนอ", "v:meeting_time:time": "23:00", **approve}
+
+        refused = form.send(resolution | date_fields("meeting_date", ADOPTED))
+        assert "ยังไม่ถึง" in message_at(refused, "v:meeting_time:time")
+        asked = OpenForm(secretary, refused, "v:meeting_date:day").send(approve | date_fields("meeting_date", ago(91)))
+        assert "60 วัน" in question_at(asked, "v:meeting_date:day")
+        done = tick_and_send(secretary, asked, approve)
+        if done.status_code == 200:
+            done = OpenForm(secretary, done, "effects").send()
+
+        assert done.status_code == 303
+        assert [decision.meeting_date for decision in office.rows(Decision)] == [ago(91)]

@@ -238,6 +238,17 @@ def test_a_file_is_shown_line_by_line_mended_and_taken(drafting: Product) -> Non
     assert 'href="/holidays/announced"' not in browser.get(done.location).text
 
 
+def test_a_holiday_announced_in_the_future_is_imported_once_its_date_is_corrected(drafting):
+    browser = switched_browser(drafting, ADMIN)
+    content = "วันที่;ชื่อวันหยุด;วันที่ประกาศ\n3/3/2570;วันหยุดพิเศษ;5/1/2579\n"
+
+    shown = browser.post("/holidays/import", {"file": (io.BytesIO(content.encode()), "a.csv")})
+    assert ("วันที่ประกาศเป็นวันในอนาคต" in shown.text, ticked(shown.text)) == (True, [])
+
+    corrected = OpenForm(browser, shown, "text").send({"text": content.replace("2579", "2569"), "act": "preview"})
+    assert ticked(corrected.text) == ["2027-03-03|TH|วันหยุดพิเศษ"]
+
+
 def test_a_workbook_is_read_as_the_table_that_it_shows(drafting: Product) -> None:
     book, file = Workbook(), io.BytesIO()
     assert book.active is not None

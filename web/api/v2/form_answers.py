@@ -25,6 +25,7 @@ from saanphaen.workflows.plans.process.completion import Submission
 
 Inputs = dict[str, list[str]]
 _MAX_ERRORS: Final = 20
+_CONFIRM_ON_PAGE: Final = "If the earlier date is right, a person must confirm it on the task's page."
 
 
 def read_submission(uow: UnitOfWork, task: Task, variables: Mapping[str, object], action: str | None) -> Submission:
@@ -56,11 +57,13 @@ def read_submission(uow: UnitOfWork, task: Task, variables: Mapping[str, object]
                 value = variables[field.key]
                 inputs |= _list_inputs(node, value) if field.type is FieldType.LIST else _field_inputs(field, value)
     bound = form.submit(task.variables, inputs)
-    if bound.to_confirm:  # a program cannot answer "Are you sure?", so only refusals count
+    # A program cannot answer "Are you sure?". Only refusals count, and a date before the event that it answers.
+    if bound.to_confirm and not bound.asks_at_field:
         bound = form.submit(task.variables, {**inputs, SURE: [bound.to_confirm]})
     if bound.errors:
         errors = [f"`{control.field.key}`: {message}" for control, message in bound.labelled_errors()]
-        raise _form_error(" ".join(errors[:_MAX_ERRORS]))
+        remedy = [_CONFIRM_ON_PAGE] if bound.asks_at_field else []
+        raise _form_error(" ".join([*errors[:_MAX_ERRORS], *remedy]))
     outcome = str(bound.outcome.value) if bound.outcome else None
     values = {**undeclared, **bound.values}
     return Submission(values=values, outcome=outcome, comment=bound.reason or action, labels=bound.words)

@@ -160,7 +160,7 @@ def import_(ctx: click.Context, *, file: Path, area: str, choices: Choices, note
     from saanphaen.web.cli.language import use_language
     from saanphaen.web.core.text.areas import find_area
     from saanphaen.web.core.text.imports.causes import file_notices
-    from saanphaen.workflows.core.calendar import CalendarChange
+    from saanphaen.workflows.core.calendar import CalendarChange, day_of
     from saanphaen.workflows.deadlines.holidays.imports import HolidayProblem, open_holidays
     from saanphaen.workflows.deadlines.holidays.stored_imports import HolidayReader, close_import, load_holidays
     from saanphaen.workflows.imports.models import ImportKind
@@ -172,7 +172,8 @@ def import_(ctx: click.Context, *, file: Path, area: str, choices: Choices, note
     areas_of_code(area)
     with use_language("en"), open_installation() as engine, engine.reading() as read:
         cells = open_holidays(load_file(file), with_hidden=reads_hidden(choices))
-        parsed = read_rows(read.session, HolidayReader(find_area, area), cells, choices, dry_run=dry_run)
+        reader = HolidayReader(find_area, area, today=day_of(read.now))
+        parsed = read_rows(read.session, reader, cells, choices, dry_run=dry_run)
     holiday_list = load_holidays(parsed.content)
     for notice in file_notices(holiday_list.findings):
         click.echo(notice, err=True)

@@ -2,6 +2,8 @@
 
 A confirmation page shows these "questions". Confirming resubmits the form with a "mark", a fingerprint of the doubtful
 answers, in the field `sure`. An answer that has changed since is therefore asked about again.
+
+A date before the event that it answers is asked about at its field instead, where the user has to tick a box.
 """
 
 from __future__ import annotations
@@ -33,6 +35,7 @@ class Questions:
     mark: str = ""  # the value of the field `sure` that accepts exactly these answers
     # Whether the user has yet to confirm them.
     are_open: bool = False
+    asking_form: BoundForm | None = None  # the form with its checkbox, if an open question belongs at its field
 
 
 class OpenQuestions(Exception):
@@ -60,6 +63,8 @@ class PageForm(TaskForm):
         if not has_request_context() or request.method != "POST" or any(request.files.values()):
             return super().submit(variables, typed)
         bound, questions = read_answers(self, variables, typed)
+        if questions.asking_form:
+            return questions.asking_form
         if questions.are_open:
             raise OpenQuestions(bound, questions)
         bound.confirmed = questions.mark  # a preview that follows does not ask again
@@ -84,9 +89,10 @@ def read_answers(form: TaskForm, variables: Mapping[str, object], typed: RawInpu
         bound.errors = bound.errors or (notice,)
     elif mark and all(error.asked for error in bound.errors):
         are_open = not read_confirmed_marks(typed).issuperset(mark.split())
-        questions = Questions([error.message for error in bound.errors], mark, are_open)
+        asking_form = bound if are_open and bound.asks_at_field else None
+        questions = Questions([error.message for error in bound.errors], mark, are_open, asking_form)
         bound = TaskForm.submit(form, variables, {**answers, SURE: [mark]})
-    bound.to_confirm = bound.confirmed = ""  # only the confirmation page accepts questions, never the form
+    bound.to_confirm = bound.confirmed = ""  # only the confirmation page or the `asking_form` accepts questions
     bound.errors = tuple(replace(error, confirmation_id="") for error in bound.errors)
     return bound, questions
 

@@ -20,6 +20,10 @@ WIDE_DATE_LIMITS: Final[DateRange] = {"earliest": limit_years_from_today(-60), "
 """The limits for a date that may be far in the past or future."""
 PAST_DATE_LIMITS: Final[DateRange] = {"earliest": [limit_years_from_today(-60), limit_years_from_today(-5, ask=True)]}
 """The usual limits of a `PastDay`, which adds today as the latest day."""
+RECENT_DATE_LIMITS: Final[DateRange] = {
+    "earliest": [limit_years_from_today(-60), {"day": TODAY, "days": -360, "ask": True}]
+}
+"""The limits of a new order or letter that answers no dated event. They ask about a date with last year's number."""
 ANY_PAST_DATE: Final[DateRange] = {"earliest": limit_years_from_today(-60)}
 """The limits of a `PastDay` for which an old date is no sign of a mistake, as in a search."""
 DUE_DATE_LIMITS: Final[DateRange] = {

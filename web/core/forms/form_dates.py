@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Callable, Collection
+from functools import cached_property
 from typing import Final
 
 from flask_babel import LazyString, ngettext
@@ -54,7 +55,8 @@ def reference_date_descriptions() -> dict[str, str]:
 
 def task_reference_dates(read: Reading, task: Task, *, plans: Collection[str] = ()) -> Days:
     """Return the reference dates for a task's form. They are loaded only when a limit needs them."""
-    return Days(_TaskDateLookup(read, task, plans).known, holiday_name_lookup(read, unit_of(task.candidate_groups)))
+    lookup = _TaskDateLookup(read, task, plans)
+    return Days(lookup.known, holiday_name_lookup(read, unit_of(task.candidate_groups)), lookup.may_be_from_paper)
 
 
 class _TaskDateLookup:
@@ -65,7 +67,14 @@ class _TaskDateLookup:
         self._task = task
         self._plans = plans
         self._cache: dict[str, KnownDay | None] = {}
-        self._days: TaskMilestones | None = None
+
+    @cached_property
+    def _days(self) -> TaskMilestones:
+        return TaskMilestones(self._read.session, self._task, today=bangkok_date(self._read.now), plans=self._plans)
+
+    def may_be_from_paper(self, name: str, day: dt.date) -> bool:
+        """Return whether a day may precede the named date, because that only says when paper work was entered."""
+        return name.startswith(PLAN_DAY) and self._days.may_be_from_paper(PlanDay(name.removeprefix(PLAN_DAY)), day)
 
     def known(self, name: str) -> KnownDay | None:
         """Return the date that a limit refers to, or None if the name is unknown or the date is not set yet."""
@@ -78,11 +87,8 @@ class _TaskDateLookup:
         if description is None:
             return None
         if name == CASE_STARTED:
-            return KnownDay(bangkok_date(self._read.instances.get(self._task.instance_id).started_at), description)
-        if self._days is None:
-            self._days = TaskMilestones(
-                self._read.session, self._task, today=bangkok_date(self._read.now), plans=self._plans
-            )
+            started_at = self._read.instances.get(self._task.instance_id).started_at
+            return KnownDay(bangkok_date(started_at), description, is_answered=True)
         kind = name.partition(":")[2]
         day = self._days.due(kind) if name.startswith(CYCLE_DUE) else self._days.of(PlanDay(kind))
         if day is None:

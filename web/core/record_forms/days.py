@@ -47,7 +47,7 @@ class Day(FormField[Value]):
         self.within = within or self.usual_limits
         self.stored_days: Collection[dt.date | None] = ()
         self.after: Sequence[EventDay] = ()  # An earlier date is refused.
-        self.usually_after: Sequence[EventDay] = ()  # An earlier date must be confirmed.
+        self.usually_after: Sequence[EventDay] = ()  # An earlier date must be confirmed at the field.
 
     def limits(self) -> tuple[Limit, ...]:
         """Return the limits for the renderer, in the reader's language."""
@@ -158,4 +158,4 @@ class TypedDay(PastDay[dt.date]):
 def _known_day(day: dt.date, event: EventDay) -> KnownDay:
     """Return an event as the renderer's limit, with the message that the domain gives for an earlier date."""
     refusal = why_too_early(dt.date.min, event, field="")
-    return KnownDay(day, _(event.description), specific_error_message(refusal) if refusal else "")
+    return KnownDay(day, _(event.description), specific_error_message(refusal) if refusal else "", is_answered=True)

@@ -46,7 +46,7 @@ class AnswerChecker:
                 replace(limit, message=self.render_message(limit.message, scope)): self._reference_day(limit, scope)
                 for limit in form_field.limits
             }
-            issues += list(limit_violations(limits, node.id, day, label=form_field.label))[:1]
+            issues += list(limit_violations(limits, node.id, day, label=form_field.label, days=self.days))[:1]
         if condition_issue := find_first_issue(
             form_field.checks, node.id, value, scope, evaluate=self.evaluate, render_text=self.render_message
         ):
@@ -59,7 +59,10 @@ class AnswerChecker:
         if not issues:
             return None
         return AnswerIssue(
-            " ".join(issue.message for issue in issues), refuses=False, mark="".join(issue.mark for issue in issues)
+            " ".join(issue.message for issue in issues),
+            refuses=False,
+            mark="".join(issue.mark for issue in issues),
+            asks_at_field=any(issue.asks_at_field for issue in issues),
         )
 
     def _reference_day(self, limit: Limit, scope: Mapping[str, object]) -> KnownDay | None:

@@ -171,6 +171,7 @@ class TaskForm:
         bound = bind_submission(parsed, Feedback(messages, open_issues))
         bound.outcome = parsed.outcome()
         bound.to_confirm = unconfirmed_marks
+        bound.asks_at_field = any(issue.asks_at_field for issue in open_issues.values())
         bound.confirmed = " ".join(sorted(confirmed_marks & {issue.mark for issue in issues.values()}))
         if not bound.errors:
             bound.values = self._visible_values(parsed)

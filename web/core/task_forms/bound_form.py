@@ -210,6 +210,7 @@ class BoundForm:
     values: Mapping[str, object] = dataclasses.field(default_factory=dict)
     outcome: Option | None = None
     to_confirm: str = ""  # The value that the browser sends to confirm the questioned answers.
+    asks_at_field: bool = False  # Whether one of the open questions must be answered on the form itself.
     confirmed: str = ""  # The fingerprints of the answers that the user has already confirmed.
     typed: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)  # All submitted inputs.
 

@@ -42,6 +42,7 @@ class AnswerIssue:
     refuses: bool
     mark: str  # A hash that includes the answer, so that a changed answer must be confirmed again.
     nearest: dt.date | None = None  # The nearest allowed day.
+    asks_at_field: bool = False  # The user ticks a box on the form, because a confirmation page is easy to click past.
 
 
 def read_checks(raw_checks: object) -> tuple[Check, ...]:

@@ -28,6 +28,7 @@ class KnownDay:
     day: dt.date
     description: str
     refusal: str = ""
+    is_answered: bool = False  # Whether the limited date answers this event, as a decision answers its request.
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,6 +54,8 @@ class Days:
 
     reference_day: Callable[[str], KnownDay | None] = lambda _name: None
     holiday_name: Callable[[dt.date], str] = lambda _day: ""
+    # Whether a day can belong to work on paper, which reached the system only on the named reference day.
+    may_be_from_paper: Callable[[str, dt.date], bool] = lambda _name, _day: False
 
 
 def read_limits(properties: Mapping[str, object]) -> tuple[Limit, ...]:
@@ -93,7 +96,7 @@ def as_local_date(value: object) -> dt.date | None:
 
 
 def limit_violations(
-    limits: Mapping[Limit, KnownDay | None], node_id: str, day: dt.date, *, label: str
+    limits: Mapping[Limit, KnownDay | None], node_id: str, day: dt.date, *, label: str, days: Days
 ) -> Iterator[AnswerIssue]:
     """Yield an issue for each limit that a day violates.
 
@@ -108,11 +111,12 @@ def limit_violations(
             and dt.MINYEAR + _CENTURY < reference.day.year < dt.MAXYEAR - _CENTURY
             and (excess_days < 0 if limit.side == EARLIEST else excess_days > 0)
         ):
-            violations.append((limit, reference, excess_days))
-    # Sort rejections before warnings, then by the size of the excess, then custom messages first.
-    for limit, reference, excess_days in sorted(
-        violations, key=lambda violation: (violation[0].can_be_confirmed, -abs(violation[2]), not violation[1].refusal)
-    ):
+            if excess_days < 0 and not limit.can_be_confirmed and days.may_be_from_paper(limit.day, day):
+                question = replace(limit, can_be_confirmed=True, message="")
+                violations.append((question, replace(reference, is_answered=True), excess_days))
+            else:
+                violations.append((limit, reference, excess_days))
+    for limit, reference, excess_days in sorted(violations, key=lambda violation: _priority(*violation)):
         boundary = day - dt.timedelta(days=excess_days)
         message = (
             _confirmation_message(limit, reference, day)
@@ -122,7 +126,17 @@ def limit_violations(
         yield replace(
             create_issue(node_id, day, message, refuses=not limit.can_be_confirmed),
             nearest=None if limit.can_be_confirmed else boundary,
+            asks_at_field=_asks_at_field(limit, reference),
         )
+
+
+def _priority(limit: Limit, reference: KnownDay, excess_days: int) -> tuple[bool, bool, int, bool]:
+    """Sort rejections first, then questions at the field, then by the size of the excess, then custom messages."""
+    return limit.can_be_confirmed, not _asks_at_field(limit, reference), -abs(excess_days), not reference.refusal
+
+
+def _asks_at_field(limit: Limit, reference: KnownDay) -> bool:
+    return limit.can_be_confirmed and limit.side == EARLIEST and reference.is_answered
 
 
 def holiday_warning(node_id: str, day: dt.date, name: str) -> AnswerIssue:

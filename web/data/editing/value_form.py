@@ -75,6 +75,7 @@ class ValueForm(Form):
         initial = self._initial_values(read)
         super().__init__(initial | {"shown": initial.get("number", "")})
         self.change("target", choices=self._targets)
+        self.change("published_on", stored_days=[initial.get("published_on")])
         if measure.unit:
             self.change("number", label=f"{_('Numeric value')} ({measure.unit})")
 

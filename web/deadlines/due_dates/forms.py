@@ -15,7 +15,7 @@ from typing_extensions import override
 
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading
-from saanphaen.web.core.forms.date_ranges import DUE_DATE_LIMITS
+from saanphaen.web.core.forms.date_ranges import DUE_DATE_LIMITS, RECENT_DATE_LIMITS
 from saanphaen.web.core.record_forms import (
     Choice,
     EditForm,
@@ -58,7 +58,7 @@ class OrderForm(EditForm[DeadlineView]):
         stored=False,
     )
     number = Text(_l("Number of the order"), limit=300, hint=_l("For example: ที่ นร 1100/ว 9"), stored=False)
-    dated = PastDay(_l("Date of the order"), stored=False)
+    dated = PastDay(_l("Date of the order"), within=RECENT_DATE_LIMITS, stored=False)
     authority = Text(_l("Who decided it"), limit=300, hint=_l("For example: ก.น.บ., the governor"), stored=False)
     reason = LongText(
         _l("Reason"), limit=MAX_REASON_LENGTH, hint=_l("It is kept permanently and shown with the date."), stored=False

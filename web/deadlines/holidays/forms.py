@@ -85,6 +85,7 @@ class HolidayForm(PreviewedForm):
                 initial |= {"kind": str(existing.kind), "date": existing.date, "announced_on": existing.announced_on}
         super().__init__(initial)
         self.replaced = [existing.id] if existing else []
+        self.change("announced_on", stored_days=[existing.announced_on] if existing else [])
         self.change("area", choices=dict(served_area_choices()))
 
     def holiday(self) -> SeedHoliday:

@@ -22,7 +22,7 @@ from werkzeug.datastructures import MultiDict
 from werkzeug.wrappers import Response
 
 from saanphaen.engine import UnitOfWork
-from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.composition import Reading, composition, reading, transact
 from saanphaen.web.core.http.post_redirect_get import keep_page
 from saanphaen.web.core.inputs import Action, Button, Parameter
 from saanphaen.web.core.permissions import expect
@@ -37,7 +37,7 @@ from saanphaen.web.deadlines.holidays.moved_due_dates import preview_moved_due_d
 from saanphaen.web.deadlines.holidays.views import blueprint
 from saanphaen.web.imports import flow, pages
 from saanphaen.web.imports.importer import TABLE_ENDINGS, ImportPage, TableImporter, UploadOptions, current_user_office
-from saanphaen.workflows.core.calendar import CalendarChange, SeedHoliday
+from saanphaen.workflows.core.calendar import CalendarChange, SeedHoliday, day_of
 from saanphaen.workflows.core.calendar.errors import HolidayRefused
 from saanphaen.workflows.core.calendar.gaps import new_shipped_holidays
 from saanphaen.workflows.core.calendar.queries import holidays_between
@@ -63,6 +63,9 @@ from saanphaen.workflows.organization.structure.installation_scope import served
 PROBLEM_MESSAGES: Mapping[HolidayProblem, LazyString] = {
     HolidayProblem.NO_DATE: _l("No valid date was found. Write it as 13/4/2027 or 2027-04-13."),
     HolidayProblem.NO_SUCH_DAY: _l("There is no such day: that month is shorter."),
+    HolidayProblem.ANNOUNCED_IN_FUTURE: _l(
+        "The date of the announcement is in the future. Check the day and the year."
+    ),
     HolidayProblem.NO_NAME: _l("The holiday has no name."),
     HolidayProblem.NO_AREA: _l("The area is not known. Write a province, a region, or nothing for the whole country."),
     HolidayProblem.NO_KIND: _l(
@@ -206,7 +209,8 @@ class HolidayImporter(TableImporter):
 
     @override
     def reader(self, _name: str, options: Mapping[str, Any], /) -> HolidayReader:
-        return HolidayReader(find_area, chosen_area(options), options["text"])
+        today = day_of(composition().engine.clock.now())
+        return HolidayReader(find_area, chosen_area(options), options["text"], today=today)
 
     @override
     def read(self, read: Reading, name: str, file: bytes, /) -> ParsedFile:

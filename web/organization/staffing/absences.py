@@ -21,7 +21,7 @@ from werkzeug.wrappers import Response
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.core.composition import Reading, directory, reading, transact
 from saanphaen.web.core.display.acting_orders import cover_gap_message_for_absentee
-from saanphaen.web.core.forms.date_ranges import limit_years_from_today
+from saanphaen.web.core.forms.date_ranges import RECENT_DATE_LIMITS, limit_years_from_today
 from saanphaen.web.core.forms.people_picker import People, holders_of
 from saanphaen.web.core.inputs import Parameter, QueryOrAction
 from saanphaen.web.core.permissions import expect
@@ -127,7 +127,7 @@ class AbsenceForm(Form):
         hint=_l("Colleagues may read it; for example: leave, training, field work."),
     )
     number = Text(_l("Number of the order"), limit=100, required=False, folded=True)
-    dated = PastDay(_l("Date of the order"), required=False, folded=True)
+    dated = PastDay(_l("Date of the order"), required=False, within=RECENT_DATE_LIMITS, folded=True)
 
     def __init__(self, read: Reading, initial: Mapping[str, object] | None = None) -> None:
         super().__init__(initial)

@@ -16,6 +16,7 @@ from typing_extensions import override
 
 from saanphaen.web.core.composition import Reading, directory, reading
 from saanphaen.web.core.error_pages.user_messages import user_message
+from saanphaen.web.core.forms.date_ranges import RECENT_DATE_LIMITS
 from saanphaen.web.core.forms.people_picker import People, anybody, holders_of
 from saanphaen.web.core.record_forms import (
     Choice,
@@ -123,7 +124,7 @@ class ActingOrderForm(StaffingForm):
         radio=True,
     )
     number = Text(_l("Number of the order"), limit=100, hint=_l("For example: 2145/2567"))
-    dated = PastDay(_l("Date of the order"))
+    dated = PastDay(_l("Date of the order"), within=RECENT_DATE_LIMITS)
     start = FirstDay(_l("From"))
     end = open_end_field()
 

@@ -18,12 +18,12 @@ from werkzeug.datastructures import FileStorage
 
 from saanphaen.web.core.composition import composition, current_or_new_reading
 from saanphaen.web.core.error_pages.field_errors import specific_error_message
+from saanphaen.web.core.forms.date_ranges import RECENT_DATE_LIMITS
 from saanphaen.web.core.http.uploads import largest_file
 from saanphaen.web.core.inputs import Button, Flag, Many
 from saanphaen.web.core.record_forms import Choice, FileField, Form, PastDay, Text
 from saanphaen.web.core.text.exchange_files import outgoing_label, recipient_label
 from saanphaen.web.organization.approvals.forms import ApprovalForm
-from saanphaen.web.plans.paper_records.letter_fields import RECENT_PAST
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.files.kinds import SEALED_PDF
 from saanphaen.workflows.plans.paper_records.exchange.errors import PackageMalformed, WrongCycle, WrongRecipient
@@ -41,7 +41,7 @@ class IssueForm(Form):
         limit=MAX_LETTER_NUMBER_LENGTH,
         hint=_l("The letter with which you email the file."),
     )
-    document_date = PastDay(_l("Date of the letter"), within=RECENT_PAST)
+    document_date = PastDay(_l("Date of the letter"), within=RECENT_DATE_LIMITS)
     version = Choice[str](
         _l("File version"),
         {

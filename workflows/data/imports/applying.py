@@ -13,6 +13,7 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import SYSTEM, Actor, UnitOfWork
+from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.data import recording
 from saanphaen.workflows.data.imports.garbage_collection import collector_paused
 from saanphaen.workflows.data.imports.table import DataOptions, DataTable
@@ -77,7 +78,7 @@ def compare(
     """Return what importing the content of a preview would do."""
     table = DataTable.load(content)
     observations = list(table.observations())
-    origin = _build_origin(table.options, file_name)
+    origin = _build_origin(table.options, file_name, now)
     return ImportComparison(table, recording.preview(session, catalogue, observations, origin, actor=actor, now=now))
 
 
@@ -97,7 +98,7 @@ def apply_import(
     """
     require_ready(stored)
     table = DataTable.load(stored.content)
-    origin = replace(_build_origin(table.options, stored.name), reference=str(stored.id or ""))
+    origin = replace(_build_origin(table.options, stored.name, uow.now), reference=str(stored.id or ""))
     changes = recording.record(
         uow.session,
         stored.scope,
@@ -123,8 +124,10 @@ def apply_import(
     return comparison
 
 
-def _build_origin(options: DataOptions, file_name: str) -> ObservationOrigin:
+def _build_origin(options: DataOptions, file_name: str, now: dt.datetime) -> ObservationOrigin:
+    """Return the file's origin. A portal's date in the future is left out, because no user can correct it."""
     day = dt.date.fromisoformat(options.published_on[:10]) if options.published_on else None
+    published_on = day if day and day <= day_of(now) else None
     return ObservationOrigin(
-        Channel(options.how), url=options.url, file_name=file_name, published_on=day, invented=options.invented
+        Channel(options.how), url=options.url, file_name=file_name, published_on=published_on, invented=options.invented
     )

@@ -10,13 +10,14 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, ClassVar
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from saanphaen.engine import SYSTEM, Actor
-from saanphaen.workflows.core.calendar import read_calendar
+from saanphaen.workflows.core.calendar import day_of, read_calendar
 from saanphaen.workflows.core.calendar.commands import CalendarChange, announced_until_now, find_settled_awaited_ids
-from saanphaen.workflows.core.calendar.models import WorkingHours
+from saanphaen.workflows.core.calendar.models import Holiday, WorkingHours
 from saanphaen.workflows.core.calendar.queries import (
     StoredHoliday,
     get_holiday,
@@ -24,6 +25,7 @@ from saanphaen.workflows.core.calendar.queries import (
     revisions,
     working_hours_in_force,
 )
+from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_date
 from saanphaen.workflows.core.calendar.shipped_holidays import SeedHoliday
 from saanphaen.workflows.core.calendar.working_hours import Hours
 from saanphaen.workflows.deadlines.holidays.stored_imports import close_import
@@ -73,6 +75,14 @@ class ChangeCalendar(ChangeCommand[int]):
             and all(schedule.area in areas or uow.session.get(Unit, schedule.area) for schedule in hours),
             closes=all(schedule.opens < schedule.closes for schedule in hours),
         )
+        today = day_of(uow.now)
+        for holiday in self.change.add:
+            if holiday.announced_on and holiday.announced_on > today:
+                # The date stays valid for a holiday that is edited or restored.
+                stored = uow.session.scalar(
+                    select(Holiday.announced_on).where(Holiday.announced_on == holiday.announced_on).limit(1)
+                )
+                ensure_recorded_date(holiday.announced_on, today, field="announced_on", stored=stored)
 
     @override
     def actions(self, uow: UnitOfWork) -> Sequence[str]:

@@ -8,11 +8,12 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 
 from typing_extensions import override
 
 from saanphaen.workflows.core.calendar.shipped_holidays import SeedHoliday
-from saanphaen.workflows.deadlines.holidays.imports import HolidayList, read_holidays
+from saanphaen.workflows.deadlines.holidays.imports import HolidayLine, HolidayList, HolidayProblem, read_holidays
 from saanphaen.workflows.imports.codec import build, dump, parse
 from saanphaen.workflows.imports.models import ImportKind, StoredImport
 from saanphaen.workflows.imports.readers.interpretation.choices import Choices
@@ -27,7 +28,8 @@ class HolidayReader(TableReader):
 
     kinds = (ImportKind.HOLIDAYS.value,)
 
-    def __init__(self, area_of: Callable[[str], str | None], area: str, text: str = "") -> None:
+    def __init__(self, area_of: Callable[[str], str | None], area: str, text: str = "", *, today: dt.date) -> None:
+        self.today = today
         self.area_of = area_of
         self.area = area
         self.options = {"area": area, "text": text}
@@ -36,8 +38,16 @@ class HolidayReader(TableReader):
     def read(self, opened: OpenedFile, _kind: str, choices: Choices, /) -> ParsedFile:
         source = self.mask(opened, choices)
         holiday_list = read_holidays(source, area_of=self.area_of, area=self.area, choices=choices)
-        content = dump({"lines": holiday_list.lines, "findings": holiday_list.findings})
-        return ParsedFile(content, holiday_list.interpretation, source, rows=len(holiday_list.lines))
+        lines = [self._without_future_announcement(line) for line in holiday_list.lines]
+        content = dump({"lines": lines, "findings": holiday_list.findings})
+        return ParsedFile(content, holiday_list.interpretation, source, rows=len(lines))
+
+    def _without_future_announcement(self, line: HolidayLine) -> HolidayLine:
+        """Reject a line whose announcement is dated after today, so that the file's other lines can be imported."""
+        announced_on = line.holiday.announced_on if line.holiday else None
+        if announced_on and announced_on > self.today:
+            return replace(line, holiday=None, trouble=HolidayProblem.ANNOUNCED_IN_FUTURE)
+        return line
 
 
 def load_holidays(content: str) -> HolidayList:

@@ -10,6 +10,8 @@ from sqlalchemy import ColumnElement, Select, select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import SYSTEM, Actor
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_date
 from saanphaen.workflows.organization.errors import OrderRefused, UnknownRecord
 from saanphaen.workflows.organization.models import ActingOrder, Position, PositionAppointment, overlaps
 from saanphaen.workflows.organization.positions.appointments import check_period, get_person, get_position
@@ -74,6 +76,7 @@ def issue_acting_order(
         UnknownPerson: There is no such person.
         UnknownRole: There is no such position.
         PeriodRefused: The order ends before it begins.
+        DateInFuture: The order is dated after today.
         OrderRefused: The order has no number, the person already has authority in the position or belongs to another
             office, there is no holder to delegate, or somebody else already acts in the holder's place.
     """
@@ -84,6 +87,8 @@ def issue_acting_order(
     get_position(session, position)
     lock_rows(session, select(Position.code).where(Position.code == position))
     check_period(start, end)
+    if dated and actor is not SYSTEM:  # The system only hands a stored order on to a successor.
+        ensure_recorded_date(dated, day_of(now), field="dated")
     if not number.strip() and kind is not ActingKind.AWAY:
         raise OrderRefused("Expected the number of the order, but there is none.")
     for table in (PositionAppointment, ActingOrder):

@@ -11,8 +11,11 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from saanphaen.engine import Actor, EngineError, Task, TaskNotActive, UnitOfWork
+from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar.recorded_dates import ensure_recorded_time
 from saanphaen.workflows.core.database.read_cache import is_reading
 from saanphaen.workflows.core.errors import DomainError
+from saanphaen.workflows.core.form_values import day, time_of_day
 from saanphaen.workflows.core.hooks import Hook
 from saanphaen.workflows.core.process_ids import SHIPPED
 from saanphaen.workflows.notifications.kinds import MessageKind, RequestChange, TaskRemoval
@@ -38,6 +41,8 @@ from saanphaen.workflows.processes.tasks.return_paths import is_return
 
 AFTER_COMPLETION: Final = Hook[Callable[[UnitOfWork, Task, str | None], None]]("after a task of an office's process")
 """Gets a completed task and its outcome once the process has run on, if that process has approvals."""
+
+_RESOLUTION_FORMS: Final = frozenset({"plan-committee", "plan-review-decision"})
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -99,6 +104,7 @@ def complete_task(uow: UnitOfWork, task: Task, submission: Submission) -> Comple
     Only a submission from the task page can be withdrawn, and only it includes the draft. Any other leaves the draft
     for its author to read.
     """
+    _ensure_meeting_has_begun(uow, task, submission)
     editions = editions_for_task(uow.session, task)
     if submission.chosen_edition is not None or editions:
         with suppress(TaskNotActive):  # The engine tells a repeated submission from a late one.
@@ -115,6 +121,16 @@ def complete_task(uow: UnitOfWork, task: Task, submission: Submission) -> Comple
         if changed:
             raise changed
     return completion
+
+
+def _ensure_meeting_has_begun(uow: UnitOfWork, task: Task, submission: Submission) -> None:
+    """Refuse a resolution of today whose typed time has not come yet. A meeting's agenda supplies the notice's time."""
+    if task.form_id not in _RESOLUTION_FORMS:
+        return
+    today = day_of(uow.now)
+    time = time_of_day(submission.values, "meeting_time")
+    if time and day(submission.values, "meeting_date") == today:
+        ensure_recorded_time(today, time, uow.now, field="meeting_time")
 
 
 def _complete_with_draft(uow: UnitOfWork, task: Task, submission: Submission) -> Completion:

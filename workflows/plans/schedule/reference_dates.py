@@ -7,16 +7,26 @@ from collections.abc import Collection, Mapping
 from enum import StrEnum
 from typing import Final
 
-from sqlalchemy import ColumnElement, func, select
+from sqlalchemy import ColumnElement, exists, func, select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import Task
 from saanphaen.workflows.core.form_values import as_day, mapping, rows, text
 from saanphaen.workflows.organization.bodies import DecisionBody, DecisionOutcome
+from saanphaen.workflows.organization.models import Adoption
 from saanphaen.workflows.plans.editions.lifecycle import find_document, find_edition
 from saanphaen.workflows.plans.editions.required_files import SIGN_SUBMISSION_STEP
-from saanphaen.workflows.plans.models import IS_CURRENT_DECISION, Consultation, Cycle, Decision, Document, Invitation
-from saanphaen.workflows.plans.rules.paper_source import paper_record_of_latest_step
+from saanphaen.workflows.plans.models import (
+    IS_CURRENT_DECISION,
+    Consultation,
+    Cycle,
+    Decision,
+    Document,
+    Invitation,
+    PaperRecord,
+    PaperRecordKind,
+    PlanStep,
+)
 from saanphaen.workflows.plans.schedule.cycles import find_cycle, find_cycle_due
 from saanphaen.workflows.plans.states import DecisionSubject
 
@@ -96,17 +106,54 @@ class TaskMilestones:
         day = self._recorded_date(self.cycle, milestone)
         return day if day is not None and day <= self._today else None
 
+    def may_be_from_paper(self, milestone: PlanDay, day: dt.date) -> bool:
+        """Return whether a day can precede a milestone that is only the day on which earlier paper work was entered.
+
+        That takes a day before the unit's adoption, and plans that began on paper. An action plan can always have,
+        because its earlier steps are entered task by task.
+        """
+        is_entry_day = milestone in {PlanDay.INVITED, PlanDay.EDITION} or (
+            milestone is PlanDay.SUBMITTED and not any(on_paper for on_paper, _entered in self._submission_days())
+        )
+        if not is_entry_day:
+            return False
+        has_earlier_work = exists().where(
+            PaperRecord.document_id == Document.id, PaperRecord.kind == PaperRecordKind.BEFORE_ADOPTION
+        )
+        plans = self._session.execute(
+            select(Document, has_earlier_work, Adoption.adopted_on)
+            .outerjoin(Adoption, Adoption.unit == Document.unit)
+            .where(Document.plan_key.in_(self._plans))
+        ).all()
+        return bool(plans) and all(
+            (plan.is_action_plan or began_on_paper) and day < (adopted_on or self._today)
+            for plan, began_on_paper, adopted_on in plans
+        )
+
+    def _submission_days(self) -> list[tuple[dt.date | None, dt.date]]:
+        """Return the date of each submitted plan's letter if it was signed on paper, and the day of its entry."""
+        last_signing = (
+            select(PlanStep.paper_id)
+            .where(PlanStep.document_id == Document.id, PlanStep.element_id == SIGN_SUBMISSION_STEP)
+            .order_by(PlanStep.id.desc())
+            .limit(1)
+            .correlate(Document)
+        )
+        submissions = self._session.execute(
+            select(PaperRecord.dated, Document.submitted_at)
+            .select_from(Document)
+            .outerjoin(PaperRecord, PaperRecord.id == last_signing.scalar_subquery())
+            .where(Document.plan_key.in_(self._plans))
+        )
+        return [(on_paper, as_day(entered_at)) for on_paper, entered_at in submissions if entered_at]
+
     def _recorded_date(self, cycle: Cycle, milestone: PlanDay) -> dt.date | None:
         if milestone is PlanDay.CIRCULAR:
             return cycle.circular_date
         is_task_plan = Document.plan_key.in_(self._plans)
-        if (
-            milestone is PlanDay.SUBMITTED
-            and self._document
-            and (paper := paper_record_of_latest_step(self._session, self._document, [SIGN_SUBMISSION_STEP]))
-        ):
-            return paper.dated
-        if milestone in {PlanDay.SUBMITTED, PlanDay.INVITED, PlanDay.EDITION}:
+        if milestone is PlanDay.SUBMITTED:
+            return max((on_paper or entered for on_paper, entered in self._submission_days()), default=None)
+        if milestone in {PlanDay.INVITED, PlanDay.EDITION}:
             moment = self._entered_at(milestone, is_task_plan)
             return as_day(moment) if moment is not None else None
         documents = select(Document.id).where(is_task_plan)
@@ -126,8 +173,6 @@ class TaskMilestones:
 
     def _entered_at(self, milestone: PlanDay, is_task_plan: ColumnElement[bool]) -> dt.datetime | None:
         """Return when a milestone was entered in the system. On paper, it may have happened earlier."""
-        if milestone is PlanDay.SUBMITTED:
-            return self._session.scalar(select(func.max(Document.submitted_at)).where(is_task_plan))
         if milestone is PlanDay.INVITED:
             rounds = select(Consultation.id).where(
                 Consultation.document_id.in_(select(Document.id).where(is_task_plan))

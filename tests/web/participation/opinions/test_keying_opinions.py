@@ -34,6 +34,18 @@ def kept(product, *columns):
         return uow.session.execute(select(*columns)).all()
 
 
+def test_an_opinion_is_keyed_once_its_impossible_day_is_corrected(product):
+    desk = OpinionRegisterClient(product)
+    page = desk.open("/key")
+    for days, told in ((1, "last possible day"), (-800, "first possible day")):
+        page = desk.send(page, "/key", 422, text="ขอฝาย", way="line", day=product.day(days).isoformat())
+        assert told in page.xpath("string(//*[@id='day']/ancestor::*[contains(@class, 'has-error')][1])")
+
+    desk.send(page, "/key", day=product.day().isoformat())
+
+    assert kept(product, Opinion.text) == [("ขอฝาย",)]
+
+
 def test_a_keyed_opinion_counts_once_and_keeps_its_receipt_through_a_correction(product):
     desk = OpinionRegisterClient(product)
     form, typed = desk.open("/key"), {"text": "ขอฝ่าย", "way": "line", "on_what": WEIR}

@@ -19,6 +19,7 @@ from werkzeug.wrappers import Response
 from saanphaen.engine import UnitOfWork
 from saanphaen.web.budget.action_plans.overview.page import visible_action_plan
 from saanphaen.web.core.composition import Reading, reading
+from saanphaen.web.core.forms.date_ranges import RECENT_DATE_LIMITS
 from saanphaen.web.core.record_forms import (
     Choice,
     EditForm,
@@ -144,7 +145,7 @@ class ObjectionForm(Form):
     )
     due_on = PlannedDay(_l("Reply due"))
     letter = Text(_l("Letter number"), limit=100)
-    dated = PastDay(_l("Letter date"))
+    dated = PastDay(_l("Letter date"), within=RECENT_DATE_LIMITS)
     file = Upload(_l("Scan of the letter"))
 
     def __init__(self, read: Reading, unit: str, *, on_paper: bool) -> None:

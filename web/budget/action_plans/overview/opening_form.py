@@ -13,7 +13,7 @@ from saanphaen.engine import UnitOfWork
 from saanphaen.web.budget.action_plans.overview.envelope_form import Envelope
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.forms.confirm_questions import amount_question
-from saanphaen.web.core.forms.date_ranges import DUE_DATE_LIMITS
+from saanphaen.web.core.forms.date_ranges import DUE_DATE_LIMITS, RECENT_DATE_LIMITS
 from saanphaen.web.core.permissions.installation_scope import own_unit
 from saanphaen.web.core.record_forms import Group, PastDay, Text, WholeNumber
 from saanphaen.web.core.task_forms import FieldType, FormError
@@ -38,7 +38,7 @@ class ActionPlanOpeningForm(UnitsForm):
 
     fiscal_year = WholeNumber(_l("Fiscal year (C.E. or B.E.)"), within=range(MIN_FISCAL_YEAR, MAX_FISCAL_YEAR + 1))
     number = Text(_l("Number of the circular"), limit=80, required=False, folded=True)
-    date = PastDay(_l("Date of the circular"), required=False, folded=True)
+    date = PastDay(_l("Date of the circular"), required=False, within=RECENT_DATE_LIMITS, folded=True)
 
     def __init__(self, read: Reading, year: int | None = None) -> None:
         unit = own_unit() or NATION

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from flask import flash, redirect, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import lazy_gettext as _l
@@ -86,6 +88,8 @@ def _complete_form(submitted: SubmittedForm) -> ResponseReturnValue:
     try:
         completion, effects = complete_if_confirmed(submitted)
     except ConfirmationNeeded as unconfirmed:
+        if asking_form := submitted.questions.asking_form:
+            return show_errors(replace(submitted, bound=asking_form))
         return ask_for_confirmation(submitted, unconfirmed.effects)
     except (DomainError, StateConflict, TaskNotFound, NotAuthorized, *INVALID_INPUT_ERRORS) as refusal:
         return show_refusal(submitted, refusal)

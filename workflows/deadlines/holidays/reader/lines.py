@@ -47,6 +47,7 @@ class HolidayProblem(StrEnum):
 
     NO_DATE = "no_date"
     NO_SUCH_DAY = "no_such_day"  # For example, 31 June.
+    ANNOUNCED_IN_FUTURE = "announced_in_future"
     NO_NAME = "no_name"
     NO_AREA = "no_area"  # The line names an unknown area.
     NO_KIND = "no_kind"
