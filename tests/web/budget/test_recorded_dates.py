@@ -183,7 +183,7 @@ def test_a_ministrys_answer_is_not_in_the_future_and_is_asked_about_before_the_s
     with closing(ActionOffice(sqlite_url, tmp_path)) as office:
         submit_projects(office)
         planner = office.browser("planner")
-        form = OpenForm(planner, f"{office.url}/answers/bridge")
+        form = OpenForm(planner, f"/action-plans/{office.document_id}/answers/bridge")
 
         refused = form.send({"v:answer": "accepted", "v:letter": "คค 1/5", **date_fields("dated", ADOPTED + DAY)})
         assert "24 พฤศจิกายน 2569" in message_at(refused, "v:dated:day")
@@ -215,7 +215,7 @@ def test_an_action_plans_resolution_from_before_the_adoption_can_be_recorded(sql
         resolution = {"v:meeting_no": "3/2569", "v:comment": "ตามที่เสนอ", "v:meeting_time:time": "23:00", **approve}
 
         refused = form.send(resolution | date_fields("meeting_date", ADOPTED))
-        assert "ยังไม่ถึง" in message_at(refused, "v:meeting_time:time")
+        assert "ยังมาไม่ถึง" in message_at(refused, "v:meeting_time:time")
         asked = OpenForm(secretary, refused, "v:meeting_date:day").send(approve | date_fields("meeting_date", ago(91)))
         assert "60 วัน" in question_at(asked, "v:meeting_date:day")
         done = tick_and_send(secretary, asked, approve)
