@@ -179,7 +179,9 @@ class TaskMilestones:
             )
             invited = select(func.max(Invitation.invited_at)).where(Invitation.consultation_id.in_(rounds))
             return self._session.scalar(invited)
-        if self._document is None or not self._edition.isdecimal():
+        if self._document is None:
             return None
+        if not self._edition.isdecimal():  # An action plan gets its first edition only from the resolution.
+            return self._document.opened_at if self._document.is_action_plan else None
         edition = find_edition(self._session, self._document, int(self._edition))
         return (edition.changed_at or edition.created_at) if edition is not None else None
