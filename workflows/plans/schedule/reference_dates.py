@@ -121,13 +121,12 @@ class TaskMilestones:
             PaperRecord.document_id == Document.id, PaperRecord.kind == PaperRecordKind.BEFORE_ADOPTION
         )
         plans = self._session.execute(
-            select(Document, has_earlier_work, Adoption.adopted_on)
+            select(Document, has_earlier_work, func.coalesce(Adoption.adopted_on, self._today))
             .outerjoin(Adoption, Adoption.unit == Document.unit)
             .where(Document.plan_key.in_(self._plans))
         ).all()
         return bool(plans) and all(
-            (plan.is_action_plan or began_on_paper) and day < (adopted_on or self._today)
-            for plan, began_on_paper, adopted_on in plans
+            (plan.is_action_plan or began_on_paper) and day < adopted_on for plan, began_on_paper, adopted_on in plans
         )
 
     def _submission_days(self) -> list[tuple[dt.date | None, dt.date]]:
