@@ -12,6 +12,7 @@ from saanphaen.web.processes.editor.forms.document import LIST, FormDocument
 from saanphaen.web.processes.editor.forms.field_settings import apply_settings
 from saanphaen.web.processes.editor.forms.field_types import KINDS, NOT_IN_LISTS, OUTCOME, WITHOUT_ANSWER
 from saanphaen.workflows.processes import definitions
+from tests.support.engine.unchecked import deploy_unchecked
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.processes.changed_plans import ADMIN, PLAN, UNIT, ProductStory
 from tests.support.processes.trip_requests import PLANNER, browser_of, trip_files
@@ -47,7 +48,7 @@ def deploy_every_field(product, files, form):
         ids = {kind: add_field(files, form, kind, f"new {kind}") for kind in kinds}
         for kind in sorted(set(kinds) - NOT_IN_LISTS):
             add_field(files, form, kind, f"cell {kind}", ids[LIST])
-    product.engine.deploy(files)
+    deploy_unchecked(product.engine, files)
     return set(kinds)
 
 

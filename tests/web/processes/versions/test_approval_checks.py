@@ -92,7 +92,7 @@ def test_a_step_of_the_law_cannot_be_removed_by_a_direct_deployment(product: Pro
     deploy_unchecked(product.engine, statutory_process_files())
 
     with pytest.raises(DeploymentRejected, match="required_step"):
-        deploy_unchecked(product.engine, statutory_process_files(resolution=False))
+        product.engine.deploy(statutory_process_files(resolution=False))
 
 
 def test_a_step_of_the_law_goes_only_when_its_change_is_named_and_confirmed(product: Product) -> None:
