@@ -32,5 +32,5 @@ class ReceivedForm(Base):
     content: Mapped[str] = mapped_column(String(64), unique=True)
     is_entry: Mapped[bool]
     answer: Mapped[str | None] = mapped_column(Text())  # encrypted with a key that needs the form's token
-    place: Mapped[str | None] = mapped_column(String(64), index=True)  # the page to which a public form led
+    place: Mapped[str | None] = mapped_column(String(64), index=True)  # the page to which the form led
     created_at: Mapped[dt.datetime] = mapped_column(UtcDateTime(), index=True)

@@ -97,14 +97,15 @@ def _find_answered(fingerprint: Fingerprint) -> EarlierSubmission | None:
 def _answer_repeat(fingerprint: Fingerprint, earlier: EarlierSubmission) -> Response | None:
     """Return the response to a repeat, or None if the view has to run again.
 
-    Whatever staff have saved since may have undone the first submission, so only the user can then tell.
+    Whatever staff have saved since may have undone the first submission, and one without an answer may have failed
+    halfway, so only the user can then tell.
     """
     if not fingerprint.sender:
         return _repeat_answer(earlier)
     with reading() as read:
         is_own_change = records.has_saved_since(read, earlier, fingerprint.sender)
-        may_be_undone = is_own_change or records.has_staff_saved_since(read, earlier)
-    if not may_be_undone:
+        may_be_undone = is_own_change or records.may_be_undone_by_colleague(read, earlier)
+    if earlier.answer and not may_be_undone:
         return _repeat_answer(earlier)
     if request.form.get(SEND_AGAIN) == str(earlier.id) or (is_own_change and not earlier.is_entry):
         return None
@@ -141,6 +142,23 @@ def _answer_simultaneous(_error: ArrivedTwice) -> Response:
     return make_response(redirect(request.script_root + request.full_path, HTTPStatus.TEMPORARY_REDIRECT))
 
 
+def _return_refused_text(
+    submission: Submission, response: Response, messages: list[tuple[str, str]]
+) -> Response | None:
+    """Return a page with the typed text, if a saved form came again with other entries and its answer drops them."""
+    is_gone = response.status_code in {HTTPStatus.FORBIDDEN, HTTPStatus.NOT_FOUND}
+    is_only_warned = bool(response.location) and {category for category, _text in messages} == {"due"}
+    if not (submission.fingerprint.sender and (is_gone or is_only_warned) and has_text_or_files()):
+        return None
+    with reading() as read:
+        first_answer = records.find_answer_to_other_content(read, submission.fingerprint)
+    if first_answer is None or (sent := find_sent_form()) is None or not sent.texts:
+        return None
+    location = response.location or first_answer.location
+    page = render_template("sent_with_other_entries.html", location=location, texts=sent.texts, is_gone=is_gone)
+    return make_response(page, HTTPStatus.CONFLICT)
+
+
 def _finish(response: Response) -> Response:
     """Store the answer to a form that was saved. One that got a page instead of a redirect can be sent again."""
     submission: Submission | None = g.pop(WRITE_OBSERVER, None)
@@ -150,12 +168,13 @@ def _finish(response: Response) -> Response:
     with suppress(ConcurrentUpdate, DatabaseUnavailable):  # the response is right even without its record
         if submission.is_saved:
             with unit_of_work(SYSTEM) as uow:
-                if response.location:
-                    records.store_answer(uow, submission.fingerprint, Answer(response.location, messages))
+                if response.location and response.status_code != HTTPStatus.TEMPORARY_REDIRECT:  # which posts it on
+                    records.store_answer(uow, submission, Answer(response.location, messages))
                 else:
                     records.release(uow, submission.fingerprint)
         elif (earlier := _find_answered(submission.fingerprint)) and earlier.id != submission.replaces:
             # The view found the work done, because an equal request saved it while this one was being checked.
             session[_FLASHES] = session.get(_FLASHES, [])[: g.earlier_messages]
             return _repeat_answer(earlier)
+        return _return_refused_text(submission, response, messages) or response
     return response

@@ -22,6 +22,8 @@ from saanphaen.web.core.repeated_forms.fingerprints import Fingerprint, keyed_di
 
 LIFETIME: Final = dt.timedelta(days=7)
 _PURPOSE: Final = "answer to a form"
+_WITHDRAWAL: Final = "withdrawal"  # the place of a withdrawal, whose effects may show on any page
+_MOMENT: Final = dt.timedelta(seconds=10)  # within which a repeat is a double tap or a reload
 _FIND: Final = Prepared(
     select(ReceivedForm.id, ReceivedForm.is_entry, ReceivedForm.answer, ReceivedForm.created_at).where(
         ReceivedForm.content == bindparam("content")
@@ -80,9 +82,6 @@ class Submission:
             connection.execute(insert(ReceivedForm), values | {"is_entry": self.is_entry, "created_at": uow.now})
         except IntegrityError as error:
             raise ArrivedTwice from error
-        if self.is_withdrawal:
-            is_earlier_form = (ReceivedForm.sender == digests.sender) & (ReceivedForm.content != digests.content)
-            connection.execute(delete(ReceivedForm).where(is_earlier_form))
 
     def committed(self) -> None:
         """Note that the record is stored."""
@@ -102,7 +101,7 @@ def classify_form(*, is_entry: bool) -> None:
 
 
 def mark_as_withdrawal() -> None:
-    """Note that this request's form withdraws an entry, after which the user's earlier forms can be sent again."""
+    """Note that this request's form withdraws an entry, after which the entry's form can be sent again."""
     if submission := current_submission():
         submission.is_withdrawal = True
 
@@ -112,11 +111,15 @@ def find_earlier(read: Reading, fingerprint: Fingerprint) -> EarlierSubmission |
     row = _FIND.row(read.session.connection(), {"content": fingerprint.content})
     if row is None:
         return None
-    answer = None
-    with suppress(SealBroken):
-        text = row["answer"] and SecretCipher(fingerprint.answer_key).unseal(row["answer"], purpose=_PURPOSE)
-        answer = Answer(*session_json_serializer.loads(text)) if text else None
-    return EarlierSubmission(row["id"], row["is_entry"], answer, row["created_at"])
+    return EarlierSubmission(row["id"], row["is_entry"], _unseal(row["answer"], fingerprint), row["created_at"])
+
+
+def find_answer_to_other_content(read: Reading, fingerprint: Fingerprint) -> Answer | None:
+    """Return the answer that this form got when it was first saved, if that was with other entries."""
+    answers = select(ReceivedForm.answer).where(
+        ReceivedForm.form == fingerprint.form, ReceivedForm.content != fingerprint.content
+    )
+    return _unseal(read.session.scalar(answers.order_by(ReceivedForm.id).limit(1)), fingerprint)
 
 
 def has_saved_since(read: Reading, earlier: EarlierSubmission, sender: str) -> bool:
@@ -124,9 +127,15 @@ def has_saved_since(read: Reading, earlier: EarlierSubmission, sender: str) -> b
     return _exists(read, ReceivedForm.id > earlier.id, ReceivedForm.sender == sender)
 
 
-def has_staff_saved_since(read: Reading, earlier: EarlierSubmission) -> bool:
-    """Return whether any member of staff has saved a form since. Drafts that save themselves have no answer."""
-    return _exists(read, ReceivedForm.id > earlier.id, ReceivedForm.sender != "", ReceivedForm.answer.is_not(None))
+def may_be_undone_by_colleague(read: Reading, earlier: EarlierSubmission) -> bool:
+    """Return whether a member of staff has since saved a form that may have undone the earlier submission.
+
+    In the first moments, that takes a withdrawal or work on the same page. Drafts that save themselves have no answer.
+    """
+    conditions = [ReceivedForm.id > earlier.id, ReceivedForm.sender != "", ReceivedForm.answer.is_not(None)]
+    if earlier.answer and read.now - earlier.received_at < _MOMENT:
+        conditions.append(ReceivedForm.place.in_([_place(earlier.answer.location), _WITHDRAWAL]))
+    return _exists(read, *conditions)
 
 
 def was_sent_with_other_content(uow: UnitOfWork) -> bool:
@@ -138,10 +147,14 @@ def was_sent_with_other_content(uow: UnitOfWork) -> bool:
     return _exists(uow, ReceivedForm.form == digests.form, ReceivedForm.content != digests.content)
 
 
-def store_answer(uow: UnitOfWork, fingerprint: Fingerprint, answer: Answer) -> None:
+def store_answer(uow: UnitOfWork, submission: Submission, answer: Answer) -> None:
     """Store the answer that a repeat gets. It is encrypted, because its URL may hold a receipt's code."""
+    fingerprint = submission.fingerprint
     sealed = SecretCipher(fingerprint.answer_key).seal(session_json_serializer.dumps(list(answer)), purpose=_PURPOSE)
-    place = "" if fingerprint.sender else _place(answer.location)
+    place = _place(answer.location)
+    if submission.is_withdrawal:
+        _forget_only_entry(uow, fingerprint.sender, place)
+        place = _WITHDRAWAL
     uow.session.execute(update(ReceivedForm).filter_by(content=fingerprint.content).values(answer=sealed, place=place))
 
 
@@ -155,6 +168,22 @@ def release(uow: UnitOfWork, fingerprint: Fingerprint) -> None:
 def forget_forms_leading_to(uow: UnitOfWork, url: str) -> None:
     """Let the public forms that led to this page be sent again. Call it when the page's entry is withdrawn."""
     uow.session.execute(delete(ReceivedForm).filter_by(place=_place(url)))
+
+
+def _forget_only_entry(uow: UnitOfWork, sender: str, place: str) -> None:
+    """Forget the form whose entry its sender has withdrawn. If several led to that page, it is unknown which."""
+    entries = select(ReceivedForm.id).filter_by(sender=sender, place=place, is_entry=True)
+    record_ids = uow.session.scalars(entries.limit(2)).all()
+    if len(record_ids) == 1:
+        uow.session.execute(delete(ReceivedForm).filter_by(id=record_ids[0]))
+
+
+def _unseal(sealed: str | None, fingerprint: Fingerprint) -> Answer | None:
+    with suppress(SealBroken):
+        if sealed:
+            text = SecretCipher(fingerprint.answer_key).unseal(sealed, purpose=_PURPOSE)
+            return Answer(*session_json_serializer.loads(text))
+    return None
 
 
 def _exists(read: Reading, *conditions: ColumnElement[bool]) -> bool:

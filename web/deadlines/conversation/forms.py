@@ -150,9 +150,9 @@ class SuperiorReassignForm(TaskActionForm):
     colleague = Search(_l("Colleague"))
     reason = LongText(_l("Reason (others read it)"), limit=MAX_REASON_LENGTH, height=2)
 
-    def write(self, uow: UnitOfWork) -> None:
-        """Reassign the task, unless the person already has it."""
-        reassign_task(uow, self.task.id, self.colleague, self.reason)
+    def write(self, uow: UnitOfWork) -> bool:
+        """Reassign the task. Return false if the person already has it."""
+        return reassign_task(uow, self.task.id, self.colleague, self.reason)
 
     @override
     def people(self, read: Reading, /) -> People:

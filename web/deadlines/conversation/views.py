@@ -10,6 +10,7 @@ from flask_login import current_user
 
 from saanphaen.engine import NotAuthorized, StateConflict
 from saanphaen.web.core.composition import Reading, reading, transact
+from saanphaen.web.core.forms.confirmations import confirm_outcome
 from saanphaen.web.core.http.request_limits import takes_files
 from saanphaen.web.core.permissions import expect
 from saanphaen.web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -176,8 +177,8 @@ def reassign(task_id: int) -> ResponseReturnValue:
             abort(403)
         _offer_no_form_if_closed(thread)
     form = forms.SuperiorReassignForm(thread.task)
-    if form.submit(form.write):
-        return _back_to_thread(task_id, _("The task has been reassigned."))
+    if saved := form.submit(form.write):
+        return _back_to_thread(task_id, _("The task has been reassigned."), outcome=saved.result)
     return render_thread_form(task_id, form, "conversation/reassign.html")
 
 
@@ -256,7 +257,7 @@ def _time_answer_form(thread: TaskThread) -> forms.TimeAnswerForm:
     return forms.TimeAnswerForm(thread.task, {"request_id": asked.id, "until": asked.until} if asked else {})
 
 
-def _back_to_thread(task_id: int, message: str) -> ResponseReturnValue:
-    flash(message, "done")
+def _back_to_thread(task_id: int, message: str, *, outcome: bool = True) -> ResponseReturnValue:
+    confirm_outcome(outcome, message)
     with reading() as read:
         return redirect(visible_thread(read, task_id).url, code=303)

@@ -70,7 +70,7 @@ def join(code: str) -> str | tuple[str, int] | Response:
         chosen = options.country.chosen(form.units, form.areas)
         previewed = form.previewed.split()
         if previewed and not chosen and options.country.codes.isdisjoint(previewed):
-            flash(_("These units are in the cycle already."), "done")
+            flash(_("These units are in the cycle already."), "due")
             return redirect(url_for("cycles.cycle", code=code), code=303)
         if options.refusal:
             return _page(options, form, chosen), 409

@@ -53,7 +53,7 @@ def save_judgement(uow: Context, scope: EvaluationScope, issue: str, text: str) 
 def save_lesson(uow: Context, scope: EvaluationScope, key: str, about: str, text: str) -> int | None:
     """Add or change a lesson and return its id, or None if nothing changed. An empty text removes it.
 
-    The caller chooses the key, so that a form that is sent twice adds one lesson.
+    The caller chooses a new lesson's key, so that one form serves to add it and to correct it.
     """
     if not re.fullmatch(r"[\w-]{1,64}", key):
         raise EvaluationChanged

@@ -1,34 +1,32 @@
 """A form counts once if it arrives twice, and a changed answer is never confirmed and lost."""
 
 import importlib
+import json
 import re
+import subprocess
+import sys
 from pathlib import Path
-from urllib.parse import urlsplit
 
 import pytest
-from lxml import html
 
 from saanphaen import web
 from saanphaen.web.core.record_forms import FilterForm, Form
-from tests.support.pages.crawl import traced_statements
-from tests.support.pages.edit_forms import OpenForm
-from tests.support.pages.random_office import sign_in
-from tests.support.pages.repeated_sending import RepeatedSending
-from tests.support.simulation.demo import demo_app
-from tests.support.web import Browser
+from tests.support.pages import resending_plugin
+from tests.support.pages.resending_plugin import name_of, read_table
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("blank_papers")]
-
-PEOPLE = (
-    "demo-th52-planner",
-    "demo-th-system-admin",
-    "demo-th50-planner",
-    "demo-th58-planner",
-    "demo-th-nesdc",
-    "demo-th52-agency",
-)
-# The number of declared forms that the demo does not offer, or that refuse the generated answers. Never raise it.
-UNREACHED_FORMS = 137
+PUBLIC_FORMS = {
+    "public.forms.OpinionForm",
+    "public.invitation.views.InvitationForm",
+    "public.support.views.OfferForm",
+    "public.survey.reply_form.ReplyForm",
+}
+NOT_SENT_AGAIN = {
+    "administration.privacy.forms.ExportForm": "It answers with a file, and every download must be logged.",
+    "organization.accounts.authentication.password_form.PasswordChangeForm": "The rule leaves out passwords.",
+    "processes.text.editor_forms._EditorForm": "It only lends its fields to other forms, and is never submitted.",
+}
+# These forms are sent again only unchanged, because their answers are inputs that their templates draw.
+WITHOUT_CHANGED_ANSWER = set()
 
 
 def _is_product_module(name):
@@ -49,34 +47,40 @@ def declared_forms(base=Form):
             yield from declared_forms(form) if form.__subclasses__() else [form]
 
 
-def send_staff_forms(app, statements):
+def test_each_declared_form_has_a_test_that_saves_it():
     import_all_forms()
-    sending = RepeatedSending(app, statements)
-    sending.run([(sign_in(app, person), "/tasks") for person in PEOPLE])
-    return sending
+    declared = {name_of(form) for form in declared_forms()} | PUBLIC_FORMS
+
+    assert declared - read_table().keys() == NOT_SENT_AGAIN.keys()
 
 
-def send_public_forms(app, statements):
-    planner = Browser(sign_in(app, PEOPLE[0]))
-    OpenForm(planner, "/surveys/1/invitees", "sector").send({"sector": "civil"})
-    link = html.fromstring(planner.get("/surveys/1/invitees").text).findtext(".//td[@data-link]")
-    sending = RepeatedSending(app, statements)
-    sending.run([(app.test_client(), url) for url in ("/p/TH-50", "/p/TH-52", urlsplit(link).path)])
-    return sending
+@pytest.mark.slow
+@pytest.mark.timeout(1_200)
+def test_each_form_counts_once_and_loses_no_changed_answer(tmp_path, pytestconfig):
+    table, report = read_table(), tmp_path / "results.json"
+    options = [
+        "-p",
+        resending_plugin.__name__,
+        "-p",
+        "no:randomly",
+        "-p",
+        "no:cacheprovider",
+        "-q",
+        "-rfE",
+        "--tb=line",
+    ]
+    options += [f"--resent-forms={report}", f"--basetemp={tmp_path / 'tests'}", "--show-capture=no"]
 
+    run = subprocess.run(
+        [sys.executable, "-m", "pytest", *options, *sorted(set(table.values()))],
+        cwd=pytestconfig.rootpath,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
 
-def test_each_staff_form_counts_once_and_loses_no_changed_answer(tmp_path_factory):
-    with traced_statements() as statements, demo_app(tmp_path_factory) as app:
-        sending = send_staff_forms(app, statements)
-
-    assert sending.faults == []
-    unreached = sorted(f"{form.__module__}.{form.__name__}" for form in set(declared_forms()) - sending.driven)
-    assert len(unreached) <= UNREACHED_FORMS, f"Give the demo a record for which the new form can be saved: {unreached}"
-
-
-def test_each_public_form_counts_once_and_loses_no_changed_answer(tmp_path_factory):
-    with traced_statements() as statements, demo_app(tmp_path_factory) as app:
-        sending = send_public_forms(app, statements)
-
-    assert sending.faults == []
-    assert {"OpinionForm", "ReplyForm", "OfferForm"} <= {form.__name__ for form in sending.driven}
+    assert run.returncode == 0, run.stdout[-6000:] + run.stderr
+    results = json.loads(report.read_text("utf-8"))
+    assert table.keys() == results.keys(), "A test in the table no longer saves its form."
+    assert [fault for result in results.values() for fault in result["faults"]] == []
+    assert {name for name, result in results.items() if not result["changed"]} == WITHOUT_CHANGED_ANSWER

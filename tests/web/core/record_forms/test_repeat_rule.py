@@ -5,7 +5,7 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from flask import flash, redirect, render_template_string, request
+from flask import abort, flash, redirect, render_template_string, request
 from sqlalchemy import select
 
 from saanphaen.engine import InstanceState
@@ -14,6 +14,7 @@ from saanphaen.web.core.http.models import ReceivedForm
 from saanphaen.web.core.http.request_limits import takes_files
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.record_forms import Form, Text
+from saanphaen.web.core.repeated_forms import hooks
 from saanphaen.web.core.repeated_forms.records import mark_as_withdrawal
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.web import PLANNERS, Browser
@@ -43,6 +44,8 @@ def planner(office, meeting):
         for barrier in meeting:
             barrier.wait(timeout=30)
         if saved := form.submit(lambda uow: uow.instances.start("plan", {"who": PLANNERS, "due": None}, form.subject)):
+            if "fails" in request.headers:
+                abort(503)
             flash("Started", "done")
             return redirect(f"/tasks?case={saved.result.id}", 303)
         return render_template_string(PAGE, form=form), form.status
@@ -54,7 +57,7 @@ def planner(office, meeting):
             mark_as_withdrawal()
         reason = {} if act == "resume" else {"reason": request.path}
         transact(lambda uow: getattr(uow.instances, act)(case_id, **reason))
-        return redirect("/tasks", 303)
+        return redirect(request.args.get("next", "/tasks"), 303)
 
     return office.browser("somchai")
 
@@ -67,8 +70,9 @@ def cases(office):
     return sorted(case.business_key for case in office.engine.instances(state=InstanceState.ACTIVE))
 
 
-def press(browser, case_id, act):
-    assert browser.post(f"/case/{case_id}/{act}", {"form_token": "of the case's page"}).status_code == 303
+def press(browser, case_id, act, leads_to="/tasks"):
+    response = browser.post(f"/case/{case_id}/{act}?next={leads_to}", {"form_token": "of the case's page"})
+    assert response.status_code == 303
 
 
 def id_of(response):
@@ -137,6 +141,36 @@ def test_a_withdrawn_entry_is_entered_again_from_the_same_form(office, planner):
     form.send(ROAD)
 
     assert cases(office) == ["ซ่อมถนน"]
+
+
+def test_withdrawing_another_entry_does_not_let_a_form_count_twice(office, planner):
+    other_case = id_of(new_form(planner).send({"subject": "ขุดคลอง"}))
+    form = new_form(planner)
+    form.send(ROAD)
+    press(planner, other_case, "cancel")
+
+    assert (form.send(ROAD).status_code, cases(office)) == (409, ["ซ่อมถนน"])
+
+
+def test_a_double_tap_is_not_questioned_because_of_a_colleagues_work_elsewhere(office, planner):
+    other_case = id_of(new_form(planner).send({"subject": "ขุดคลอง"}))
+    form = new_form(planner)
+    first = form.send(ROAD)
+    press(office.browser("pim"), other_case, "suspend", leads_to="/plans")
+
+    assert form.send(ROAD).location == first.location
+    office.clock.advance(minutes=1)
+    assert (form.send(ROAD).status_code, cases(office)) == (409, ["ซ่อมถนน"])
+
+
+def test_a_repeat_is_not_confirmed_if_the_first_request_failed_halfway(office, planner, monkeypatch):
+    monkeypatch.setattr(hooks, "_MAX_POLLS", 1)
+    form = new_form(planner)
+    planner.post("/case", form.filled(ROAD), headers={"fails": "after its first transaction"})
+
+    asked = form.send(ROAD)
+
+    assert (asked.status_code, 'name="send_again"' in asked.text, cases(office)) == (409, True, ["ซ่อมถนน"])
 
 
 @pytest.mark.parametrize(("person", "act"), [("pim", "cancel"), ("somchai", "suspend")])
