@@ -25,6 +25,12 @@ class Change(NamedTuple):
     files: list
     is_marked: bool
 
+    @property
+    def is_prose(self):
+        """Whether a text was changed that the user typed, and not a code such as `catalogue:12`."""
+        text = self.values.get(self.name, "").removesuffix(MARKER).strip()
+        return self.is_marked and not (text and text.isascii() and " " not in text)
+
 
 def changed_answers(form, values, files):
     """Return the possible changes. Texts come first, because their marker proves that they were stored."""

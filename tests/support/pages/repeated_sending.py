@@ -134,6 +134,11 @@ class SentForm:
         outcome.writes = list(self._statements)
 
 
+def _keeps_text(response):
+    """Return whether a refusal shows the changed text. A dialog that gets JSON stays open with it."""
+    return response.is_json or MARKER in response.get_data(as_text=True)
+
+
 def faults_of_repeat(sent, first):
     """Send the form again unchanged, and yield what is wrong with the answer."""
     with sent.undoing():
@@ -164,5 +169,5 @@ def faults_of_changes(sent, changes):
             continue
         if status >= 500 or outcome.is_confirmed:
             yield f"{sent.path} answers another {change.name} with {status} {outcome.messages}, and loses it"
-        elif change.is_marked and MARKER not in outcome.response.get_data(as_text=True):
+        elif change.is_prose and not _keeps_text(outcome.response):
             yield f"{sent.path} refuses another {change.name} with {status} {outcome.messages}, and drops the text"

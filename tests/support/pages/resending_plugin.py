@@ -74,7 +74,7 @@ def _is_form(environ):
 
 
 def _saved_forms(outcome):
-    if not (outcome.writes and (outcome.is_confirmed or outcome.response.status_code == 200)):
+    if not outcome.writes or outcome.response.status_code >= 400:
         return {}
     return {name_of(type(form)): form for form in outcome.forms if _was_submitted(form)}
 

@@ -122,6 +122,17 @@ def test_who_is_away_names_a_colleague_and_comes_back(product: Product) -> None:
     assert planner.post("/away/1/end", {}).status_code == 409
 
 
+def test_a_new_policy_is_saved_from_its_page(drafting: Product) -> None:
+    admin = drafting.browser(drafting.holder(ADMIN).actor.id)
+    level = {"v:rungs:row": "n0", "v:rungs:n0:days": "0", "v:rungs:n0:tells": "role:governor"}
+    form = OpenForm(admin, "/ladders/new", "v:name")
+
+    saved = form.send(level | {"v:name": "urgent", "v:title": "งานด่วน", "v:reason": "ทดลอง"})
+
+    assert (saved.status_code, saved.location) == (303, "/ladders/urgent")
+    assert "งานด่วน" in admin.get(saved.location).text
+
+
 def test_a_policy_does_not_replace_the_version_that_a_colleague_saved(drafting: Product) -> None:
     admin = drafting.browser(drafting.holder(ADMIN).actor.id)
     reason = {"v:reason": "ทดลอง"}

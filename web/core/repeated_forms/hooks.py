@@ -147,16 +147,22 @@ def _return_refused_text(
 ) -> Response | None:
     """Return a page with the typed text, if a saved form came again with other entries and its answer drops them."""
     is_gone = response.status_code in {HTTPStatus.FORBIDDEN, HTTPStatus.NOT_FOUND}
-    is_only_warned = bool(response.location) and {category for category, _text in messages} == {"due"}
+    is_only_warned = bool(response.location) and _are_warnings(messages)
     if not (submission.fingerprint.sender and (is_gone or is_only_warned) and has_text_or_files()):
         return None
     with reading() as read:
         first_answer = records.find_answer_to_other_content(read, submission.fingerprint)
     if first_answer is None or (sent := find_sent_form()) is None or not sent.texts:
         return None
+    if is_only_warned and _are_warnings(first_answer.messages):  # This form warns when it saves, as a request does.
+        return None
     location = response.location or first_answer.location
     page = render_template("sent_with_other_entries.html", location=location, texts=sent.texts, is_gone=is_gone)
     return make_response(page, HTTPStatus.CONFLICT)
+
+
+def _are_warnings(messages: list[tuple[str, str]]) -> bool:
+    return {category for category, _text in messages} == {"due"}
 
 
 def _finish(response: Response) -> Response:

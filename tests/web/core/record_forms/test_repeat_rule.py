@@ -41,6 +41,9 @@ def planner(office, meeting):
     @takes_files
     def case():
         form = CaseForm()
+        if request.form.get("subject", "").startswith("ล่าช้า"):
+            flash("Too late", "due")
+            return redirect("/tasks", 303)
         for barrier in meeting:
             barrier.wait(timeout=30)
         if saved := form.submit(lambda uow: uow.instances.start("plan", {"who": PLANNERS, "due": None}, form.subject)):
@@ -123,6 +126,17 @@ def test_a_form_that_was_refused_can_be_sent_again(planner):
     form = new_form(planner)
 
     assert [form.send().status_code for _attempt in range(2)] == [422, 422]
+
+
+def test_other_entries_that_only_get_a_warning_are_returned_with_it(office, planner):
+    form = new_form(planner)
+    form.send(ROAD)
+
+    refused = form.send({"subject": "ล่าช้า แต่สำคัญ"})
+
+    assert (refused.status_code, cases(office)) == (409, ["ซ่อมถนน"])
+    assert "Too late" in refused.text
+    assert "ล่าช้า แต่สำคัญ" in refused.text
 
 
 def test_a_button_works_again_after_its_opposite(office, planner):
