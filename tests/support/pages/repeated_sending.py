@@ -134,9 +134,9 @@ class SentForm:
         outcome.writes = list(self._statements)
 
 
-def _keeps_text(response):
+def _keeps_text(outcome):
     """Return whether a refusal shows the changed text. A dialog that gets JSON stays open with it."""
-    return response.is_json or MARKER in response.get_data(as_text=True)
+    return outcome.response.is_json or MARKER in f"{outcome.messages} {outcome.response.get_data(as_text=True)}"
 
 
 def faults_of_repeat(sent, first):
@@ -169,5 +169,5 @@ def faults_of_changes(sent, changes):
             continue
         if status >= 500 or outcome.is_confirmed:
             yield f"{sent.path} answers another {change.name} with {status} {outcome.messages}, and loses it"
-        elif change.is_prose and not _keeps_text(outcome.response):
+        elif change.is_prose and not _keeps_text(outcome):
             yield f"{sent.path} refuses another {change.name} with {status} {outcome.messages}, and drops the text"

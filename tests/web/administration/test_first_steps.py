@@ -17,10 +17,12 @@ from saanphaen.web.organization.accounts.credentials.password_hashing import has
 from saanphaen.workflows import install
 from saanphaen.workflows.organization.positions.appointments import appoint, register_person
 from saanphaen.workflows.organization.roles import UnitKind
+from saanphaen.workflows.organization.structure.installation_scope import set_served_unit
 from saanphaen.workflows.organization.structure.offices import add_office, close_office
 from saanphaen.workflows.plans.schedule.cycles import NewCycle, create_cycle
 from saanphaen.workflows.plans.states import CycleKind
 from tests.support.clock import ManualClock
+from tests.support.pages.edit_forms import OpenForm
 from tests.support.product import MORNING, Product
 from tests.support.web import Browser
 
@@ -50,6 +52,19 @@ def hire(uow, name: str, position: str, *, login: str = "") -> None:
 
 def next_step(browser: Browser) -> str:
     return browser.get("/first-steps").text.split("ขั้นต่อไป")[0].rpartition("<h2")[2]
+
+
+def test_the_only_administrator_of_a_province_invites_the_first_colleague(empty) -> None:
+    engine, browser = empty
+    with engine.unit_of_work() as uow:
+        set_served_unit(uow.session, "TH-52", actor=uow.actor, now=uow.now)
+    form = OpenForm(browser, "/first-steps", "v:name")
+
+    slip = form.send({"v:name": "นางแรก สมมติ"})
+
+    assert slip.status_code == 200
+    assert "นางแรก สมมติ" in slip.text
+    assert 'name="v:name"' not in browser.get("/first-steps").text
 
 
 def test_the_steps_follow_what_is_there(empty) -> None:

@@ -67,6 +67,16 @@ def test_an_offer_becomes_a_signed_agreement_without_retyping(office):
         assert unused_by_partnerships(read.session, frozenset({file.sha256, "other"})) == {"other"}
 
 
+def test_an_agreement_is_closed_with_its_result(office):
+    with office.engine.unit_of_work() as uow:
+        number = recorded(uow, "TH-55", pledge(uow, about="water")).id
+
+    closed = send_drawn_form(office.browser("planner"), f"/partnerships/{number}", "/close", reason="ยุติโครงการแล้ว")
+
+    assert closed.status_code == 303
+    assert [(row.state, row.result) for row in office.rows(Partnership)] == [("closed", "ยุติโครงการแล้ว")]
+
+
 def test_a_flood_and_an_offer_without_a_ticket_open_no_tasks(office):
     visitor, planner = office.app.test_client(), office.browser("planner")
     visitor.post(PUBLIC, data=OFFER)

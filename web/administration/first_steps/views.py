@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import ClassVar
 
-from flask import Blueprint, redirect, render_template, request, url_for
+from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -59,6 +59,7 @@ from saanphaen.workflows.plans.states import DocumentState
 
 blueprint = Blueprint("first_steps", __name__)
 set_access_heading(blueprint, "administration")
+_MAX_NAME_LENGTH = 200
 _IN_FORCE = (DocumentState.APPROVED, DocumentState.ANNOUNCED)
 
 
@@ -74,7 +75,7 @@ class ColleagueForm(Form):
     # the prefix of the inputs' names in the HTML form
     name_prefix = "v:"
 
-    name = Text(_l("Title, name and surname"), limit=200)
+    name = Text(_l("Title, name and surname"), limit=_MAX_NAME_LENGTH)
 
     @override
     def show_refusal(self, error: DomainError) -> None:
@@ -186,6 +187,8 @@ def colleague() -> str | tuple[str, int] | Response:
     with reading() as read:
         form = colleague_form(read)
         if form is None:
+            typed_name = ColleagueForm().sent_values().get("v:name", "")[:_MAX_NAME_LENGTH]
+            flash(_("The first colleague was already added, so “%(name)s” was not added now.", name=typed_name), "due")
             return redirect(url_for("first_steps.index"), code=303)
     saved = form.attempt(lambda: add_colleague(form.name))
     return saved.result if saved else (_unit_page(form), form.status)

@@ -22,6 +22,8 @@ PUBLIC_FORMS = {
 }
 NOT_SENT_AGAIN = {
     "administration.privacy.forms.ExportForm": "It answers with a file, and every download must be logged.",
+    "notifications.settings_forms.WebhookForm": "It shows a new key once, so a repeat has to replace the unseen one.",
+    "participation.committees.resolution_form.WordingForm": "It only lends its field to a task's form.",
     "organization.accounts.authentication.password_form.PasswordChangeForm": "The rule leaves out passwords.",
     "processes.text.editor_forms._EditorForm": "It only lends its fields to other forms, and is never submitted.",
 }
