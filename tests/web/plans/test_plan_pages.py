@@ -16,6 +16,7 @@ from saanphaen.workflows.plans.models import ClusterInput, Document, Observation
 from saanphaen.workflows.plans.queries import listing
 from saanphaen.workflows.plans.states import DocumentState, ObservationState, ReviewStage, StepState
 from tests.support.organization.demo_people import PLANNER, as_
+from tests.support.pages.form_users import send_drawn_form
 from tests.support.pages.page_text import words
 from tests.support.plans.plan_pages import A_PDF, CYCLE, LAMPANG, LAMPHUN, upload
 from tests.support.product import Product
@@ -35,7 +36,7 @@ def listed(page: str) -> list[str]:
     return re.findall(r'href="(/plans/[^"?#]+)" data-row-link', page)
 
 
-def remark(product: Product, unit: str = "TH-52") -> int:
+def remark(product: Product, unit: str = "TH-52", *, due_in: int = 2572) -> int:
     """Write a remark of cabinet into the register of a unit."""
     with product.engine.unit_of_work(SYSTEM) as uow:
         document = uow.session.scalars(select(Document).where(Document.unit == unit)).one()
@@ -46,7 +47,7 @@ def remark(product: Product, unit: str = "TH-52") -> int:
             text="ให้ระบุค่าฐานของตัวชี้วัด",
             owner=f"province_strategy@{unit}",
             raised_on=None,
-            due_fiscal_year=2572,
+            due_fiscal_year=due_in,
             state=ObservationState.OPEN,
             raised_at=uow.now,
             proof="",
@@ -339,6 +340,15 @@ def test_without_proof_nothing_is_closed_and_what_was_typed_stays(drafting: Prod
         kept = read.session.get(Observation, observation)
         assert kept is not None
         assert kept.state == ObservationState.OPEN
+
+
+def test_a_due_remark_is_carried_over_with_a_reason(drafting: Product) -> None:
+    remark(drafting, due_in=2571)
+    browser = as_(drafting, PLANNER)
+
+    carried = send_drawn_form(browser, f"{LAMPANG}?tab=observations", "/carry", reason="รอข้อมูลปีหน้า")
+
+    assert "รอข้อมูลปีหน้า" in browser.get(carried.location).text
 
 
 def test_only_the_owner_closes_a_remark(drafting: Product) -> None:

@@ -22,6 +22,8 @@ PUBLIC_FORMS = {
 }
 NOT_SENT_AGAIN = {
     "administration.privacy.forms.ExportForm": "It answers with a file, and every download must be logged.",
+    "deadlines.holidays.imports.ImportNoteForm": "It only draws a field of an import's preview, and saves nothing.",
+    "organization.staffing.staff_import.views.ImportReasonForm": "It only draws a field of an import's preview.",
     "notifications.settings_forms.WebhookForm": "It shows a new key once, so a repeat has to replace the unseen one.",
     "participation.committees.resolution_form.WordingForm": "It only lends its field to a task's form.",
     "organization.accounts.authentication.password_form.PasswordChangeForm": "The rule leaves out passwords.",
