@@ -128,8 +128,13 @@ def test_an_older_page_does_not_replace_a_colleagues_caption(office):
     refused = older.send({"do": "approve", "caption": "ถนนของฉัน"})
     assert (refused.status_code, "ถนนของฉัน" in refused.text) == (409, True)
     assert [photo.caption for photo in query(office, approved_photos, [1])[1]] == ["ถนนของเพื่อน"]
-    assert OpenForm(office.browser("planner"), PAGE, "caption").send({"do": "approve", "caption": "ถนนใหม่"}).location
-    assert [photo.caption for photo in query(office, approved_photos, [1])[1]] == ["ถนนใหม่"]
+
+
+def test_a_planner_approves_a_photograph_on_the_visits_page(office):
+    with office.engine.unit_of_work(office.actor("agency")) as uow:
+        visit(uow, store_of(office), 1, 1)
+    OpenForm(office.browser("planner"), PAGE, "caption").send({"do": "approve", "caption": "ถนน"})
+    assert [photo.caption for photo in query(office, approved_photos, [1])[1]] == ["ถนน"]
 
 
 def test_backups_and_the_sweep_keep_photographs_until_the_visit_is_withdrawn(office):

@@ -29,7 +29,7 @@ class Change(NamedTuple):
     def is_prose(self):
         """Whether a text was changed that the user typed, and not a code such as `catalogue:12`."""
         text = self.values.get(self.name, "").removesuffix(MARKER).strip()
-        return self.is_marked and not (text and text.isascii() and " " not in text)
+        return self.is_marked and (" " in text or not text.isascii())
 
 
 def changed_answers(form, values, files):

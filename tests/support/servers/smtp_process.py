@@ -48,5 +48,7 @@ def running_smtp_server(folder: Path, *arguments: str) -> Iterator[SmtpProcess]:
     command = [sys.executable, "-m", "tests.support.servers.smtp_server", str(folder), *arguments]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True, cwd=ROOT) as server:
         assert server.stdout is not None
-        yield SmtpProcess(int(server.stdout.readline()), folder)
-        server.terminate()
+        try:
+            yield SmtpProcess(int(server.stdout.readline()), folder)
+        finally:
+            server.terminate()

@@ -76,6 +76,7 @@ class ColleagueForm(Form):
     name_prefix = "v:"
 
     name = Text(_l("Title, name and surname"), limit=_MAX_NAME_LENGTH)
+    typed_name = Code(name="v:name", limit=_MAX_NAME_LENGTH)
 
     @override
     def show_refusal(self, error: DomainError) -> None:
@@ -187,7 +188,7 @@ def colleague() -> str | tuple[str, int] | Response:
     with reading() as read:
         form = colleague_form(read)
         if form is None:
-            typed_name = ColleagueForm().sent_values().get("v:name", "")[:_MAX_NAME_LENGTH]
+            typed_name = ColleagueForm().typed_name
             flash(_("The first colleague was already added, so “%(name)s” was not added now.", name=typed_name), "due")
             return redirect(url_for("first_steps.index"), code=303)
     saved = form.attempt(lambda: add_colleague(form.name))

@@ -30,7 +30,11 @@ NOT_SENT_AGAIN = {
     "processes.text.editor_forms._EditorForm": "It only lends its fields to other forms, and is never submitted.",
 }
 # These forms are sent again only unchanged, because their answers are inputs that their templates draw.
-WITHOUT_CHANGED_ANSWER = set()
+WITHOUT_CHANGED_ANSWER = {
+    "budget.action_plans.rules.forms.AnswersForm",
+    "plans.attachments.publication.views.DecisionForm",
+    "plans.exchange.forms.ImportForm",
+}
 
 
 def _is_product_module(name):
