@@ -56,6 +56,9 @@ def check_headers(answer: TestResponse, *, secure: bool) -> None:
         assert b"csrf" not in answer.data, what
     elif answer.mimetype == "text/calendar" and answer.request.path.startswith("/feeds/"):
         assert headers["Cache-Control"] == "private, max-age=900", what
+    elif headers["Cache-Control"] == "private, no-cache":  # a blank public form, which Back shows with its token
+        assert (answer.request.method, answer.request.path[:3], answer.status_code) == ("GET", "/p/", 200), what
+        assert b'name="form_token"' in answer.data, what
     else:
         assert headers["Cache-Control"] == "no-store", what
     for cookie in headers.getlist("Set-Cookie"):
