@@ -138,9 +138,10 @@ class Pairs:
 
 def _send(browser: Browser, form: Form) -> HttpResponse:
     try:
-        if form.files:
-            return browser.upload(form.path, form.files, form.fields)
-        return browser.post(form.path, form.fields)
+        answer = (
+            browser.upload(form.path, form.files, form.fields) if form.files else browser.post(form.path, form.fields)
+        )
+        return _send(browser, form) if answer.status == HTTPStatus.TEMPORARY_REDIRECT else answer  # as a browser does
     except LineBroke as broken:
         return HttpResponse(0, {}, str(broken).encode())
 
