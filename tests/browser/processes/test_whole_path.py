@@ -81,7 +81,7 @@ def test_a_change_goes_the_whole_path_and_back(desk: Page, other_desk: Page, add
     office.hire("wanida", "วนิดา พรหมมา", "system_admin@TH")
     sign_in(other_desk, address, "วนิดา พรหมมา")
     plan = process("plan", "จัดทำแผน").start()
-    plan.user_task("write", name="ยกร่าง", groups=PLANNERS, form="decide", due="=due")
+    plan.user_task("write", name="ยกร่าง", groups=PLANNERS, form="decide", due='=get or else(due, "2026-12-01")')
     plan.user_task("sign", name="ลงนาม", groups=GOVERNOR, form="decide").end()
     files = {**plan.file(), "decide.form": json.dumps(DECIDE_FORM).encode()}
     version = office.engine.deploy(files).definitions[0].id

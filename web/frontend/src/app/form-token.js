@@ -7,7 +7,10 @@ export function startFormToken() {
   const keep = (formToken) => window.history.replaceState({ ...window.history.state, formToken }, "");
   const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
   const isNewVisit = navigation?.type === "navigate";
-  if (isNewVisit && window.history.state?.formToken) keep(null); // a link to the same URL may inherit the state
+  // A link to the same URL may inherit the state, so a new visit replaces it.
+  if (isNewVisit || !window.history.state?.formToken) {
+    keep(document.querySelector("[name=form_token]")?.getAttribute("value"));
+  }
 
   document.addEventListener("formdata", ({ formData }) => {
     if (!formData.has("form_token")) return;
