@@ -24,6 +24,7 @@ import { startKeyboard } from "./keyboard.js";
 import { startLengths } from "./lengths.js";
 import { startConnectionMonitor } from "./line.js";
 import { startLists } from "./lists.js";
+import { startSentAnswers } from "./sent-answers.js";
 import { startSessions } from "./sessions.js";
 import { startRecordSearch } from "./record-search.js";
 import { startPasswords } from "./passwords.js";
@@ -56,6 +57,7 @@ startWholeWords();
 startUnsent();
 startConnectionMonitor(); // must precede the other modules that submit forms
 startFormToken();
+startSentAnswers();
 startChosenFiles();
 startLengths();
 startSizes();

@@ -8,7 +8,7 @@ const KEY = "unsent";
 const KEPT_FOR = 2 * 60 * 60 * 1000;
 const DEVICE = "localStorage";
 const KEPT_ON_DEVICE_FOR = 7 * 24 * 60 * 60 * 1000;
-const SECRETS = "[type=password], [autocomplete$=password], [autocomplete=one-time-code]";
+export const SECRETS = "[type=password], [autocomplete$=password], [autocomplete=one-time-code]";
 const TEXTS = "textarea, input:not([type=checkbox], [type=radio], [type=file], [type=hidden])";
 
 const person = document.documentElement.dataset.person;
@@ -139,7 +139,7 @@ function showInTask(snapshot) {
   form.submit();
 }
 
-function fill(form, { entries, names }) {
+export function fill(form, { entries, names }, { isEdit = true } = {}) {
   const remainingEntries = [...entries];
   for (const field of form.querySelectorAll("textarea, select, input:not([type=hidden], [type=file])")) {
     if (!names.includes(field.name)) continue;
@@ -150,7 +150,7 @@ function fill(form, { entries, names }) {
       const index = remainingEntries.findIndex(([name]) => name === field.name);
       if (index >= 0) field.value = remainingEntries.splice(index, 1)[0][1];
     }
-    field.dispatchEvent(new Event("input", { bubbles: true }));
+    if (isEdit) field.dispatchEvent(new Event("input", { bubbles: true }));
   }
 }
 

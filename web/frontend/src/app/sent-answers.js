@@ -1,0 +1,41 @@
+// Keeps a sent form's answers in the page's history entry, and shows them again after Back. The browser does not
+// restore an input with autocomplete="off", so the form would be sent with other answers and count a second time.
+
+import { fill, SECRETS } from "./unsent.js";
+
+const TRANSIENT_FIELDS = ["csrf_token", "form_token", "proof_from"];
+
+export function startSentAnswers() {
+  const person = document.documentElement.dataset.person;
+  if (!person) return;
+
+  document.addEventListener("submit", ({ target: form, defaultPrevented }) => {
+    if (defaultPrevented || !isRestorable(form)) return;
+    const entries = [...new FormData(form)].filter(([name, value]) => !TRANSIENT_FIELDS.includes(name) && typeof value === "string");
+    const names = [...form.elements].filter((field) => field.name && !field.disabled).map(({ name }) => name);
+    const sentAnswers = { person, to: form.getAttribute("action"), entries, names };
+    const isKept = JSON.stringify(sentAnswers) === JSON.stringify(window.history.state?.sentAnswers);
+    if (!isKept) window.history.replaceState({ ...window.history.state, sentAnswers }, "");
+  });
+
+  const sent = window.history.state?.sentAnswers;
+  const [navigation] = performance.getEntriesByType("navigation");
+  if (navigation?.type !== "back_forward" || sent?.person !== person) return;
+  const forms = [...document.forms].filter((form) => isRestorable(form) && isSameForm(form, sent));
+  if (forms.length === 1) fill(forms[0], sent, { isEdit: false });
+}
+
+// An edit form has autocomplete="off" itself, because it must show the stored values.
+function isRestorable(form) {
+  return form.matches("[method=post]:not([autocomplete=off], [hx-post])") && !form.querySelector(SECRETS);
+}
+
+// Old answers must not be sent with a newer hidden version, or without a row that the page no longer has.
+function isSameForm(form, { to, entries }) {
+  const hiddenFields = [...form.elements].filter((field) => field.type === "hidden" && field.name && !TRANSIENT_FIELDS.includes(field.name));
+  return (
+    form.getAttribute("action") === to &&
+    hiddenFields.every((field) => entries.some(([name, value]) => name === field.name && value === field.value)) &&
+    entries.every(([name]) => form.elements.namedItem(name))
+  );
+}
