@@ -197,6 +197,9 @@ def test_after_other_work_the_user_decides_whether_a_repeat_is_recorded(office, 
 
     assert (asked.status_code, cases(office)) == (409, [])
     assert f'href="{first.location}"' in asked.text
+    typed = asked.text.partition("สิ่งที่ท่านพิมพ์ไว้</h2>")[2].partition("</ul>")[0]
+    assert "ซ่อมถนน" in typed
+    assert 'class="btn btn-quiet" name="send_again"' in asked.text
     again = OpenForm(planner, asked, "send_again")
     button = {"send_again": asked.text.partition('name="send_again" value="')[2].partition('"')[0]}
     assert again.send(button).location == again.send(button).location
