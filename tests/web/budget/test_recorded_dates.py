@@ -142,6 +142,19 @@ def test_a_decision_on_a_change_is_not_before_its_year_and_is_confirmed_if_befor
         assert (decision.dated, decision.reference, decision.comment) == (YEAR_START, "นร 0712/15", "เห็นควร")
 
 
+def test_a_date_before_a_changes_year_is_refused_together_with_the_other_errors(sqlite_url, tmp_path):
+    with closing(ChangeOffice(sqlite_url, tmp_path, fiscal_year=2570)) as office:
+        change = office.send(CUT)
+        form = OpenForm(office.browser("planner"), f"/tasks/{office.task_of(change).id}", "v:document_date:day")
+        letter = {"v:document_number": "นร 0712/15", "v:outcome": "approve"}
+
+        refused = form.send(letter | date_fields("document_date", dt.date(2026, 1, 4)))
+
+        assert "ก่อนวันเริ่มปีงบประมาณ" in message_at(refused, "v:document_date:day")
+        assert "ถูกต้องหรือไม่" not in refused.text
+        assert "มี 2 รายการที่ต้องแก้ไข" in refused.text
+
+
 def test_a_paper_resolution_out_of_order_is_refused_before_a_colleague_is_asked(sqlite_url, tmp_path):
     with closing(ChangeOffice(sqlite_url, tmp_path, fiscal_year=2570)) as office:
         change = office.send(CUT)

@@ -20,6 +20,7 @@ from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.task_forms.date_limits import Days, KnownDay
 from saanphaen.web.core.text.formatting import bangkok_date, weekday_date
 from saanphaen.web.core.text.translated_names import translated
+from saanphaen.workflows.budget.project_changes.decisions import earliest_decision_day
 from saanphaen.workflows.core.calendar import read_calendar
 from saanphaen.workflows.organization.geography import NATION, areas_or_nation
 from saanphaen.workflows.organization.roles import unit_of
@@ -29,6 +30,8 @@ from saanphaen.workflows.processes.cycle_dates import CYCLE_DUE
 
 CASE_STARTED: Final = "case:started"
 """The day on which a task's process instance started. The real request may be earlier, so its limits only ask."""
+CHANGE_EARLIEST: Final = "change:earliest"
+"""The first day on which a task's decision on a project change can have been made."""
 _PLAN_DAYS: Final[dict[PlanDay, LazyString]] = {
     PlanDay.CIRCULAR: _l("the date of the circular that started the cycle"),
     PlanDay.NOTICE: _l("the first day for which a consultative meeting can be called"),
@@ -50,7 +53,11 @@ def reference_date_descriptions() -> dict[str, str]:
         f"{CYCLE_DUE}{code}": _("the due date of “%(step)s”", step=translated(name))
         for code, name in CALENDAR_NAMES.items()
     }
-    return {CASE_STARTED: str(_("the day on which this matter was entered here"))} | plan_dates | due
+    case_dates = {
+        CASE_STARTED: str(_("the day on which this matter was entered here")),
+        CHANGE_EARLIEST: str(_("the first possible day of this decision on a project change")),
+    }
+    return case_dates | plan_dates | due
 
 
 def task_reference_dates(read: Reading, task: Task, *, plans: Collection[str] = ()) -> Days:
@@ -86,6 +93,9 @@ class _TaskDateLookup:
         description = reference_date_descriptions().get(name)
         if description is None:
             return None
+        if name == CHANGE_EARLIEST:
+            event = earliest_decision_day(self._read, self._task)
+            return KnownDay(event.day, _(event.description)) if event and event.day else None
         if name == CASE_STARTED:
             started_at = self._read.instances.get(self._task.instance_id).started_at
             return KnownDay(bangkok_date(started_at), description, is_answered=True)

@@ -94,16 +94,28 @@ def ensure_decision_date(uow: Context, change: ProjectChange, step: ProjectChang
 
     The request may have been made on paper before it was entered, so its form only asks about a date before that.
     """
-    year = uow.session.get_one(BudgetYear, change.year_id)
-    decisions = change_decisions_by_step(uow.session, change.id)
-    earlier_days = [decisions[other].dated for other in _earlier_steps(change, step, decisions) if other in decisions]
-    ensure_recorded_date(
-        dated,
-        day_of(uow.now),
-        start_of_fiscal_year(year.fiscal_year, worked_on=day_of(change.recorded_at)),
-        EventDay(max(earlier_days, default=None), N_("the date of the latest decision")),
-        field=LETTER_DATE_FIELD,
-    )
+    event = _latest_event_before(uow.session, change, step)
+    ensure_recorded_date(dated, day_of(uow.now), event, field=LETTER_DATE_FIELD)
+
+
+def earliest_decision_day(read: UnitOfWork, task: Task) -> EventDay | None:
+    """Return the event that a task's decision cannot precede, or None if the task decides on no project change."""
+    change = CHANGE.record_of_task(read.session, task)
+    step = change_step_of_task(read, task) if change else None
+    return _latest_event_before(read.session, change, step) if change and step else None
+
+
+def _latest_event_before(session: Session, change: ProjectChange, step: ProjectChangeStep) -> EventDay:
+    """Return the latest decision of an earlier step, or the start of the change's fiscal year if that is later."""
+    year = session.get_one(BudgetYear, change.year_id)
+    decisions = change_decisions_by_step(session, change.id)
+    events = [
+        EventDay(decisions[other].dated, N_("the date of the latest decision"))
+        for other in _earlier_steps(change, step, decisions)
+        if other in decisions
+    ]
+    events.append(start_of_fiscal_year(year.fiscal_year, worked_on=day_of(change.recorded_at)))
+    return max(events, key=lambda event: event.day or dt.date.min)
 
 
 def _lock_change(uow: Context, change: ProjectChange) -> BudgetYear:

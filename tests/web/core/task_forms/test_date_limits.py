@@ -153,6 +153,7 @@ def test_a_running_case_asks_about_a_date_before_its_start(form_id):
     limits = [limit for field in upgraded_form_schema(form_id, stored.read_bytes()).walk() for limit in field.limits]
 
     assert [limit.can_be_confirmed for limit in limits if limit.day == "case:started"] == [True]
+    assert ("change:earliest" in {limit.day for limit in limits}) == form_id.startswith("change-")
 
 
 def test_every_shipped_date_has_an_earliest_and_a_latest_day() -> None:

@@ -11,7 +11,7 @@ from dataclasses import replace
 from functools import lru_cache
 from typing import Final
 
-from saanphaen.web.core.forms.form_dates import CASE_STARTED
+from saanphaen.web.core.forms.form_dates import CASE_STARTED, CHANGE_EARLIEST
 from saanphaen.web.core.task_forms import FieldType, parse_form
 from saanphaen.web.core.task_forms.date_limits import NOT_PAST
 from saanphaen.web.core.task_forms.schema import Field, FormSchema
@@ -71,9 +71,10 @@ def with_date_limits(form_id: str, stored: FormSchema) -> FormSchema:
 
 
 def _has_older_limits(field: Field, shipped: Field | None) -> bool:
-    """Return whether a field has only the built-in limits of form-js, or the shipped ones without the case's start."""
+    """Return whether a field has only the built-in limits of form-js, or the shipped ones without the case's dates."""
     shipped_limits = shipped.limits if shipped else ()
-    earlier_limits = tuple(limit for limit in shipped_limits if limit.day != CASE_STARTED)
+    missing_days = {CASE_STARTED, CHANGE_EARLIEST} - {limit.day for limit in field.limits}
+    earlier_limits = tuple(limit for limit in shipped_limits if limit.day not in missing_days)
     return field.limits in {(), NOT_PAST} or field.limits == earlier_limits != shipped_limits
 
 
