@@ -215,6 +215,8 @@ def test_the_year_end_stores_each_reason_or_refuses_it(sqlite_url, tmp_path):
         assert tone(planner, OpenForm(planner, page, "seen").send()) == "due"
         assert tone(planner, OpenForm(planner, page, "seen").send({"reason-1": "รอตรวจรับงาน"})) == "done"
         assert "รอตรวจรับงาน" in planner.get(f"/budget/{office.year_id}/history").text
+        saved = OpenForm(planner, page, "seen").send({"reason-1": "รอส่งมอบงาน"})
+        assert "บันทึกรายการสิ้นปีแล้ว" in planner.get(saved.location).text
 
         until = dt.date(2027, 6, 30)
         assert twice(office, extend_carry_over, office.year_id, until, "ว 5") == [True, False]

@@ -19,7 +19,7 @@ from saanphaen.workflows.budget.contracts.commands import (
 )
 from saanphaen.workflows.budget.ledger.balances import load_year_position, load_year_positions
 from saanphaen.workflows.budget.ledger.contracts.values import ShareKey, Terms
-from saanphaen.workflows.budget.ledger.models import YearProject
+from saanphaen.workflows.budget.ledger.models import ContractVersion, YearProject
 from saanphaen.workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from saanphaen.workflows.budget.ledger.years import ActivityRow, ProjectRow
 from saanphaen.workflows.budget.monitoring.releases.commands import publish_year_progress
@@ -34,6 +34,7 @@ from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.budget.progress import ReportOffice, report, request_now
 from tests.support.budget.year_end import YearEndOffice
 from tests.support.core.task_forms import date_fields
+from tests.support.pages.edit_forms import OpenForm
 
 PAGE = "/budget/1/projects/1"
 NEW = f"{PAGE}/contracts/new"
@@ -72,6 +73,27 @@ def millions(office, year_id=1):
 
 def inputs(page):
     return dict(html.fromstring(page.text).xpath("//main//form[@method='post']")[0].form_values())
+
+
+def test_each_contract_form_says_what_it_recorded_and_an_untouched_one_records_nothing(office):
+    planner = office.browser("planner")
+
+    def page_after(url, input_name, entries=None):
+        response = OpenForm(planner, url, input_name).send(entries)
+        assert response.status_code == 303
+        return planner.get(response.location).text
+
+    signed = date_fields("signed_on", january(4), prefix="")
+    assert "บันทึกสัญญาแล้ว" in page_after(NEW, "value", {"value": "1,000,000", "is_company": "1", **signed})
+    amendment = f"{PAGE}/contracts/1"
+    assert "ระบบไม่ได้เปลี่ยนข้อมูลใด" in page_after(amendment, "value")
+    for entries in ({"value": "900,000"}, date_fields("changed_on", january(4), prefix="")):
+        assert OpenForm(planner, amendment).send(entries).status_code == 422, "a change needs its reason"
+    assert len(office.rows(ContractVersion)) == 1
+
+    assert "บันทึกการแก้ไขสัญญาแล้ว" in page_after(amendment, "value", {"value": "900,000", "reason": "พิมพ์ผิด"})
+    cancellation = {**date_fields("changed_on", january(4), prefix=""), "owed": "0", "reason": REASON}
+    assert "บันทึกการเลิกสัญญาแล้ว" in page_after(f"{amendment}/cancellation", "owed", cancellation)
 
 
 def test_a_contract_is_let_again_and_the_shortfall_is_recovered(office):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from flask import Blueprint, flash, redirect, request, url_for
+from flask import Blueprint, redirect, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -18,6 +18,7 @@ from saanphaen.web.budget.layout import load_readable_year
 from saanphaen.web.budget.project_sections import add_project_section
 from saanphaen.web.core.composition import Reading, current_access, reading
 from saanphaen.web.core.error_pages.refusals import redirect_if_refused
+from saanphaen.web.core.forms.confirmations import confirm_edit
 from saanphaen.web.core.http.downloads import download_sheet
 from saanphaen.web.core.inputs import Query, RecordId, SearchText
 from saanphaen.web.core.permissions import expect
@@ -67,7 +68,7 @@ def record(year_id: int, project_id: int) -> ResponseReturnValue:
         terms = form.terms(commands.lock_contracts(uow, project_id))
         commands.record_contract(uow, project_id, terms)
 
-    return _submit_or_render(form, save, current, _("Record a contract"))
+    return _submit_or_render(form, save, current, _("Record a contract"), confirmation=_("The contract is recorded."))
 
 
 @blueprint.route("/projects/<int:project_id>/contracts/<int:contract_id>", methods=["GET", "POST"])
@@ -84,7 +85,14 @@ def amend(year_id: int, project_id: int, contract_id: int) -> ResponseReturnValu
         terms = form.terms(locked, locked.contract(contract_id))
         commands.amend_contract(uow, project_id, contract_id, terms, form.reason, on=form.changed_on)
 
-    return _submit_or_render(form, save, current, _("Amend the contract"), form.record)
+    return _submit_or_render(
+        form,
+        save,
+        current,
+        _("Amend the contract"),
+        confirmation=_("The change to the contract is recorded."),
+        contract=form.record,
+    )
 
 
 @blueprint.route("/projects/<int:project_id>/contracts/<int:contract_id>/cancellation", methods=["GET", "POST"])
@@ -100,7 +108,14 @@ def cancel(year_id: int, project_id: int, contract_id: int) -> ResponseReturnVal
     def save(uow: UnitOfWork) -> None:
         commands.cancel_contract(uow, project_id, contract_id, form.owed, form.reason, on=form.changed_on)
 
-    return _submit_or_render(form, save, current, _("Cancel the contract"), contract)
+    return _submit_or_render(
+        form,
+        save,
+        current,
+        _("Cancel the contract"),
+        confirmation=_("The cancellation of the contract is recorded."),
+        contract=contract,
+    )
 
 
 @blueprint.get("/contracts.<any(csv, xlsx):kind>")
@@ -148,6 +163,8 @@ def _submit_or_render(
     save: Callable[[UnitOfWork], None],
     current: ProjectContracts,
     heading: str,
+    *,
+    confirmation: str,
     contract: Contract | None = None,
 ) -> ResponseReturnValue:
     project = current.project
@@ -161,8 +178,9 @@ def _submit_or_render(
     )
     if response := redirect_if_refused(refusal, back):
         return response
-    if form.submit(save):
-        flash(_("The record is saved."), "done")
+    is_untouched = isinstance(form, AmendContractForm) and form.is_sent_untouched()
+    if is_untouched or form.submit(save):
+        confirm_edit(not is_untouched, confirmation)
         return redirect(back, 303)
     return form.render(
         "budget/contracts/form.html", action_url=action, back=back, heading=heading, project=project, contract=contract

@@ -98,6 +98,14 @@ class EditForm(Form, Generic[Record]):
 
     # Methods that views call
 
+    def is_sent_untouched(self) -> bool:
+        """Return whether the request holds only the stored values, so that a required reason need not be asked for."""
+        if not self._is_sent() or self._unversioned_keys:
+            return False
+        submission = self.submission()
+        fields = (field for field in self.schema.walk() if field.key)
+        return all(_texts_of(field, submission) == _texts_of(field, self._stored_inputs) for field in fields)
+
     def submit_unchanged(self, act: FormAction[Result]) -> Saved[Result] | None:
         """Run an action that ignores the entries, such as removing the record, unless the record has changed."""
         self.is_submitted = True

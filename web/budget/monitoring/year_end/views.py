@@ -148,7 +148,7 @@ def settle(year_id: int) -> ResponseReturnValue:
                     uow, year_id, form.decisions, seen_digest=form.seen, unknown_is_zero=form.unknown_is_zero
                 )
             )
-            confirm_edit(is_recorded, _("The record is saved."))
+            confirm_edit(is_recorded, _("The year-end list is recorded."))
             return redirect(url_for(".show", year_id=year_id), 303)
         except DomainError as error:
             form.show(error)
