@@ -24,7 +24,7 @@ def _refuse(route: Route) -> None:
 def _send_into_nothing(page: Page, button: str, field: str, text: str) -> None:
     """Type and send in one go, so that no save can tell the page first; the server is back afterwards."""
     page.route("**/*", _refuse)
-    with page.expect_event("framenavigated"):
+    with page.expect_event("framenavigated", lambda frame: frame.url.startswith("chrome-error:")):
         page.locator(field).evaluate(
             """(field, [button, text]) => {
                 field.value = text;
