@@ -17,12 +17,14 @@ from saanphaen.engine import Incident, Instance, Job, JobState
 from saanphaen.web.administration.operations.stranded_plans import StrandedWork, read_stranded_work
 from saanphaen.web.administration.operations.worker_monitor import monitored_workers
 from saanphaen.web.core.composition import Reading, composition
+from saanphaen.web.core.display.incident_links import rescue_url
 from saanphaen.web.core.display.instance_labels import describe_incident, element_names, instance_title
 from saanphaen.web.core.pagination import CursorPage, cursor_page
 from saanphaen.web.core.task_panels.registry import TaskSubject
 from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.processes.repairs.values import InstanceValues
 from saanphaen.workflows.processes.bindings.missing_steps import missing_step_in
+from saanphaen.workflows.processes.deploy_rules.playable.unset_names import names_never_set
 
 INCIDENTS_PER_PAGE: Final = 25
 MAX_LISTED_JOBS: Final = 20
@@ -43,6 +45,14 @@ class IncidentRow:
     title: str  # the title of the plan, or else of the instance
     step: str
     error_description: str
+    # If the diagram reads a name that nothing sets: the version to correct, or else the address that migrates the case.
+    version_to_correct: int | None
+    corrected_version_url: str
+
+    @property
+    def is_diagram_fault(self) -> bool:
+        """Whether the remedy is a corrected diagram, not a corrected value."""
+        return bool(self.version_to_correct or self.corrected_version_url)
 
     @property
     def can_retry(self) -> bool:
@@ -107,6 +117,8 @@ def incident_rows(read: Reading, incidents: Sequence[Incident]) -> list[Incident
     for incident in incidents:
         instance = instances.get(incident.instance_id or "")
         subject = subjects.get((instance.business_key or "") if instance else "")
+        unset = _unset_variables(read, instance, incident) if instance else []
+        to_correct = _version_to_correct(read, instance, unset) if instance and unset else None
         rows.append(
             IncidentRow(
                 incident=incident,
@@ -114,10 +126,46 @@ def incident_rows(read: Reading, incidents: Sequence[Incident]) -> list[Incident
                 subject=subject,
                 title=_title(read, instance, subject),
                 step=_step_name(read, instance, incident.element_id),
-                error_description=_describe_problem(read, instance, incident),
+                error_description=_describe_unset(incident, unset)
+                if unset
+                else _describe_problem(read, instance, incident),
+                version_to_correct=to_correct,
+                corrected_version_url=rescue_url(read, instance) if unset and not to_correct else "",
             )
         )
     return rows
+
+
+def _unset_variables(read: Reading, instance: Instance, incident: Incident) -> list[str]:
+    """Return the incident's empty variables that no step sets, and that the instance did not get from outside."""
+    empty_variables = [
+        name for name in dict.fromkeys(_EMPTY_VARIABLE.findall(incident.message)) if name not in instance.variables
+    ]
+    if not empty_variables:
+        return []
+    never_set = _names_never_set(read, instance.definition_id)
+    never_set -= instance.variables.keys()
+    return [name for name in empty_variables if never_set & {name, name.partition(".")[0]}]
+
+
+def _version_to_correct(read: Reading, instance: Instance, unset: Sequence[str]) -> int | None:
+    """Return the newest version's ID, unless that version no longer has the fault."""
+    newest = read.deployments.latest(instance.process_id).id
+    names = {*unset, *(name.partition(".")[0] for name in unset)}
+    return newest if newest == instance.definition_id or names & _names_never_set(read, newest) else None
+
+
+def _names_never_set(read: Reading, definition_id: int) -> set[str]:
+    return names_never_set(read.deployments.process(definition_id), read.deployments.files(definition_id))
+
+
+def _describe_unset(incident: Incident, names: Sequence[str]) -> str:
+    remedy = _(
+        "The diagram uses %(names)s, which no step of this version sets. Unless another system supplies it, other"
+        " cases will stop here too. Correct the diagram, and then migrate this case to the corrected version.",
+        names=", ".join(f"“{name}”" for name in names),
+    )
+    return f"{describe_incident(incident)} {remedy}"
 
 
 def _describe_problem(read: Reading, instance: Instance | None, incident: Incident) -> str:

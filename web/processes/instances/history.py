@@ -27,6 +27,7 @@ from saanphaen.web.core.task_forms.process_variables import Excerpt, describe_va
 from saanphaen.web.core.text import labels
 from saanphaen.web.core.text.formatting import date_time
 from saanphaen.web.core.text.migrations import describe_approval_choices
+from saanphaen.web.core.text.translated_names import translated
 from saanphaen.web.core.users.former_names import HistoricalNames
 from saanphaen.web.processes.repairs.values import InstanceValues
 from saanphaen.web.processes.text.expressions.instance_data import DescribedData, LabelledValue, describe_instance_data
@@ -122,8 +123,10 @@ def describe_history(
         read.session, {entry.actor for entry in page_entries} | {*_strings_in(mentioned_people)}
     )
     capacities = {entry.capacity for entry in page_entries if entry.actor != SYSTEM.id}
+    # After a migration or its withdrawal, the instance's version may lack the step of an earlier task.
+    task_names = {task.element_id: translated(task.name) for task in tasks.values() if task.name}
     lookups = _HistoryLookups(
-        step_names=names,
+        step_names={**task_names, **names},
         former_names=former_names,
         person_names={person: person_record.name for person, person_record in former_names.people.items()},
         group_titles=directory().group_titles(read.session, groups) if groups else {},

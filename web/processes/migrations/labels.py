@@ -102,6 +102,7 @@ _OUTLOOKS: Final[Mapping[StepOutlook, LazyString]] = {
     StepOutlook.OFF_ROUTE: _l("not on its path"),
     StepOutlook.LOST: _l("will no longer do"),
 }
+_PAST_OUTLOOKS: Final = frozenset({StepOutlook.IF_RETURNED, StepOutlook.PASSED})
 _NEW: Final = _l("“%(step)s” (new)")
 _AGAIN: Final = _l("“%(step)s” (again)")
 _CANCELLED: Final = _l("leaves unfinished")
@@ -123,8 +124,12 @@ def group_steps_by_outlook(
 ) -> list[StepOutlookGroup]:
     """Group the steps that a migration changes by outlook; `old` and `new` are the step names of both versions."""
     lines = {outlook: StepOutlookGroup(outlook, str(label), []) for outlook, label in _OUTLOOKS.items()}
+    # These steps have a line of their own, which says that the plan skips them or continues at them.
+    decided = {*verdict.skipped, *(target_id for _step_id, target_id in verdict.redirected)}
     for change in verdict.changes:
         if change.element_id.startswith("plan_facts"):  # Reading the total belongs to another step's condition.
+            continue
+        if change.outlook in _PAST_OUTLOOKS and change.element_id in decided and not change.calls:
             continue
         # The step is inside a called process, so the name of the calling step comes first.
         if change.calls:

@@ -85,7 +85,7 @@ class VersionPage:
 
 
 def show_history(read: Reading, definition_id: int, form: RestoreForm | None = None) -> str:
-    """Render the page. `form` is a rollback that was refused."""
+    """Render the page. `form` is a rollback with errors in its fields."""
     query = VersionHistoryQuery()
     page = _version_page(
         read,

@@ -32,6 +32,11 @@ from saanphaen.workflows.simulation.test_runs.scenarios import inherit_scenarios
 @describe_route(_l("What going back to an earlier version changes"), expect.RECORD_ADMINS)
 def undone(definition_id: int) -> str:
     """Preview what restoring a version would undo, including the scenarios that would no longer apply."""
+    return _render_preview(definition_id, RestoreForm())
+
+
+def _render_preview(definition_id: int, form: RestoreForm, refusal: DeploymentRejected | None = None) -> str:
+    """Render the preview, with the findings of `refusal` if the proposal has just been refused."""
     from saanphaen.web.processes.deadline_impact.page import impact_view
 
     with reading() as read:
@@ -40,7 +45,7 @@ def undone(definition_id: int) -> str:
         bundle = read.deployments.bundle(definition_id)
         changes = changes_between(read, read.deployments.bundle(newest.id), bundle)
         files = read.deployments.files(definition_id)
-        problems = describe_problems(read.deployments.check_proposed(files), files)
+        problems = describe_problems(refusal.problems if refusal else read.deployments.check_proposed(files), files)
         try:
             scenarios = scenarios_undone_by_rollback(read, definition_id)
         except DeploymentRejected:  # Submitting the form reports this error.
@@ -53,7 +58,8 @@ def undone(definition_id: int) -> str:
             deadlines=impact_view(read, [bundle]) if changes else None,
             scenarios=scenarios,
             problems=problems,
-            form=RestoreForm(),
+            form=form,
+            is_refused=refusal is not None,
             approvers=find_draft_approvers(read),
         )
 
@@ -65,7 +71,8 @@ def put_back(definition_id: int) -> Response | tuple[str, int]:
     """Propose restoring a version."""
     form = RestoreForm()
     if not form.validate():
-        return _render_error(definition_id, form)
+        with reading() as read:
+            return show_history(read, definition_id, form), 422
 
     def propose(uow: UnitOfWork) -> Draft:
         version = uow.deployments.get(definition_id)
@@ -79,13 +86,6 @@ def put_back(definition_id: int) -> Response | tuple[str, int]:
     except StateConflict:
         flash(_("New cases use this version already; nothing was proposed."), "due")
         return redirect(url_for("processes.version", definition_id=definition_id), code=303)
-    except DeploymentRejected:
-        problem = _("This version fails the current validation rules. Start a draft from it and fix it there.")
-        form.add_error("reason", problem)
-        return _render_error(definition_id, form)
+    except DeploymentRejected as refusal:
+        return _render_preview(definition_id, form, refusal), 422
     return redirect(url_for("processes.draft", draft_id=draft.id), code=303)
-
-
-def _render_error(definition_id: int, form: RestoreForm) -> tuple[str, int]:
-    with reading() as read:
-        return show_history(read, definition_id, form), 422

@@ -8,6 +8,7 @@ from decimal import Decimal
 from typing import Any
 
 import pytest
+from lxml import html
 
 from saanphaen.engine.validation import validate
 from saanphaen.web.core.task_forms import TaskForm, parse_form
@@ -15,6 +16,7 @@ from saanphaen.web.processes.text.expressions.result_roles import assignee_for_r
 from saanphaen.workflows import install
 from saanphaen.workflows.organization.custom_cases import NewCase, offices_for, start_case
 from tests.support.engine.bpmn import Builder, process
+from tests.support.pages.edit_forms import OpenForm
 from tests.support.processes.migration_pages import confirmation
 from tests.support.processes.repairs import WHY, hidden_preview_fields, preview_and_repair, require_two_person_approval
 from tests.support.processes.statutory_step import SECOND
@@ -134,6 +136,39 @@ def test_the_incident_of_a_blank_names_its_question(product: Product, admin: Bro
     product.engine.complete(product.engine.tasks(instance_id=_start(product, "fork"))[0].id, {"days": None})
 
     assert "ข้อมูลที่เว้นว่างไว้: “จำนวนวันเดินทาง (ยื่นคำขอ)”" in admin.get("/operations").text
+
+
+@pytest.mark.parametrize("name", ["dyas", "trip.dyas"])
+def test_the_incident_of_a_misspelt_name_leads_to_a_corrected_diagram(product: Product, admin: Browser, name) -> None:
+    engine, key = product.engine, f"misspelt{len(name)}"
+
+    def deploy(read_name: str) -> int:
+        asking = process(key).start()
+        asking.user_task("ask", groups=assignee_for_role("province_strategy"), form="ask", outputs=outputs)
+        fork = asking.exclusive("long").flow_if(f"= {read_name} > 5").end("yes").at("long").otherwise().end("no")
+        return engine.deploy(fork.file() | _forms()).definitions[0].id
+
+    outputs = {"trip": "={days: days}"}
+    faulty, case = deploy(name), _start(product, key)
+    engine.complete(engine.tasks(instance_id=case)[0].id, {"days": 7})
+    (incident,) = (incident for incident in engine.incidents() if incident.instance_id == case)
+    pages = ("/operations", f"/operations/{incident.id}")
+
+    for address in pages:
+        page = admin.get(address)
+        assert f"“{name}” แต่ไม่มีขั้นตอนใดในรุ่นนี้กำหนดค่าให้" in page.text
+        assert f"“{name}” โปรดกรอกข้อมูล" not in page.text
+        editor = OpenForm(admin, page, "definition").send().location
+        with engine.reading() as read:
+            assert read.drafts.get(int(re.search(r"/drafts/(\d+)", editor)[1])).base_id == faulty
+    deploy("trip.days")
+
+    links = f"//a[contains(@href, '/{faulty}/migrate')]/@href"
+    (link,), (same_link,) = (html.fromstring(admin.get(address).text).xpath(links) for address in pages)
+    assert link == same_link
+    admin.post(f"/processes/{faulty}/migrate", confirmation(admin.get(link).text))
+    engine.run_due()
+    assert engine.instance(case).state == "completed"
 
 
 @pytest.mark.parametrize(("typed", "days"), [("๗ วัน", Decimal(7)), ("7 เดือน", None), ("7วัน3", None)])

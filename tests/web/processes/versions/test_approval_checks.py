@@ -76,6 +76,22 @@ def test_a_rollback_to_a_faulty_version_is_refused_and_leads_to_a_draft_of_it(pr
         assert read.drafts.get(int(re.search(r"/drafts/(\d+)", editor)[1])).base_id == old.id
 
 
+def test_a_rollback_that_drops_a_required_step_names_it_and_leads_to_a_draft(product: Product) -> None:
+    (old,) = product.engine.deploy(statutory_process_files(resolution=False)).definitions
+    product.engine.deploy(statutory_process_files())
+    admin = product.browser(FIRST, "system_admin@TH")
+
+    refused = OpenForm(admin, f"/processes/{old.id}/history", "reason", containing="put-back").send({"reason": "ลองดู"})
+
+    assert refused.status_code == 422
+    assert "“มติ” เป็นขั้นตอนที่กฎหมายกำหนด" in refused.text
+    assert not html.fromstring(refused.text).xpath("//*[@aria-invalid='true']")
+    assert OpenForm(admin, refused, "reason", containing="put-back")["reason"].strip() == "ลองดู"
+    editor = OpenForm(admin, refused, "definition").send().location
+    with product.engine.reading() as read:
+        assert read.drafts.get(int(re.search(r"/drafts/(\d+)", editor)[1])).base_id == old.id
+
+
 def test_the_page_of_a_version_shows_a_warning_that_had_an_example_path(product: Product) -> None:
     diagram = process("unset").start().user_task("sign", groups='="governor@" + place', form="decide").end()
 

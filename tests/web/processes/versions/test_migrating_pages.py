@@ -13,6 +13,7 @@ from saanphaen.web.processes.migrations import views
 from saanphaen.web.processes.migrations.labels import DEADLINE_CHOICE_LABELS, OBSTACLES
 from saanphaen.web.processes.text import repairs
 from tests.support.engine.bpmn import process
+from tests.support.pages.page_text import words
 from tests.support.processes.migration_pages import confirmation
 from tests.support.web import GOVERNOR, Browser, Office
 
@@ -251,10 +252,32 @@ def test_a_case_past_a_new_approval_waits_for_a_choice(office, admin, choice, st
     assert not undecided.xpath("//input[@name='run']")
     (form,) = undecided.xpath("//form[.//input[@name='approval:check']]")
     form.fields["approval:check"] = choice
-    admin.post(address, confirmation(admin.get(address, query_string=form.form_values()).text))
+    preview = admin.get(address, query_string=form.form_values()).text
+    assert "เลยมาแล้ว" not in preview
+    admin.post(address, confirmation(preview))
     office.engine.run_due()
 
     assert [moved.element_id for moved in office.engine.tasks()] == [step]
     assert recorded in admin.get(f"/processes/runs/{task.instance_id}").text
     admin.post(f"/processes/runs/{task.instance_id}/undo-migration")
     assert [(back.element_id, back.version) for back in office.engine.tasks()] == [("decide", 1)]
+
+
+def test_a_withdrawn_return_to_a_new_approval_is_described_as_such(office, admin):
+    task = office.start()
+    office.engine.complete(task.id, {"title": "แผน"})
+    longer = process("plan").start().user_task("draft", groups="=who", due="=due")
+    office.engine.deploy(
+        longer.user_task("check", name="ตรวจทานร่าง", groups=GOVERNOR).user_task("decide", groups=GOVERNOR).end().file()
+    )
+    address = f"/processes/{task.definition_id}/migrate"
+    admin.post(address, confirmation(admin.get(f"{address}?approval:check=go_back").text))
+    office.engine.run_due()
+    (added,) = office.engine.tasks()
+
+    admin.post(f"/processes/runs/{task.instance_id}/undo-migration")
+
+    history = words(admin.get(f"/processes/runs/{task.instance_id}").text)
+    assert "ไม่ต้องดำเนินการแล้ว: ตรวจทานร่าง" in history
+    assert "เปิดอีกครั้ง เพราะการดำเนินการที่ปิดงานนี้ถูกถอนแล้ว: พิจารณาแผน" in history
+    assert "งานนี้เกิดจากการย้ายรุ่น ซึ่งถูกถอนแล้ว" in office.browser("wichai").get(f"/tasks/{added.id}").text

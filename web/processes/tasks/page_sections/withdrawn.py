@@ -27,10 +27,12 @@ _WITHDRAWN: Final = "task_cancelled"
 _INSTANCE_CANCELLED: Final = "instance_cancelled"
 _ENTERED: Final = "element_entered"
 _REOPENED: Final = "task_reopened"
+_MIGRATION_UNDONE: Final = "migration_undone"
 _RELEVANT_ENTRY_KINDS: Final = (
     _WITHDRAWN,
     _INSTANCE_CANCELLED,
     _REOPENED,
+    _MIGRATION_UNDONE,
     "task_completed",
     "message_received",
     "signal_received",
@@ -45,6 +47,9 @@ def why_withdrawn(read: Reading, task: Task) -> str:
     withdrawal, before, after = _entries_around_withdrawal(read, task)
     reason = withdrawal.details.get("reason") if withdrawal is not None else None
     reason_text = _("The reason given: “%(reason)s”", reason=shown_reason(reason)) if reason else ""
+    if after is not None and (after.kind, after.at) == (_MIGRATION_UNDONE, task.ended_at):
+        explanation = _("The migration that created this task was withdrawn.")
+        return f"{explanation} {reason_text}".strip()
     if after is not None and (after.kind, after.at, after.details.get("reason")) == (_REOPENED, task.ended_at, reason):
         return f"{_describe_reopening(read, task, after)} {reason_text}".strip()
     if reopening := _describe_reopening_elsewhere(read, task, reason):
@@ -189,7 +194,7 @@ def _entries_around_withdrawal(
     withdrawal = before = after = last = None
     for entry in iter_history_entries(read, task.instance_id, _RELEVANT_ENTRY_KINDS):
         if entry.kind != _WITHDRAWN:
-            if entry.kind != _REOPENED:
+            if entry.kind not in {_REOPENED, _MIGRATION_UNDONE}:
                 last = entry
             # The system restores the tasks that a reopened task had ended. The person's own entry explains more.
             is_same_reopening = after is not None and after.kind == entry.kind == _REOPENED and after.at == entry.at

@@ -10,7 +10,7 @@ from typing import Final
 from saanphaen.engine import Problem, Process, Rule, Severity, expressions_in
 from saanphaen.workflows.organization.assignees import UNIT_VARIABLE, has_instances_per_unit
 from saanphaen.workflows.organization.geography import NATION, clusters, province_of, regions
-from saanphaen.workflows.processes.deploy_rules.lost_results import StepResults, names_read
+from saanphaen.workflows.processes.deploy_rules.lost_results import StepResults, expressions_read, names_read
 from saanphaen.workflows.processes.deploy_rules.playable.supplied_names import has_only_known_names, supplied_names
 
 NAME_NEVER_SET: Final = Rule(
@@ -50,12 +50,28 @@ def unset_names(process: Process, files: Mapping[str, bytes]) -> Iterator[Proble
     supplied = supplied_names(process, files)
     results = StepResults(process, files)
     for element_id, setting, text in _expressions(process):
-        for name in sorted(names_read(_FILTER.sub("[1]", text)) - supplied):
-            variable, _dot, member = name.partition(".")
-            if not member or (name in _TEXT.sub("", text) and _lacks_member(process, results, variable, member)):
-                problem = NAME_NEVER_SET.problem(element_id=element_id, value=name, place=setting)
-                is_certain = is_closed and not member and not re.search(rf"{re.escape(name)}\s*=\s*null", text)
-                yield replace(problem, severity=Severity.ERROR) if is_certain else problem
+        for name in _unset_in(text, process, results, supplied):
+            problem = NAME_NEVER_SET.problem(element_id=element_id, value=name, place=setting)
+            is_certain = is_closed and "." not in name and not re.search(rf"{re.escape(name)}\s*=\s*null", text)
+            yield replace(problem, severity=Severity.ERROR) if is_certain else problem
+
+
+def names_never_set(process: Process, files: Mapping[str, bytes]) -> set[str]:
+    """Return the names that an expression or a decision table reads, but that nothing in the process sets."""
+    supplied = supplied_names(process, files)
+    results = StepResults(process, files)
+    return {
+        name
+        for element_id, _line, _setting, text in expressions_read(process, files)
+        for name in _unset_in(text, process, results, supplied | results.local_variables.get(element_id, set()))
+    }
+
+
+def _unset_in(text: str, process: Process, results: StepResults, supplied: set[str]) -> Iterator[str]:
+    for name in sorted(names_read(_FILTER.sub("[1]", text)) - supplied):
+        variable, _dot, member = name.partition(".")
+        if not member or (name in _TEXT.sub("", text) and _lacks_member(process, results, variable, member)):
+            yield name
 
 
 def _lacks_member(process: Process, results: StepResults, variable: str, member: str) -> bool:
