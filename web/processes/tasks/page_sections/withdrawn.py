@@ -48,7 +48,7 @@ def why_withdrawn(read: Reading, task: Task) -> str:
     reason = withdrawal.details.get("reason") if withdrawal is not None else None
     reason_text = _("The reason given: “%(reason)s”", reason=shown_reason(reason)) if reason else ""
     if after is not None and (after.kind, after.at) == (_MIGRATION_UNDONE, task.ended_at):
-        explanation = _("The migration that created this task was withdrawn.")
+        explanation = str(_("The migration that created this task was withdrawn."))
         return f"{explanation} {reason_text}".strip()
     if after is not None and (after.kind, after.at, after.details.get("reason")) == (_REOPENED, task.ended_at, reason):
         return f"{_describe_reopening(read, task, after)} {reason_text}".strip()
