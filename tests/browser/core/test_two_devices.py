@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
+from tests.support.engine.unchecked import deploy_unchecked
 from tests.support.pages.browser import served, sign_in
 from tests.support.participation.answers import single_form_consultation
 from tests.support.plans.task_steps import PLANNER, to_the_draft
@@ -17,7 +18,7 @@ pytestmark = pytest.mark.browser
 
 def test_answers_of_two_devices_are_joined(sqlite_url: str, tmp_path: Path, desk: Page) -> None:
     product = Product(sqlite_url, tmp_path)
-    product.engine.deploy(single_form_consultation())
+    deploy_unchecked(product.engine, single_form_consultation())
     key, planner = to_the_draft(product), product.holder(PLANNER).actor
     product.act(key, "draft", {"edition": 1})
     meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": []}
