@@ -17,7 +17,7 @@ from flask import Flask
 from playwright.sync_api import Browser, BrowserContext, Page, expect
 from sqlalchemy import text
 
-from saanphaen.engine import HandlerContext, Ports, ProcessEngine, open_database
+from saanphaen.engine import Actor, HandlerContext, Ports, ProcessEngine, open_database
 from saanphaen.web import create_app
 from saanphaen.web.core.config.settings import Settings
 from saanphaen.web.core.display.people_directory import OrganizationDirectory
@@ -169,7 +169,7 @@ def _break_things(url: str, clock: ManualClock) -> None:
     worded = process("worded", "คำ").start().user_task("fill", groups=PLANNER, form="worded").end()
     engine.deploy(worded.file() | {"worded.form": json.dumps(_FORM).encode()})
     task = engine.tasks(instance_id=engine.start("worded").id)[0]
-    engine.claim(task.id, _person(engine, PLANNER))
+    engine.claim(task.id, Actor(_person(engine, PLANNER), groups=[PLANNER]))
     logging.disable(logging.CRITICAL)
     for number in range(len(ATTACKS)):
         engine.start("broken", {"words": ATTACKS[number].replace("TAG", f"x{number}"), ATTACKS[number]: 1}, "case")
