@@ -31,6 +31,7 @@ from saanphaen.workflows.plans.models import Opinion
 from saanphaen.workflows.plans.states import OpinionState
 from tests.acceptance.story import MEETING, Story
 from tests.soak.harness.site import wait_for
+from tests.support.engine.unchecked import deploy_unchecked
 from tests.support.participation.answers import (
     answer_all,
     consultation_without_answering,
@@ -227,7 +228,7 @@ def test_an_emergency_passes_it_and_stands_on_record(story: Story, steps: list[s
 
 
 def test_the_form_of_an_older_diagram_answers_and_what_came_since_is_asked_for(story: Story) -> None:
-    story.engine.deploy(single_form_consultation())
+    deploy_unchecked(story.engine, single_form_consultation())
     invite(story)
     meet(story, "ขอฝาย")
     task = story.task("answer", UNIT)
