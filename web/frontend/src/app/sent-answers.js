@@ -1,8 +1,9 @@
-// Keeps a sent form's answers in the page's history entry, and shows them again after Back. The browser does not
+// Keeps the answers of the tab's last sent form, and shows them again after Back to its page. The browser does not
 // restore an input with autocomplete="off", so the form would be sent with other answers and count a second time.
 
 import { fill, SECRETS } from "./unsent.js";
 
+const KEY = "saanphaen-sent-answers";
 const TRANSIENT_FIELDS = ["csrf_token", "form_token", "proof_from"];
 
 export function startSentAnswers() {
@@ -10,19 +11,35 @@ export function startSentAnswers() {
   if (!person) return;
 
   document.addEventListener("submit", ({ target: form, defaultPrevented }) => {
+    if (form.matches("[data-sign-out]")) return keep(null);
     if (defaultPrevented || !isRestorable(form)) return;
     const entries = [...new FormData(form)].filter(([name, value]) => !TRANSIENT_FIELDS.includes(name) && typeof value === "string");
     const names = [...form.elements].filter((field) => field.name && !field.disabled).map(({ name }) => name);
-    const sentAnswers = { person, to: form.getAttribute("action"), entries, names };
-    const isKept = JSON.stringify(sentAnswers) === JSON.stringify(window.history.state?.sentAnswers);
-    if (!isKept) window.history.replaceState({ ...window.history.state, sentAnswers }, "");
+    keep({ person, formToken: window.history.state?.formToken, to: form.getAttribute("action"), entries, names });
   });
 
-  const sent = window.history.state?.sentAnswers;
+  const sent = kept();
   const [navigation] = performance.getEntriesByType("navigation");
   if (navigation?.type !== "back_forward" || sent?.person !== person) return;
+  if (sent.formToken !== window.history.state?.formToken) return; // It was sent from another page.
   const forms = [...document.forms].filter((form) => isRestorable(form) && isSameForm(form, sent));
   if (forms.length === 1) fill(forms[0], sent, { isEdit: false });
+}
+
+function keep(sent) {
+  try {
+    window.sessionStorage.setItem(KEY, JSON.stringify(sent));
+  } catch {
+    // the browser allows no storage
+  }
+}
+
+function kept() {
+  try {
+    return JSON.parse(window.sessionStorage.getItem(KEY));
+  } catch {
+    return null; // the browser allows no storage
+  }
 }
 
 // An edit form has autocomplete="off" itself, because it must show the stored values.
