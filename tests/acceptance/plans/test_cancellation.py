@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from importlib import import_module
 
 import pytest
@@ -47,7 +48,7 @@ def assert_refused(story, unit, error):
 
 
 def start_again(story, code):
-    with story.engine.unit_of_work(NESDC) as uow:
+    with story.engine.unit_of_work(replace(NESDC, groups=["nesdc@TH"])) as uow:
         dates = proposed_dates(uow.session, get_cycle(uow.session, story.cycle), uow.now)
         join_cycle(uow, story.cycle, [unit for unit in UNITS if unit.unit == code], dates)
 

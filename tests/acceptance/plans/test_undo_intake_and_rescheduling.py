@@ -96,7 +96,7 @@ def test_of_two_who_take_a_date_back_and_give_it_anew_at_the_same_moment_one_is_
 def test_a_closed_intake_blocks_the_undo_only_for_its_cluster_and_members(story: Story) -> None:
     story.open_cycle("NU1", "TH-50", "TH-40")
     day = story.clock.now().date() + dt.timedelta(days=50)
-    with story.engine.unit_of_work(NESDC) as uow:
+    with story.engine.unit_of_work() as uow:
         unrelated, *affected = [
             commands.reissue_due(
                 uow, story.cycle, step="cluster_inputs", due=day, reason="ขยาย", order_ref="ว 1", unit=unit
