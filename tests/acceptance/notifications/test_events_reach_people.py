@@ -21,6 +21,7 @@ from saanphaen.workflows.notifications.preference_commands import add_address, s
 from saanphaen.workflows.notifications.preferences import NotificationPreferences, QuietHours
 from saanphaen.workflows.organization.models import Person
 from tests.acceptance.story import LETTER, MEETING
+from tests.support.engine.unchecked import deploy_unchecked
 from tests.support.notifications.sending import SITE
 from tests.support.participation.answers import single_form_consultation
 from tests.support.plans.plan_status import FARMS, GOVERNOR, HEAD, PLANNERS, news, part, story
@@ -122,7 +123,7 @@ def test_the_events_of_a_saturday_leave_on_monday_each_once_by_every_channel(pos
     news(story, *WISHES)
     post.connect()
 
-    story.engine.deploy(single_form_consultation())  # which tells of answers that can still be taken back
+    deploy_unchecked(story.engine, single_form_consultation())  # which tells of answers that can still be taken back
     story.do("close_collection", unit="TH-52", comment="ปิดรับ")
     story.engine.run_due()
     story.clock.advance(minutes=1)

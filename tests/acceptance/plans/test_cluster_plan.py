@@ -9,7 +9,7 @@ import pytest
 from saanphaen.workflows.plans import commands
 from saanphaen.workflows.plans.errors import InputTooLate
 from saanphaen.workflows.plans.queries.registers import inputs_to
-from tests.acceptance.story import LETTER, MEETING, NESDC, Story
+from tests.acceptance.story import LETTER, MEETING, Story
 
 INPUT = {"projects": "เส้นทางเชื่อมสองจังหวัด", "summary": "ประโยชน์ร่วม"}
 
@@ -131,7 +131,7 @@ def test_a_re_issued_cut_off_moves_the_cluster_that_waits_for_it(story: Story) -
     story.open_cycle("NU1", "TH-50", "TH-52")
     story.do("decide_review", MEETING, "revise", unit="NU1")
     later = story.clock.now().date() + dt.timedelta(days=60)
-    with story.engine.unit_of_work(NESDC) as uow:
+    with story.engine.unit_of_work() as uow:
         commands.reissue_due(uow, story.cycle, step="cluster_inputs", due=later, reason="อุทกภัย", order_ref="มติ ครม.")
 
     story.clock.advance(days=45)

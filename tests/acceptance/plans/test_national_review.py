@@ -13,7 +13,7 @@ from saanphaen.workflows.plans.models import Cycle, Decision
 from saanphaen.workflows.plans.queries import board, observations
 from saanphaen.workflows.plans.queries.board import CellState
 from saanphaen.workflows.plans.states import CycleState, DocumentState
-from tests.acceptance.story import LETTER, NESDC, Story
+from tests.acceptance.story import LETTER, Story
 
 
 def decisions(story: Story, unit: str) -> list[tuple[str, str, int | None]]:
@@ -143,7 +143,7 @@ def test_a_date_re_issued_after_it_has_passed_moves_open_tasks_and_keeps_the_ori
     assert before < story.clock.now()
     later = story.clock.now().date() + dt.timedelta(days=30)
 
-    with story.engine.unit_of_work(NESDC) as uow:
+    with story.engine.unit_of_work() as uow:
         commands.reissue_due(uow, story.cycle, step="submission", due=later, reason="อุทกภัย", order_ref="มติ ครม.")
 
     after = story.task("sign_submission", "TH-52").due_at

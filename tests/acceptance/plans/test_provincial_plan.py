@@ -8,6 +8,7 @@ from saanphaen.workflows.plans.editions.required_files import Demand, SendingSte
 from saanphaen.workflows.plans.states import DocumentState, FileRole
 from saanphaen.workflows.processes.definitions import bundle
 from tests.acceptance.story import LETTER, MEETING, Story
+from tests.support.engine.unchecked import deploy_unchecked
 
 
 def test_a_revised_edition_goes_from_the_circular_to_its_announcement(story: Story) -> None:
@@ -70,7 +71,7 @@ def test_no_correction_frees_a_plan_of_a_consultation_that_it_still_owes(story: 
     files = bundle("provincial-plan")  # as after a change that was confirmed: every draft is amended at once
     steps = files["provincial-plan.bpmn"].decode().replace("<bpmn:incoming>draft_to_must_consult</bpmn:incoming>", "")
     steps = steps.replace('sourceRef="draft" targetRef="must_consult"', 'sourceRef="draft" targetRef="amend"')
-    story.engine.deploy({**files, "provincial-plan.bpmn": steps.encode()})
+    deploy_unchecked(story.engine, {**files, "provincial-plan.bpmn": steps.encode()})
     story.open_cycle("TH-52")
     story.to_draft("TH-52")
     story.do("draft", {"edition": story.upload("TH-52"), "substance_changed": True}, unit="TH-52")

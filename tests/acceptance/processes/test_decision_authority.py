@@ -7,6 +7,7 @@ from saanphaen.engine import SYSTEM, Actor, DecidedByOthers, RepairAct, RepairPl
 from saanphaen.workflows.plans.models import Decision
 from saanphaen.workflows.processes.definitions import bundle
 from tests.acceptance.story import MEETING, Story
+from tests.support.engine.unchecked import deploy_unchecked
 
 UNIT = "TH-52"
 APPROVED = MEETING | {"outcome": "approve"}
@@ -23,7 +24,7 @@ def at_committee(story, *edits):
     for old, new in edits:
         assert old in text
         text = new.join(text.rsplit(old, 1)) if "@" in old else text.replace(old, new)
-    story.engine.deploy(files | {"provincial-plan.bpmn": text.encode()})
+    deploy_unchecked(story.engine, files | {"provincial-plan.bpmn": text.encode()})
     story.open_cycle(UNIT)
     story.to_committee(UNIT)
 
@@ -106,7 +107,7 @@ def test_no_message_approves_a_plan(story):
 
 
 def restore_roles(story):
-    restored = story.engine.deploy(bundle("provincial-plan")).definitions[0].version
+    restored = deploy_unchecked(story.engine, bundle("provincial-plan")).definitions[0].version
     plan = story.engine.plan_migration("provincial-plan", restored - 1, restored)
     run = str(story.document(UNIT).process_instance_id)
     with story.engine.unit_of_work() as uow:
@@ -127,7 +128,7 @@ def test_a_plan_continues_once_the_role_is_restored(story):
 def test_a_consultation_with_the_wrong_signer_can_be_repeated(story):
     files = bundle("provincial-plan")
     files["provincial-plan.bpmn"] = files["provincial-plan.bpmn"].replace(b'"governor@', b'"province_strategy@')
-    story.engine.deploy(files)
+    deploy_unchecked(story.engine, files)
     story.open_cycle(UNIT)
     story.to_draft(UNIT)
     story.do("draft", {"edition": story.upload(UNIT), "substance_changed": True}, unit=UNIT)

@@ -32,6 +32,7 @@ from saanphaen.workflows.plans.rules.steps import usual_calendar
 from saanphaen.workflows.plans.states import DocumentState
 from tests.acceptance.conftest import EveryDayWorks, NoParties, begun_story, days_between
 from tests.acceptance.story import LETTER, MEETING, Story
+from tests.support.engine.unchecked import deploy_unchecked
 from tests.support.processes.protected_decisions import BODIES, CLUSTER, PROVINCE, SHIPPED, Does, Station, deploy_again
 from tests.support.processes.skipped_steps import ANN, BASIS, BOB, NO_QUORUM, leave_out
 from tests.support.speedups.sampling import sample_cases
@@ -218,7 +219,7 @@ def test_a_step_that_another_version_lacks_is_not_carried_past_a_body(story: Sto
         files, name = read.deployments.files(old.id), read.deployments.process(old.id).elements["draft"].name
     drawn = re.sub(r'(id=|Ref=|Element=|Ref>)("?)draft\b', r"\1\2write", files[old.file].decode())
     drawn = drawn.replace(f'id="write" name="{name}"', 'id="write" name="เขียน" saanphaen:action="plan.draft"')
-    story.engine.deploy({**files, old.file: drawn.encode()})
+    deploy_unchecked(story.engine, {**files, old.file: drawn.encode()})
     plan, run = story.engine.plan_migration(old.key, 1, 2), story.task("draft", PROVINCE).instance_id
     assert "draft" not in plan.elements
 
