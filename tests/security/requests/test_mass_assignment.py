@@ -13,6 +13,7 @@ from werkzeug.datastructures import MultiDict
 
 from saanphaen.engine import Actor
 from saanphaen.web.core.permissions.access_terms import Route
+from saanphaen.web.plans.writing import actions
 from saanphaen.workflows.organization.positions import appointments
 from saanphaen.workflows.plans.content import commands
 from saanphaen.workflows.processes.definitions import bundle
@@ -110,7 +111,8 @@ FRESH: Final = {
 def _new_people_and_parts_are_called_the_same(monkeypatch: pytest.MonkeyPatch) -> None:
     """Let two requests that add a person or a part of a plan write the same rows: their keys are random otherwise."""
     monkeypatch.setattr(appointments, "secrets", SimpleNamespace(token_hex=lambda size: "f" * 2 * size))
-    monkeypatch.setattr(commands, "new_uid", lambda: "ffffffff-ffff-4fff-bfff-ffffffffffff")
+    for module in (commands, actions):
+        monkeypatch.setattr(module, "new_uid", lambda: "ffffffff-ffff-4fff-bfff-ffffffffffff")
 
 
 @cache

@@ -6,6 +6,7 @@ from contextlib import closing
 
 import pytest
 
+from tests.support.engine.unchecked import deploy_unchecked
 from saanphaen.engine import Actor, DeploymentRejected, ObstacleCode, ProcessEngine, VersionGetsStuck
 from tests.support.engine.bpmn import process
 from tests.support.engine.stuck_paths import FORMS, NO, YES, strict_engine, stuck_in, version
@@ -30,7 +31,7 @@ def obstacles_of(engine, begin):
 
 @pytest.mark.both_databases
 def test_it_is_deployed_with_a_warning_but_neither_proposed_nor_restored(engine):
-    deployed = engine.deploy(STUCK)
+    deployed = deploy_unchecked(engine, STUCK)
     engine.deploy(SOUND)
     with pytest.raises(DeploymentRejected) as refused, engine.unit_of_work(AUTHOR) as uow:
         uow.proposals.submit(STUCK, note="n")
@@ -54,7 +55,7 @@ def test_a_pending_proposal_is_approved_only_by_an_engine_without_the_rule(engin
 
 @pytest.mark.both_databases
 def test_an_instance_can_leave_a_stuck_version_but_not_enter_it(engine):
-    engine.deploy(STUCK)
+    deploy_unchecked(engine, STUCK)
     run = engine.start("p")
     engine.deploy(SOUND)
     out, back = engine.plan_migration("p", 1, 2), engine.plan_migration("p", 2, 1)
@@ -84,7 +85,7 @@ def test_callers_and_called_processes_are_checked_against_each_other(engine):
     (problem,) = stuck_in(engine, three)
     assert (problem.rule, problem.facts) == ("stuck_in_other_process", {"process": "parent", "name": "g"})
 
-    engine.deploy(three | FORMS)
+    deploy_unchecked(engine, three | FORMS)
     assert [one.facts for one in stuck_in(engine, parent)] == [{"case": 'outcome = "later"'}]
     (problem,) = stuck_in(engine, process("outer").start().call("run", "parent").end().file())
     assert (problem.rule, problem.element_id) == ("stuck_in_other_process", "run")
@@ -98,7 +99,7 @@ def test_the_previous_version_shows_that_the_case_of_a_deleted_flow_occurs(engin
     engine.deploy(built.at("g").otherwise().end("other").file())
     assert [one.facts["case"] for one in stuck_in(engine, without_default)] == ['not(kind = "a") and not(kind = "b")']
     run = engine.start("p", {"kind": "c"})
-    engine.deploy(without_default)
+    deploy_unchecked(engine, without_default)
     with engine.reading() as read:
         (obstacle,) = read.migrations.check(read.migrations.between(run.process_id, 1, 2))
     assert obstacle.code is ObstacleCode.TARGET_GETS_STUCK

@@ -233,7 +233,7 @@ def test_an_older_page_neither_renames_nor_reassigns_a_topic_unseen(hearing):
 
     due = {"v:position": AGENCY, "v:due:day": day.day, "v:due:month": day.month, "v:due:year": day.year + 543}
     me.send(older, "/office", **due)
-    me.send(me.send(older, "/office", 409, **due), "/office")
+    me.send(me.send(older, "/office", 409, **due, form_token="another-window"), "/office")
 
 
 def test_an_older_page_does_not_recall_a_topic_from_another_office(hearing):

@@ -33,7 +33,7 @@ def test_near_copies_show_what_differs_and_are_joined_or_kept_apart(hearing):
     named = {f"topic-{stored_opinion_values(hearing, 'alike', ids)[0]}": "ห้องปลอดฝุ่น"}
     page = desk.send(page, "/copies", 422, wording=digest_of(texts[0]))
     desk.send(page, "/copies", **named)
-    desk.send(page, "/copies", 409, **named)
+    desk.send(page, "/copies", 409, **named, form_token="another-window")
     group, *others = stored_opinion_values(hearing, "group_id", ids)
     assert others == [group, None, None, None]
 
