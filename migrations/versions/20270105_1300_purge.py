@@ -74,7 +74,7 @@ def upgrade() -> None:
 
 def downgrade() -> None:
     if op.get_bind().dialect.name == "sqlite":
-        op.execute("DROP TRIGGER bpm_history_no_delete")
+        op.execute("DROP TRIGGER IF EXISTS bpm_history_no_delete")
         _refuse_on_sqlite("bpm_history_no_delete BEFORE DELETE ON bpm_history", _HISTORY_REFUSAL)
     else:
         op.execute("DROP FUNCTION bpm_history_only_removal, bpm_removal_only_ended, bpm_removal_stays CASCADE")
@@ -96,7 +96,7 @@ def downgrade() -> None:
 
 def _guard_on_sqlite() -> None:
     is_engine_only = "EXISTS (SELECT 1 FROM sqlite_master WHERE name = 'bpm_engine_version')"
-    op.execute("DROP TRIGGER bpm_history_no_delete")
+    op.execute("DROP TRIGGER IF EXISTS bpm_history_no_delete")
     _refuse_on_sqlite(f"bpm_history_no_delete BEFORE DELETE ON bpm_history WHEN NOT {_IS_RECORDED}", _HISTORY_REFUSAL)
     _refuse_on_sqlite(
         f"bpm_removal_only_ended BEFORE INSERT ON bpm_removal WHEN NOT ({is_engine_only} AND {_HAS_ENDED})",
@@ -136,7 +136,7 @@ def _create_guard(name: str, event: str, body: str) -> None:
 
 
 def _replace_history_guard(operations: str) -> None:
-    op.execute("DROP TRIGGER bpm_history_guard ON bpm_history")
+    op.execute("DROP TRIGGER IF EXISTS bpm_history_guard ON bpm_history")
     op.execute(
         f"CREATE TRIGGER bpm_history_guard BEFORE {operations} ON bpm_history "
         "FOR EACH STATEMENT EXECUTE FUNCTION bpm_history_is_append_only()"
