@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
+from tests.support.engine.unchecked import deploy_unchecked
 from tests.support.pages.browser import ConsoleErrors, assert_accessible, flaws, overflow, served, sign_in, write_date
 from tests.support.pages.clipboards import Flavours, from_excel, from_word, press_paste
 from tests.support.pages.thai_marks import clipped_pixel_rows
@@ -52,7 +53,7 @@ def keys(page: Page, *pressed: str) -> None:
 
 
 def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Product, desk: Page) -> None:
-    product.engine.deploy(single_form_consultation())
+    deploy_unchecked(product.engine, single_form_consultation())
     key, page, complaints = to_the_meeting(product), desk, ConsoleErrors(desk)
     came, said = (page.locator("[data-entry-table]").nth(place).locator("tbody tr") for place in (0, 2))
     with served(product.app) as address:

@@ -51,7 +51,7 @@ def test_open_the_field_reaches_a_due_date_expression_from_another_task(desk, ad
         return {"minutes.bpmn": with_layout(drawn.xml()), **FORM}
 
     with product.engine.unit_of_work(SYSTEM) as uow:
-        uow.deployments.deploy(diagram("outcome"))
+        uow.deployments.deploy_approved(diagram("outcome"))
     open_editor(desk, address, new_draft_in_english(desk, address, product, diagram("other")))
     finding = desk.locator(".finding", has_text="“outcome”")
     field = desk.locator("[data-entry-id=due-expression] [role=textbox]")

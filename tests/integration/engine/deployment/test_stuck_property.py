@@ -8,6 +8,7 @@ import random
 
 from tests.support.engine.bpmn import process
 from tests.support.engine.stuck_paths import FORMS, strict_engine, stuck_in
+from tests.support.engine.unchecked import deploy_unchecked
 
 SEEDS = range(int(os.environ.get("STUCK_SEEDS", "40")))
 OUTCOMES = ("yes", "no", "later")
@@ -127,7 +128,7 @@ def test_every_reported_path_strands_an_instance_and_accepted_diagrams_complete(
         diagram = Diagram(seed)
         with strict_engine() as engine:
             found = stuck_in(engine, diagram.files)
-            engine.deploy(diagram.files)
+            deploy_unchecked(engine, diagram.files)
             assert diagram.faults or not found, seed
             for problem in found:
                 assert problem.path[0].process_id == diagram.key, seed

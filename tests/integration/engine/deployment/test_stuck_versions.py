@@ -6,10 +6,10 @@ from contextlib import closing
 
 import pytest
 
-from tests.support.engine.unchecked import deploy_unchecked
 from saanphaen.engine import Actor, DeploymentRejected, ObstacleCode, ProcessEngine, VersionGetsStuck
 from tests.support.engine.bpmn import process
 from tests.support.engine.stuck_paths import FORMS, NO, YES, strict_engine, stuck_in, version
+from tests.support.engine.unchecked import deploy_unchecked
 
 AUTHOR, APPROVER = Actor("author"), Actor("approver")
 STUCK, SOUND = version("parallel"), version("exclusive")
