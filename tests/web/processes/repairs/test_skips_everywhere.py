@@ -175,5 +175,9 @@ def test_a_skipped_signature_is_warned_of_and_never_reads_as_a_look_at_the_plan(
     assert before_the_next.changes is not None
     assert not before_the_next.changes.by_invitation
     with drafting.app.test_request_context():
-        told = words(get_template_attribute("plans/_dossier.html", "whole")(before_the_next, {}))
+        told = words(
+            get_template_attribute("plans/_dossier.html", "whole")(
+                before_the_next, {"objection": "", "explanation": ""}
+            )
+        )
     assert f"เทียบกับฉบับที่ 1 ซึ่งไม่มีผู้ใดพิจารณา (ทีมบูรณาการกลาง: {BOTH})" in told
