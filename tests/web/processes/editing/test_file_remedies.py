@@ -13,6 +13,7 @@ from saanphaen.web.processes.drafts.archives import pack_archive
 from saanphaen.web.processes.editor.quick_fixes import REMEDIES, FixAction
 from saanphaen.workflows.processes.deploy_rules.table_contracts import TABLE_RULES
 from tests.support.engine.bpmn import Builder, process
+from tests.support.engine.unchecked import deploy_unchecked
 from tests.support.processes.drafts import revision
 from tests.support.processes.invalid_diagrams import CASES
 from tests.support.processes.quick_fix_cases import DECISION
@@ -215,7 +216,7 @@ def test_a_start_that_cannot_be_worked_out_is_healed_by_a_mended_file(product: P
 @pytest.mark.parametrize("rule", AGAINST_THE_LAW)
 def test_a_named_and_confirmed_change_of_the_law_heals(product: Product, admin: Browser, rule: str) -> None:
     before = _exempting(write="=true") if rule in EXEMPTING else _steps(_begun(), "resolve", "sign").end()
-    product.engine.deploy(_marked(before))
+    deploy_unchecked(product.engine, _marked(before))
     files, second = _marked(AGAINST_THE_LAW[rule]), product.browser(SECOND, "system_admin@TH")
     assert admin.deploy(*files.items()).status_code == 422
 

@@ -7,6 +7,7 @@ import pytest
 
 from saanphaen.engine import DecidedByOthers, Severity
 from saanphaen.workflows.processes.definitions import bundle
+from tests.support.engine.unchecked import deploy_unchecked
 from tests.support.participation.opinion_pages import OpinionRegisterClient
 from tests.support.participation.opinions import to_the_hearing
 from tests.support.plans.drafting import LAMPANG
@@ -20,7 +21,7 @@ def test_the_task_page_names_the_remedy(sqlite_url, tmp_path):
         with product.engine.reading() as read:
             blocking = {one.rule for one in read.deployments.check_proposed(files) if one.severity is Severity.ERROR}
         assert blocking == {"required_step_gone", "role_without_authority"}
-        product.engine.deploy(files)
+        deploy_unchecked(product.engine, files)
         with pytest.raises(DecidedByOthers):
             to_the_hearing(product)
         deputy, task = OpinionRegisterClient(product, "deputy_governor@TH-52"), product.task(LAMPANG, "sign_invitation")

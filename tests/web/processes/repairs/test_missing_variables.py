@@ -138,7 +138,7 @@ def test_the_incident_of_a_blank_names_its_question(product: Product, admin: Bro
     assert "ข้อมูลที่เว้นว่างไว้: “จำนวนวันเดินทาง (ยื่นคำขอ)”" in admin.get("/operations").text
 
 
-@pytest.mark.parametrize("name", ["dyas", "trip.dyas"])
+@pytest.mark.parametrize("name", ["dayz", "trip.dayz"])
 def test_the_incident_of_a_misspelt_name_leads_to_a_corrected_diagram(product: Product, admin: Browser, name) -> None:
     engine, key = product.engine, f"misspelt{len(name)}"
 
