@@ -15,6 +15,7 @@ from saanphaen.workflows.plans.states import CycleState
 from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
 from tests.acceptance.story import LETTER, Story
 from tests.support.core.conversions import run_conversion
+from tests.support.engine.unchecked import deploy_unchecked
 from tests.support.files.letters import letters_of_all
 from tests.support.plans.approval_steps import stuck
 from tests.upgrades.build import RELEASES
@@ -31,7 +32,9 @@ def story(sqlite_url: str, tmp_path: Path) -> Iterator[Story]:
 
 def before_the_region(story: Story, *older: str) -> None:
     for key in older:
-        story.engine.deploy({one.name: one.read_bytes() for one in (RELEASES / "1a77777/files" / f"{key}-1").iterdir()})
+        deploy_unchecked(
+            story.engine, {one.name: one.read_bytes() for one in (RELEASES / "1a77777/files" / f"{key}-1").iterdir()}
+        )
     story.open_cycle("TH-52")
     story.to_review("TH-52")
     story.do("screen", {}, "approve", plan="TH-52")

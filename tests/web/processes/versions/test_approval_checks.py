@@ -77,7 +77,7 @@ def test_a_rollback_to_a_faulty_version_is_refused_and_leads_to_a_draft_of_it(pr
 
 
 def test_a_rollback_that_drops_a_required_step_names_it_and_leads_to_a_draft(product: Product) -> None:
-    (old,) = product.engine.deploy(statutory_process_files(resolution=False)).definitions
+    (old,) = deploy_unchecked(product.engine, statutory_process_files(resolution=False)).definitions
     product.engine.deploy(statutory_process_files())
     admin = product.browser(FIRST, "system_admin@TH")
 

@@ -9,7 +9,7 @@ export function startFormToken() {
   const isNewVisit = navigation?.type === "navigate";
   // A link to the same URL may inherit the state, so a new visit replaces it.
   if (isNewVisit || !window.history.state?.formToken) {
-    keep(document.querySelector("[name=form_token]")?.getAttribute("value"));
+    keep(document.querySelector("[name=form_token]")?.getAttribute("value") ?? null);
   }
 
   document.addEventListener("formdata", ({ formData }) => {
