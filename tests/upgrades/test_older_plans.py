@@ -33,7 +33,7 @@ def story(sqlite_url: str, tmp_path: Path) -> Iterator[Story]:
 def before_the_region(story: Story, *older: str) -> None:
     for key in older:
         deploy_unchecked(
-            story.engine, {one.name: one.read_bytes() for one in (RELEASES / "1a77777/files" / f"{key}-1").iterdir()}
+            story.engine, {path.name: path.read_bytes() for path in (RELEASES / "1a77777/files" / f"{key}-1").iterdir()}
         )
     story.open_cycle("TH-52")
     story.to_review("TH-52")

@@ -205,7 +205,11 @@ class Closing:
             partial(self.office.run, release_leftover, {self.ids[source]: amount + more}, "ประหยัด")
             for more in (0, 0, 1)
         ]
-        assert [isinstance(one, InsufficientFunds) for one in at_once(calls, InsufficientFunds)] == [False, False, True]
+        assert [isinstance(result, InsufficientFunds) for result in at_once(calls, InsufficientFunds)] == [
+            False,
+            False,
+            True,
+        ]
         change, gains = self.year.send(None, target, 0, self.random.randint(1, amount))
         self.office.approve(change)
         self.budget.update({source: -amount, None: amount})

@@ -134,7 +134,7 @@ def test_a_preview_is_applied_once_and_only_while_it_is_current(drafting, planne
     assert [planner.post(CHANGES, form).status_code for _ in range(2)] == [303, 303]
     stale = confirmation(planner, CUT | {"uid": "p"})
     planner.post(CELLS, {"cell:a:2029": "1000"})
-    assert [planner.post(CHANGES, one).status_code for one in (form, stale)] == [303, 409]  # a repeat, and a refusal
+    assert [planner.post(CHANGES, sent).status_code for sent in (form, stale)] == [303, 409]  # a repeat, and a refusal
     assert [plan(drafting).money(uid)[2028] for uid in "pq"] == [27_000_009, 50_000_000]
 
 
