@@ -18,7 +18,7 @@ def type_letter(page, address, reference):
     page.locator("[name='v:reference']").fill(reference)
     page.locator("input.day").fill("1")
     page.locator("select.month").select_option("10")
-    page.locator("input.year").fill("2566")
+    page.locator("input.year").fill("2567")
     page.get_by_label("ปรับปรุงถนนลาดยาง").fill("2,000,000")
     page.get_by_role("button", name="เพิ่ม").first.click()
     page.get_by_label("รายการงบประมาณ").first.fill("ค่าครุภัณฑ์")

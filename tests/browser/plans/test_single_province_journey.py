@@ -54,6 +54,10 @@ def start_after_the_consultation(planner, secretary):
     planner.follow("[data-from-paper]")
     planner.fill(document_number="นน 0017.2/70", document_date=ago(70), projects="เส้นทางท่องเที่ยวน่าน–แพร่")
     planner.attach("#file-scan", "หนังสือถึงกลุ่มจังหวัด.pdf")
+    with planner.page.expect_navigation():
+        planner.page.click("#command-form .btn-primary")
+    expect(planner.page.locator(".error-summary")).to_contain_text("เกิน 60 วัน")
+    planner.page.check("#sure-1")
     planner.send_record("cluster")
     secretary.confirm("cluster")
     planner.take("ปรับร่างแผน")

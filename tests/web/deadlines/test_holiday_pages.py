@@ -189,10 +189,10 @@ def test_a_change_that_was_previewed_before_a_colleagues_is_previewed_again(draf
 def test_a_correction_of_a_holiday_that_a_colleague_replaced_keeps_what_was_typed(drafting: Product) -> None:
     browser = switched_browser(drafting, ADMIN)
     address = re.findall(r"(/holidays/\d+)/withdraw", browser.get("/holidays?year=2570").text)[0]
-    preview = OpenForm(browser, browser.post(address, a_day(drafting)), "v:note")
-    assert "แก้ไขรายการเป็น" in browser.get(preview.send({"act": "confirm"}).location).text
+    theirs, mine = (OpenForm(browser, browser.post(address, a_day(drafting)), "v:note") for _copy in range(2))
+    assert "แก้ไขรายการเป็น" in browser.get(theirs.send({"act": "confirm"}).location).text
 
-    late = preview.send({"act": "confirm", "v:name": "วันหยุดของฉัน"})
+    late = mine.send({"act": "confirm", "v:name": "วันหยุดของฉัน"})
 
     assert late.status_code == 404
     assert "วันหยุดของฉัน" in late.text

@@ -80,7 +80,7 @@ def test_the_start_page_says_what_became_of_the_case(drafting, build, message):
 def test_a_corrected_value_leaves_a_task_with_its_position_and_due_date_as_the_preview_says(drafting):
     engine = drafting.engine
     case = process("own", "เรื่องทั่วไป").start().user_task("ask", groups="=who", due="=until", form="decide").end()
-    engine.deploy(case.file() | dict([DECIDE_FILE]))
+    deploy_unchecked(engine, case.file() | dict([DECIDE_FILE]))
     corrected = {"who": "province_strategy@TH-52", "until": "2030-02-04"}
     with engine.unit_of_work() as uow:
         instance = uow.instances.start("own", {"who": "governor@TH-52", "until": "2030-01-07"})

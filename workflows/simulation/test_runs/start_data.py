@@ -78,7 +78,8 @@ def _feature_samples(process_id: str, unit: str, day: dt.date) -> dict[str, obje
         "partnership": {"partnership": "1", "signed": False, "is_closed": False, "committee_position": committee},
         "planning-cycle": {"announced": False},
         "project-change": {
-            "authority": "committee",
+            "change_case": 1,
+            "amount": 0,
             "requester": planners,
             "committee_position": committee,
             "regional_position": planners,
