@@ -44,7 +44,7 @@ CREDENTIAL_BLUEPRINTS = frozenset(
 _TOKEN = re.compile(r"(?=.*\d)(?=.*[A-Za-z])[\w=-]{24,}")
 # Matches the names of fields in which a single word or number identifies a record, an option or a button.
 _CODE_FIELD = re.compile(
-    r"(.+[:_-])?(id|uid|kind|token|revision|version|kept|shown|attached)|promise:.+"
+    r"(.+[:_-])?(id|uid|kind|outcome|token|revision|version|kept|shown|attached)|promise:.+"
     r"|about|act|auth|batch|capacity|district|edition|fingerprint|mark|newest|run|secret|step|task|which"
 )
 _INTERNAL_FIELD = re.compile(

@@ -148,7 +148,7 @@ def _return_refused_text(
     """Return a page with the typed text, if a saved form came again with other entries and its answer drops them."""
     is_gone = response.status_code in {HTTPStatus.FORBIDDEN, HTTPStatus.NOT_FOUND}
     is_only_warned = bool(response.location) and _are_warnings(messages)
-    if not (submission.fingerprint.sender and (is_gone or is_only_warned) and has_text_or_files()):
+    if not (submission.fingerprint.sender and (is_gone or is_only_warned)):
         return None
     with reading() as read:
         first_answer = records.find_answer_to_other_content(read, submission.fingerprint)

@@ -41,7 +41,7 @@ def planner(office, meeting):
     @takes_files
     def case():
         form = CaseForm()
-        if request.form.get("subject", "").startswith("ล่าช้า"):
+        if request.form.get("subject", "").startswith(("ล่าช้า", "Overdue")):
             flash("Too late", "due")
             return redirect("/tasks", 303)
         for barrier in meeting:
@@ -128,15 +128,16 @@ def test_a_form_that_was_refused_can_be_sent_again(planner):
     assert [form.send().status_code for _attempt in range(2)] == [422, 422]
 
 
-def test_other_entries_that_only_get_a_warning_are_returned_with_it(office, planner):
+@pytest.mark.parametrize("subject", ["ล่าช้า แต่สำคัญ", "Overdue"])
+def test_other_entries_that_only_get_a_warning_are_returned_with_it(office, planner, subject):
     form = new_form(planner)
     form.send(ROAD)
 
-    refused = form.send({"subject": "ล่าช้า แต่สำคัญ"})
+    refused = form.send({"subject": subject})
 
     assert (refused.status_code, cases(office)) == (409, ["ซ่อมถนน"])
     assert "Too late" in refused.text
-    assert "ล่าช้า แต่สำคัญ" in refused.text
+    assert subject in refused.text
 
 
 def test_a_button_works_again_after_its_opposite(office, planner):

@@ -2,6 +2,7 @@
 // Keeps the answers of the tab's last sent form, and shows them again after Back to its page. The browser does not
 // restore an input with autocomplete="off", so the form would be sent with other answers and count a second time.
 
+import { readStored, writeStored } from "./stored-values.js";
 import { fill, SECRETS } from "./unsent.js";
 
 const KEY = "saanphaen-sent-answers";
@@ -20,37 +21,20 @@ export function startSentAnswers() {
 
   document.addEventListener("submit", ({ target, defaultPrevented }) => {
     const form = /** @type {HTMLFormElement} */ (target);
-    if (form.matches("[data-sign-out]")) return keep(null);
+    if (form.matches("[data-sign-out]")) return writeStored(KEY, null);
     if (defaultPrevented || !isRestorable(form)) return;
     const entries = [...new FormData(form)].filter(([name, value]) => !TRANSIENT_FIELDS.includes(name) && typeof value === "string");
     const names = fieldsOf(form).filter((field) => field.name && !field.disabled).map(({ name }) => name);
-    keep({ person, formToken: window.history.state?.formToken, to: form.getAttribute("action"), entries, names });
+    writeStored(KEY, { person, formToken: window.history.state?.formToken, to: form.getAttribute("action"), entries, names });
   });
 
-  const sent = kept();
+  /** @type {SentAnswers | null} */
+  const sent = readStored(KEY);
   const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
   if (navigation?.type !== "back_forward" || sent?.person !== person) return;
   if (sent.formToken !== window.history.state?.formToken) return; // It was sent from another page.
   const forms = [...document.forms].filter((form) => isRestorable(form) && isSameForm(form, sent));
   if (forms.length === 1) fill(forms[0], sent, { isEdit: false });
-}
-
-/** @param {SentAnswers | null} sent */
-function keep(sent) {
-  try {
-    window.sessionStorage.setItem(KEY, JSON.stringify(sent));
-  } catch {
-    // the browser allows no storage
-  }
-}
-
-/** @returns {SentAnswers | null} */
-function kept() {
-  try {
-    return JSON.parse(window.sessionStorage.getItem(KEY) ?? "null");
-  } catch {
-    return null; // the browser allows no storage
-  }
 }
 
 // An edit form has autocomplete="off" itself, because it must show the stored values.

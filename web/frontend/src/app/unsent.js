@@ -3,6 +3,7 @@
 // responded. A form with [data-keep-on-device] also has a copy in localStorage.
 
 import { isDisconnected } from "./line.js";
+import { readStored, writeStored } from "./stored-values.js";
 
 const KEY = "unsent";
 const KEPT_FOR = 2 * 60 * 60 * 1000;
@@ -167,18 +168,9 @@ function showUnsentTexts(texts) {
 }
 
 function readSnapshots(storage = "sessionStorage") {
-  try {
-    return JSON.parse(window[storage].getItem(KEY)) ?? [];
-  } catch {
-    return []; // the browser allows no storage
-  }
+  return readStored(KEY, storage) ?? [];
 }
 
 function writeSnapshots(snapshots, storage = "sessionStorage") {
-  try {
-    if (snapshots.length > 0) window[storage].setItem(KEY, JSON.stringify(snapshots));
-    else window[storage].removeItem(KEY);
-  } catch {
-    // the browser allows no storage
-  }
+  writeStored(KEY, snapshots.length > 0 ? snapshots : null, storage);
 }
