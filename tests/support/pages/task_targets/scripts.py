@@ -243,11 +243,11 @@ def _returned_proposal(run):
 def _private_book(run):
     book = StoredFile("0" * 64, 1, "application/pdf")
     check = DocumentCheck((PersonalDataFinding("…0017", 3),), is_complete=True)
-    plan = {"unit": "TH-55", "period": FiscalYearRange(2561, 2565), "approved_on": dt.date(2017, 4, 5), "letter": "1"}
+    plan = {"unit": "TH-51", "period": FiscalYearRange(2561, 2565), "approved_on": dt.date(2017, 4, 5), "letter": "1"}
     with run.engine.unit_of_work(SYSTEM) as uow:
         record_search(uow.session, book.sha256, book.media_type, check, uow.now)
         run_as_operator(uow, RegisterPlan(**plan, book=Attachment("เล่มแผน.pdf", book)), operator="root")
-        update_task(uow, current_registrations(uow.session, ["TH-55"])[0].document)
+        update_task(uow, current_registrations(uow.session, ["TH-51"])[0].document)
     run.show("review_private_files")
 
 
