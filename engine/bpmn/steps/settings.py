@@ -39,6 +39,7 @@ _ZEEBE_SETTINGS: Final[Mapping[str, tuple[str, str]]] = {
 # `law` is the step's legal basis and `ladder` its escalation policy for reminders. `at="due"` makes a boundary timer
 # follow the due date of its task. `not_by` lists the tasks whose performers may not do the step.
 _SAANPHAEN_ATTRIBUTES: Final = {
+    "end_result": saanphaen("result"),  # What an end event means for the case, such as "approved".
     "law": saanphaen("legalBasis"),
     "ladder": saanphaen("ladder"),
     "at": saanphaen("at"),

@@ -1,0 +1,1 @@
+"""Requests: the cases of an office's own processes that a person started."""
