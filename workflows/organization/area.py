@@ -1,4 +1,4 @@
-"""Declares the commands, scheduled jobs and session listeners of the organization area.
+"""Declares the commands, listeners and scheduled jobs of the organization area.
 
 The application collects such declarations from every area (a package of `workflows`). The number in `Ordered` sorts an
 entry among those of the other areas.
@@ -13,6 +13,7 @@ from saanphaen.workflows.organization.approvals.rule_command import ChangeApprov
 from saanphaen.workflows.organization.authority import Authority
 from saanphaen.workflows.organization.declarations import AreaDeclarations
 from saanphaen.workflows.organization.delegation.absences import AbsenceHandoverJob
+from saanphaen.workflows.organization.request_recording import track_requests
 from saanphaen.workflows.organization.search_index import maintain_search_index
 from saanphaen.workflows.organization.staffing.appointments import (
     AddMember,
@@ -33,7 +34,7 @@ from saanphaen.workflows.organization.staffing.term_commands import (
 from saanphaen.workflows.organization.staffing.undo import UndoStaffImport
 
 if TYPE_CHECKING:
-    from saanphaen.engine import Duty
+    from saanphaen.engine import Duty, EventListener
 
 STAFFING_COMMANDS: Final = (
     AppointPerson,
@@ -53,6 +54,10 @@ STAFFING_COMMANDS: Final = (
 )
 
 
+def _listeners() -> list[Ordered[EventListener]]:
+    return [Ordered(5, track_requests)]
+
+
 def _scheduled_jobs(authority: Authority) -> list[Ordered[Duty]]:
     return [
         Ordered(20, AbsenceHandoverJob(authority)),
@@ -66,6 +71,7 @@ AREA: Final = AreaDeclarations(
         ChangeSubstitutes,
         UndoStaffImport,
     ),
+    listeners=_listeners,
     scheduled_jobs=_scheduled_jobs,
     session_listeners=(Ordered(20, maintain_search_index),),
 )

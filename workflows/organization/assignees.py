@@ -197,6 +197,11 @@ def first_positions(process: Process, variables: Mapping[str, object], start_eve
 
     It starts at a start event without a trigger, unless `start_event` names another.
     """
+    return {position for step in first_steps(process, start_event) for position in _task_positions(step, variables)}
+
+
+def first_steps(process: Process, start_event: str = "") -> list[Element]:
+    """Return the user tasks that an instance can reach before any other."""
 
     def following(element_id: str) -> list[str]:
         element = process.elements[element_id]
@@ -208,12 +213,7 @@ def first_positions(process: Process, variables: Mapping[str, object], start_eve
 
     starts = [start_event] if start_event else _plain_start_events(process)
     reachable = (process.elements[reached_id] for reached_id in walk_from(starts, following))
-    return {
-        position
-        for element in reachable
-        if element.user_task is not None
-        for position in _task_positions(element, variables)
-    }
+    return [element for element in reachable if element.user_task is not None]
 
 
 def choosing_positions(process: Process, scope: str, variables: Mapping[str, object]) -> set[str]:

@@ -11,7 +11,21 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from typing import Any, Final
 
-from sqlalchemy import ColumnElement, Executable, Select, Text, bindparam, cast, literal, null, or_, select, union_all
+from sqlalchemy import (
+    BindParameter,
+    ColumnElement,
+    CompoundSelect,
+    Executable,
+    Select,
+    Text,
+    bindparam,
+    cast,
+    literal,
+    null,
+    or_,
+    select,
+    union_all,
+)
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import SYSTEM, Actor, Prepared, PreparedOfSome, UtcDateTime
@@ -242,21 +256,31 @@ def _has_not_left(at: MomentExpression) -> ColumnElement[bool]:
     return or_(Person.left_at.is_(None), Person.left_at > at)
 
 
-def _groups_held() -> Select[str]:
+def select_positions_of(person: str | BindParameter[str], at: MomentExpression) -> CompoundSelect[str]:
+    """Return a query for the positions in which a person may act at a moment."""
+    return union_all(_groups_held(person, at), _groups_under_orders(person, at))
+
+
+def _groups_held(person: str | BindParameter[str], at: MomentExpression) -> Select[str]:
     positions = select(PositionAppointment.position).join(Person, Person.id == PositionAppointment.person_id)
-    return positions.where(Person.id == bindparam("person"), _appointment_in_force(_AT))
+    return positions.where(Person.id == person, _appointment_in_force(at))
 
 
-def _groups_under_orders() -> Select[str]:
+def _groups_under_orders(person: str | BindParameter[str], at: MomentExpression) -> Select[str]:
     positions = select(ActingOrder.position).join(Person, Person.id == ActingOrder.person_id)
-    return positions.where(Person.id == bindparam("person"), _order_in_force(_AT))
+    return positions.where(Person.id == person, _order_in_force(at))
 
 
 _AT: Final = bindparam("at", type_=UtcDateTime())
-_ALL_GROUPS_QUERY: Final = Prepared(union_all(_groups_held(), _groups_under_orders()))
-_APPOINTED_GROUP_QUERY: Final = Prepared(_groups_held().where(PositionAppointment.position == bindparam("position")))
+_PERSON: Final = bindparam("person", type_=Text())
+_ALL_GROUPS_QUERY: Final = Prepared(select_positions_of(_PERSON, _AT))
+_APPOINTED_GROUP_QUERY: Final = Prepared(
+    _groups_held(_PERSON, _AT).where(PositionAppointment.position == bindparam("position"))
+)
 _ORDER_GROUP_QUERY: Final = Prepared(
-    _groups_under_orders().where(ActingOrder.position == bindparam("position"), ActingOrder.id == bindparam("order"))
+    _groups_under_orders(_PERSON, _AT).where(
+        ActingOrder.position == bindparam("position"), ActingOrder.id == bindparam("order")
+    )
 )
 _NAMES: Final = PreparedOfSome(lambda people: select(Person.id, Person.name).where(Person.id.in_(people)))
 _FILLED_POSITIONS_QUERY: Final = PreparedOfSome(

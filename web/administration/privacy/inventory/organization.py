@@ -51,6 +51,19 @@ TABLES: Final = (
         ("who was away, and who did the work", PUBLIC_TASK, "the office", ARCHIVED),
     ),
     table(
+        "org_request",
+        Treatment.BY_LAW,
+        "person:requester plain:position",
+        ("who made a request, and in which position", PUBLIC_TASK, "the readers of the request", "as long as the case"),
+    ),
+    table(
+        "org_request_reader",
+        Treatment.BY_LAW,
+        "person:person_id plain:position",
+        ("who may read a request", PUBLIC_TASK, NOBODY, "as long as the case"),
+    ),
+    table("org_request_task", Treatment.NONE, "", NO_PERSONAL_DATA),
+    table(
         "org_second_person_rule",
         Treatment.REPLACED,
         "plain:acts,known,capacity person:saved_by text:reason",

@@ -1,0 +1,150 @@
+"""Records each request, its tasks and the people and positions that get a part in it, as the case runs."""
+
+from __future__ import annotations
+
+import datetime as dt
+import json
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, Final
+
+from sqlalchemy import select, update
+from sqlalchemy.dialects import postgresql, sqlite
+from sqlalchemy.orm import Session
+
+from saanphaen import engine
+from saanphaen.engine import EngineTables
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.organization.assignees import first_steps, is_standalone
+from saanphaen.workflows.organization.custom_cases import is_custom_case
+from saanphaen.workflows.organization.positions.capacities import capacities_of, names_of_people, split_capacity
+from saanphaen.workflows.organization.requests.models import RequestReader, RequestRow, RequestTask
+from saanphaen.workflows.organization.requests.readers import Request, belongs_to_position, find_request
+
+if TYPE_CHECKING:
+    from saanphaen.engine import Process, Task
+
+_TASK: Final = EngineTables.tasks.c
+_HISTORY: Final = EngineTables.history.c
+
+
+@dataclass(frozen=True, slots=True)
+class Start:
+    """Who started a case, in which capacity and when."""
+
+    instance_id: str
+    business_key: str | None
+    actor: str
+    capacity: str
+    at: dt.datetime
+
+
+def track_requests(session: Session, event: object, now: dt.datetime) -> None:
+    """Record what an event means for the readers of a request (engine.EventListener)."""
+    if not isinstance(event, engine.events.InstanceEvent) or event.process_id in SHIPPED:
+        return
+    if isinstance(event, engine.events.InstanceStarted) and event.parent_id is None:
+        start = Start(event.instance_id, event.business_key, event.actor, event.capacity, now)
+        record_start(session, engine.process_of(session, event), start)
+    elif isinstance(event, engine.events.InstanceMigrated):
+        is_personal = not belongs_to_position(engine.process_of(session, event))
+        row = update(RequestRow).filter_by(id=int(event.instance_id))
+        session.connection().execute(row.values(is_personal=is_personal))
+    elif isinstance(event, engine.events.TaskEvent) and (request := find_request(session, event.instance_id)):
+        _record_task_event(session, request, event, now)
+
+
+def _record_task_event(session: Session, request: Request, event: engine.events.TaskEvent, now: dt.datetime) -> None:
+    if isinstance(event, engine.events.TaskCreated | engine.events.TaskMigrated):
+        record_task(session, request, engine.process_of(session, event), event, now)
+    elif isinstance(event, engine.events.TaskOffered):
+        record_offer(session, request.id, event.task_id, event.further_groups)
+    elif isinstance(event, engine.events.TaskClaimed | engine.events.TaskAssigned):
+        add_readers(session, request.id, people=[event.assignee])
+    elif isinstance(event, engine.events.TaskCompleted):
+        add_readers(session, request.id, people=[event.actor])
+
+
+def record_start(session: Session, process: Process, start: Start) -> None:
+    """Record a case as a request, if a person started it with a subject in an office's own process."""
+    is_case = is_custom_case(process.id, start.business_key) and is_standalone(process)
+    if not is_case or not names_of_people(session, [start.actor]):
+        return
+    position = split_capacity(start.capacity)[0] or next(
+        (holder.position for holder in capacities_of(session, start.actor, start.at)), ""
+    )
+    row = _insert(session, RequestRow).values(
+        id=int(start.instance_id),
+        requester=start.actor,
+        position=position,
+        is_personal=not belongs_to_position(process),
+    )
+    session.connection().execute(row.on_conflict_do_nothing())
+
+
+def record_task(
+    session: Session, request: Request, process: Process, task: Task | engine.events.TaskEvent, at: dt.datetime
+) -> None:
+    """Record a task that opened at a moment. Its candidates become readers, unless it is the requester's own."""
+    task_id = task.task_id if isinstance(task, engine.events.TaskEvent) else task.id
+    is_requesters = _is_requesters(session, request, process, task, at)
+    row = _insert(session, RequestTask).values(
+        task_id=int(task_id), request_id=int(request.id), is_requesters=is_requesters
+    )
+    session.connection().execute(
+        row.on_conflict_do_update(index_elements=["task_id"], set_={"is_requesters": is_requesters})
+    )
+    if not is_requesters:
+        add_readers(session, request.id, people=[task.assignee, *task.candidate_users], positions=task.candidate_groups)
+
+
+def record_offer(session: Session, request_id: str, task_id: str, positions: Iterable[str]) -> None:
+    """Record that an escalation offered a task to further positions. It is then no longer only the requester's."""
+    session.connection().execute(update(RequestTask).filter_by(task_id=int(task_id)).values(is_requesters=False))
+    add_readers(session, request_id, positions=positions)
+
+
+def add_readers(
+    session: Session, request_id: str, *, people: Iterable[str | None] = (), positions: Iterable[str] = ()
+) -> None:
+    """Give people and positions a part in a request."""
+    pairs = {*((person, "") for person in people if person), *(("", position) for position in positions)}
+    rows = [{"request_id": int(request_id), "person_id": person, "position": held} for person, held in sorted(pairs)]
+    if rows:
+        session.connection().execute(_insert(session, RequestReader).on_conflict_do_nothing(), rows)
+
+
+def _is_requesters(
+    session: Session, request: Request, process: Process, task: Task | engine.events.TaskEvent, at: dt.datetime
+) -> bool:
+    """Return whether a task is offered to the requester, to write the request or to correct it after a return."""
+    is_offered = request.position in task.candidate_groups or request.requester in task.candidate_users
+    if not is_offered or task.assignee not in {None, request.requester, *_holders_so_far(session, request)}:
+        return False
+    if task.instance_id == request.id and task.element_id in {step.id for step in first_steps(process)}:
+        return True
+    same_step = select(RequestTask.is_requesters).where(
+        RequestTask.request_id == int(request.id),
+        _TASK.id == RequestTask.task_id,
+        _TASK.instance_id == int(task.instance_id),
+        _TASK.element_id == task.element_id,
+    )
+    earlier = session.connection().scalar(same_step.order_by(RequestTask.task_id).limit(1))
+    return _follows_return(session, task.instance_id, at) if earlier is None else bool(earlier)
+
+
+def _holders_so_far(session: Session, request: Request) -> Iterable[str]:
+    query = select(RequestReader.person_id).filter_by(request_id=int(request.id), position="")
+    return session.connection().scalars(query).all()
+
+
+def _follows_return(session: Session, instance_id: str, at: dt.datetime) -> bool:
+    completions = select(_HISTORY.details).where(
+        _HISTORY.instance_id == int(instance_id), _HISTORY.kind == "task_completed", _HISTORY.at <= at
+    )
+    details = session.connection().scalar(completions.order_by(_HISTORY.seq.desc()).limit(1))
+    return details is not None and json.loads(details).get("outcome") == "return"
+
+
+def _insert(session: Session, table: Any) -> postgresql.Insert | sqlite.Insert:
+    return (postgresql if session.connection().dialect.name == "postgresql" else sqlite).insert(table)

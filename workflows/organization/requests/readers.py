@@ -1,0 +1,215 @@
+"""Decides who reads a request, who works on its tasks, who may cancel it and who hears its result.
+
+A request is a case of an office's own process that a person started, with the processes that it calls. It is personal,
+unless its diagram declares that it belongs to the requester's position.
+
+These people take part in a request: the requester, the holders of their position if it belongs there, the holders of
+the positions to which a later task is or was offered, everybody who held a task or to whom one was escalated, and the
+substitute of any of them during an absence. Administrators and auditors read it too. All positions of a person count.
+
+Each rule is written once, as an SQL condition. Lists add it to their queries, and the functions for one request run it.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, Final, TypeAlias
+
+from sqlalchemy import BindParameter, ColumnElement, Select, Text, and_, bindparam, literal, or_, select
+from sqlalchemy.orm import Session
+
+from saanphaen.engine import EngineTables, Prepared, UtcDateTime
+from saanphaen.workflows.core.database.columns import BIG
+from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.core.process_ids import SHIPPED
+from saanphaen.workflows.organization.models import Absence, covers
+from saanphaen.workflows.organization.positions.capacities import (
+    capacities_of,
+    holders_of,
+    is_active,
+    select_positions_of,
+)
+from saanphaen.workflows.organization.requests.models import RequestReader, RequestRow, RequestTask
+from saanphaen.workflows.organization.roles import ADMIN
+
+if TYPE_CHECKING:
+    from saanphaen.engine import Process, Task
+
+BELONGS_TO: Final = "saanphaen:belongsTo"
+"""The attribute of a process that gives its requests to the requester's position, with the value `POSITION`."""
+POSITION: Final = "position"
+
+_PersonId: TypeAlias = str | BindParameter[str]
+_Moment: TypeAlias = dt.datetime | BindParameter[dt.datetime]
+
+_REQUEST: Final = RequestRow.__table__.c
+_READER: Final = RequestReader.__table__.c
+_REQUEST_TASK: Final = RequestTask.__table__.c
+_INSTANCE: Final = EngineTables.instances.alias("request_instance")
+_HELD_TASK: Final = EngineTables.tasks.alias("held_task")
+_PERSON: Final = bindparam("person", type_=Text())
+_AT: Final = bindparam("at", type_=UtcDateTime())
+_KEY: Final = bindparam("key", type_=BIG)
+
+
+@dataclass(frozen=True, slots=True)
+class Request:
+    """A request. `id` is that of its case, and `position` is the one in which the requester started it."""
+
+    id: str
+    requester: str
+    position: str
+    is_personal: bool
+
+
+def belongs_to_position(process: Process) -> bool:
+    """Return whether a diagram declares that its requests belong to the requester's position."""
+    return process.properties.get(BELONGS_TO) == POSITION
+
+
+@once_per_reading
+def find_request(session: Session, instance_id: str) -> Request | None:
+    """Return the request that an instance is, or is called by. Any other case gives None."""
+    row = _REQUEST_OF_INSTANCE.row(session.connection(), {"key": int(instance_id)})
+    return None if row is None else Request(str(row["id"]), row["requester"], row["position"], bool(row["is_personal"]))
+
+
+def request_of_task(session: Session, task: Task) -> Request | None:
+    """Return the request to which a task belongs. A task of a shipped process costs no query."""
+    return None if task.process_id in SHIPPED else find_request(session, task.instance_id)
+
+
+@once_per_reading
+def takes_part(session: Session, request: Request, person: str, at: dt.datetime) -> bool:
+    """Return whether a person reads a request because of their part in it, and not as an administrator or auditor."""
+    return _holds(_TAKES_PART, session, request.id, person, at)
+
+
+@once_per_reading
+def may_read_request(session: Session, request: Request, person: str, at: dt.datetime) -> bool:
+    """Return whether a person may learn a request's subject, answers, files and participants."""
+    return _holds(_MAY_READ, session, request.id, person, at)
+
+
+def is_hidden_from(session: Session, task: Task, person: str, at: dt.datetime) -> bool:
+    """Return whether a task belongs to a request that a person may not read."""
+    request = request_of_task(session, task)
+    return request is not None and not may_read_request(session, request, person, at)
+
+
+@once_per_reading
+def is_requesters_task(session: Session, task_id: str) -> bool:
+    """Return whether a task is one in which a requester writes or corrects a request."""
+    return bool(_IS_REQUESTERS.scalar(session.connection(), {"key": int(task_id)}))
+
+
+@once_per_reading
+def is_kept_from(session: Session, task_id: str, person: str, at: dt.datetime) -> bool:
+    """Return whether a request keeps a person from a task, even if the task is offered to their position."""
+    return _holds(_IS_KEPT_FROM, session, task_id, person, at)
+
+
+def may_cancel_request(
+    session: Session, request: Request, person: str, groups: Collection[str], at: dt.datetime
+) -> bool:
+    """Return whether a person who works in `groups` may cancel a request.
+
+    The requester cancels a personal request, and the holders of the position cancel one that belongs to it. An
+    administrator may if the requester has left that position or, for a request of the position, if it is vacant.
+    """
+    if request.is_personal and person == request.requester:
+        return True
+    if not request.is_personal and request.position in groups:
+        return True
+    return ADMIN in groups and is_abandoned(session, request, at)
+
+
+def is_abandoned(session: Session, request: Request, at: dt.datetime) -> bool:
+    """Return whether nobody is left in the position from which a request came to answer for it."""
+    if request.is_personal:
+        return all(holder.position != request.position for holder in capacities_of(session, request.requester, at))
+    return not holders_of(session, request.position, at)
+
+
+def result_recipients(session: Session, request: Request, at: dt.datetime) -> list[str]:
+    """Return who hears a request's result: the requester while in service, and the position if it belongs there."""
+    people = {request.requester} if is_active(session, request.requester, at) else set()
+    if not request.is_personal:
+        people.update(holder.person for holder in holders_of(session, request.position, at))
+    return sorted(people)
+
+
+def task_is_readable(task_id: Any, person: str, at: dt.datetime) -> ColumnElement[bool]:
+    """Return the SQL condition that a column names no task of a request that a person may not read."""
+    hidden = _select_tasks(~_may_read(person, at)).where(_REQUEST_TASK.task_id == task_id)
+    return ~hidden.correlate_except(RequestTask.__table__, RequestRow.__table__).exists()
+
+
+def case_is_readable(instance_id: Any, person: str, at: dt.datetime) -> ColumnElement[bool]:
+    """Return the SQL condition that a column names no instance of a request that a person may not read."""
+    hidden = _select_request_of(instance_id).where(~_may_read(person, at))
+    return ~hidden.correlate_except(_INSTANCE, RequestRow.__table__).exists()
+
+
+def _is_among_people_of(column: Any, person: _PersonId, at: _Moment) -> ColumnElement[bool]:
+    """Return the condition that a column names a person, or somebody who is absent with them as the substitute."""
+    absence = select(literal(1)).where(
+        Absence.person_id == column, Absence.substitute_id == person, covers(Absence, at)
+    )
+    return or_(column == person, absence.correlate_except(Absence).exists())
+
+
+def _is_on_requesters_side(person: _PersonId, at: _Moment) -> ColumnElement[bool]:
+    holds_position = and_(~_REQUEST.is_personal, _REQUEST.position.in_(select_positions_of(person, at)))
+    return or_(_is_among_people_of(_REQUEST.requester, person, at), holds_position)
+
+
+def _takes_part(person: _PersonId, at: _Moment) -> ColumnElement[bool]:
+    has_part = select(literal(1)).where(
+        _READER.request_id == _REQUEST.id,
+        or_(_READER.position.in_(select_positions_of(person, at)), _is_among_people_of(_READER.person_id, person, at)),
+    )
+    return or_(_is_on_requesters_side(person, at), has_part.correlate_except(RequestReader.__table__).exists())
+
+
+def _may_read(person: _PersonId, at: _Moment) -> ColumnElement[bool]:
+    (position,) = select_positions_of(person, at).subquery().c
+    oversees = select(position).where(or_(position == ADMIN, position.startswith("auditor@")))
+    return or_(oversees.exists(), _takes_part(person, at))
+
+
+def _is_kept_from(person: _PersonId, at: _Moment) -> ColumnElement[bool]:
+    """Return the condition that a task is another requester's own, unless the person has it, or is not readable."""
+    held = select(literal(1)).where(
+        _HELD_TASK.c.id == _REQUEST_TASK.task_id,
+        or_(_HELD_TASK.c.assignee == person, _HELD_TASK.c.completed_by == person),
+    )
+    is_anothers = and_(~_is_on_requesters_side(person, at), ~held.correlate_except(_HELD_TASK).exists())
+    return or_(and_(_REQUEST_TASK.is_requesters, is_anothers), ~_takes_part(person, at))
+
+
+def _select_tasks(condition: ColumnElement[bool]) -> Select[Any]:
+    return select(_REQUEST_TASK.task_id).where(_REQUEST.id == _REQUEST_TASK.request_id, condition)
+
+
+def _select_request_of(instance_id: Any) -> Select[Any]:
+    return select(RequestRow.__table__).where(_INSTANCE.c.id == instance_id, _REQUEST.id == _INSTANCE.c.root_id)
+
+
+def _holds(query: Prepared, session: Session, key: str, person: str, at: dt.datetime) -> bool:
+    session.flush()
+    return query.row(session.connection(), {"key": int(key), "person": person, "at": at}) is not None
+
+
+UNREADABLE_TASKS: Final = _select_tasks(~_may_read(_PERSON, _AT))
+"""Selects the tasks of the requests that the parameter `person` may not read at the moment `at`."""
+RESERVED_TASKS: Final = _select_tasks(_is_kept_from(_PERSON, _AT))
+"""Selects the tasks of requests on which the parameter `person` may not work at the moment `at`."""
+
+_REQUEST_OF_INSTANCE: Final = Prepared(_select_request_of(_KEY))
+_TAKES_PART: Final = Prepared(select(_REQUEST.id).where(_REQUEST.id == _KEY, _takes_part(_PERSON, _AT)))
+_MAY_READ: Final = Prepared(select(_REQUEST.id).where(_REQUEST.id == _KEY, _may_read(_PERSON, _AT)))
+_IS_KEPT_FROM: Final = Prepared(RESERVED_TASKS.where(_REQUEST_TASK.task_id == _KEY))
+_IS_REQUESTERS: Final = Prepared(select(_REQUEST_TASK.is_requesters).where(_REQUEST_TASK.task_id == _KEY))
