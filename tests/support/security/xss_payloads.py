@@ -138,7 +138,7 @@ class PayloadWriter:
                     _update(connection, table, values, {key: row[key] for key in keys})
         self._json(connection, "bpm_history", "details", ("instance_id", "seq"))
         self._json(connection, "note_notification", "facts", ("id",))
-        self._json(connection, "web_task_draft", "typed", ("task_id",))
+        self._json(connection, "web_task_draft", "typed", ("task_id", "person_id", "aside"))
 
     def files(self, connection: Connection) -> None:
         """Poison the names in all deployed diagrams and the words of all deployed forms."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from saanphaen.web.processes.tasks.form_drafts.merging import merge_answers, merge_base_of
+from saanphaen.workflows.processes.tasks.draft_merging import merge_answers, merge_base_of
 
 
 def inputs(text: str) -> dict[str, list[str]]:

@@ -302,8 +302,8 @@ def _replace_in_json(document: str, name: str, reference: str) -> str:
 def _own_rows(read: UnitOfWork, description: TableDescription, subject: DataSubject) -> ColumnElement[bool] | None:
     """Select the person's own rows, except those that the inventory keeps."""
     condition = rows.belongs_to(description, subject)
-    if condition is not None and description.kept_row_ids is not None:
-        return condition & rows.table_of(description).c.id.not_in(description.kept_row_ids(read, subject.id))
+    if condition is not None and description.kept_rows is not None:
+        return condition & ~description.kept_rows(read, subject.id)
     return condition
 
 

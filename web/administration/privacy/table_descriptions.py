@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable
 from dataclasses import dataclass
 from enum import StrEnum
 from typing import TypeAlias
 
+from sqlalchemy import ColumnElement
+
 from saanphaen.engine import UnitOfWork
 
-KeptRowIds: TypeAlias = Callable[[UnitOfWork, str], Collection[int]]
-"""Takes a person's ID, and returns the IDs of their rows that anonymisation must not delete."""
+KeptRows: TypeAlias = Callable[[UnitOfWork, str], ColumnElement[bool]]
+"""Takes a person's ID, and returns the condition for their rows that anonymisation must not delete."""
 
 
 class ColumnKind(StrEnum):
@@ -48,7 +50,7 @@ class TableDescription:
     retention: str
     treatment: Treatment
     columns: dict[str, ColumnKind]
-    kept_row_ids: KeptRowIds | None = None
+    kept_rows: KeptRows | None = None
 
     def columns_of_kind(self, *kinds: ColumnKind) -> list[str]:
         """Return the names of the columns of these kinds."""

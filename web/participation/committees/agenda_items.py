@@ -41,7 +41,6 @@ from saanphaen.workflows.plans.handover.newer_drafts import newer_draft_for_task
 from saanphaen.workflows.plans.handover.shown_content import parse_shown_editions
 from saanphaen.workflows.processes.bindings.waiting import load_waiting_states
 from saanphaen.workflows.processes.claiming import can_work_on
-from saanphaen.workflows.processes.tasks.drafts import drop_draft
 
 
 @signed_in
@@ -100,7 +99,6 @@ def _save(
                 uow.session, pending_item.task, editions, notes.newer or "", uow.actor.capacity
             ):
                 raise refusal
-            drop_draft(uow.session, pending_item.task.id)
         resolve(uow, meeting_id, item_id, answers, notes.votes())
     elif notes.refresh:
         refresh_item_versions(uow, meeting_id, item_id)

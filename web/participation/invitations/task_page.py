@@ -37,7 +37,7 @@ from saanphaen.workflows.participation.stakeholders.permissions import Participa
 from saanphaen.workflows.plans.consultation.consultations import attendance_row
 from saanphaen.workflows.plans.editions.required_files import HOLD_MEETING_STEP
 from saanphaen.workflows.plans.states import Presence
-from saanphaen.workflows.processes.tasks.drafts import DraftAnswers
+from saanphaen.workflows.processes.tasks.draft_merging import DraftAnswers
 
 _UNINVITED_ROWS_INPUT = "v:uninvited:row"
 _START_TIME_INPUT = "v:began_at:time"

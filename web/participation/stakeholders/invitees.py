@@ -25,7 +25,8 @@ from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.task_panels.registry import Panels
 from saanphaen.web.core.task_panels.slots import Contribution
 from saanphaen.web.participation.stakeholders.layout import unit_frame, writable_frame
-from saanphaen.web.processes.tasks.form_loading import read_form
+from saanphaen.web.processes.tasks.form_drafts.others_drafts import save_form_draft
+from saanphaen.web.processes.tasks.form_loading import load_drafts, read_form
 from saanphaen.workflows.core.database.ids import MAX_ID
 from saanphaen.workflows.core.form_values import mapping, rows, text
 from saanphaen.workflows.core.thai import tidy
@@ -38,7 +39,7 @@ from saanphaen.workflows.plans.consultation.consultations import invitations_of
 from saanphaen.workflows.plans.editions.required_files import PLAN_MEETING_STEP, SIGN_INVITATION_STEP
 from saanphaen.workflows.plans.models import Consultation, Document
 from saanphaen.workflows.processes.claiming import can_work_on, claim_for_work
-from saanphaen.workflows.processes.tasks.drafts import StaleDraft, find_draft, save_draft
+from saanphaen.workflows.processes.tasks.drafts import Draft, StaleDraft
 
 # A task form names the inputs of a list "v:<list>:<row>:<field>", and lists its row IDs under "row".
 _INVITATIONS_PREFIX: Final = "v:invitations:"
@@ -90,7 +91,7 @@ def _invitees_page(unit: str, consultation_id: int, refused: InviteeSelection | 
         issued = {invitation.name: invitation.sector for invitation in invitations_of(read.session, consultation)}
         invited = _invitees_of_task(read, task) if task else issued
         planning = task if task and frame.may_write and _may_plan_meeting(read, task) else None
-        draft = find_draft(read.session, planning.id) if planning else None
+        draft = _form_draft(read, planning) if planning else None
         chosen = (
             {entry.code for entry in refused.chosen_from(matcher.entries)}
             if refused
@@ -140,7 +141,7 @@ def _save_selection(unit: str, consultation_id: int, selection: InviteeSelection
 
 def _save_invitees_in_draft(uow: Reading, task: Task, invited: Mapping[str, str], version: int) -> None:
     form = read_form(uow, task)
-    draft = find_draft(uow.session, task.id)
+    draft = _form_draft(uow, task)
     if form is None:
         raise InviteesFixed
     panels = composition().panels
@@ -157,15 +158,7 @@ def _save_invitees_in_draft(uow: Reading, task: Task, invited: Mapping[str, str]
             f"{_INVITATIONS_PREFIX}n{number}:sector": [sector],
         }
     try:
-        save_draft(
-            uow.session,
-            task.id,
-            draft_values,
-            person_id=uow.actor.id,
-            version=version,
-            force=False,
-            now=uow.now,
-        )
+        save_form_draft(uow, task, form, draft_values, version)
     except StaleDraft as error:
         raise StakeholderChanged from error
 
@@ -183,13 +176,17 @@ def _find_consultation_and_task(read: Reading, unit: str, consultation_id: int) 
     return consultation, None
 
 
+def _form_draft(read: Reading, task: Task) -> Draft | None:
+    return load_drafts(read, task, present_user().person_id).in_form
+
+
 def _may_plan_meeting(read: Reading, task: Task) -> bool:
     return task.element_id != SIGN_INVITATION_STEP and can_work_on(read, task, present_user().actor)
 
 
 def _invitees_of_task(read: Reading, task: Task) -> dict[str, str]:
     """Return each invitee's sector by name, from the planner's draft or else the submitted or suggested list."""
-    if _may_plan_meeting(read, task) and (draft := find_draft(read.session, task.id)):
+    if _may_plan_meeting(read, task) and (draft := _form_draft(read, task)):
         draft_values = {
             name.removeprefix(_INVITATIONS_PREFIX): tidy(values[0]) for name, values in draft.typed.items() if values
         }

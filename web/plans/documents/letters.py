@@ -186,11 +186,11 @@ def _with_form_input(read: Reading, letter_context: LetterContext) -> LetterCont
     """Fill a draft letter from the task's form. Only the person who typed unsent input gets to see it."""
     task = read.tasks.get(letter_context.task.id)
     user = current_user
-    draft = find_draft(read.session, task.id)
+    draft = find_draft(read.session, task.id, user.person_id)
     values = {}
     with suppress(FormSchemaError):
         if (form := read_form(read, task)) is not None:
-            typed = draft.typed if draft is not None and draft.person_id == user.person_id else None
+            typed = draft.typed if draft else None
             if may_draft(user, letter_context.document) and (
                 recorded := composition().panels.inputs(read, task, typed or {})
             ):

@@ -61,18 +61,21 @@ def unite(task_id: str) -> tuple[str, int] | Response:
 
 
 def _move_drafts(uow: UnitOfWork, source_tasks: Sequence[Task], combined_task: Task) -> None:
-    """Move each plan's draft answers to its row in the combined task.
+    """Move everybody's drafts to the combined task. The user's goes first, so that a colleague's is offered to them."""
+    authors = drafts.draft_authors(uow.session, [task.id for task in source_tasks])
+    for author_id in sorted(authors, key=lambda author: (author != uow.actor.id, author)):
+        _move_draft(uow, author_id, source_tasks, combined_task)
+
+
+def _move_draft(uow: UnitOfWork, author_id: str, source_tasks: Sequence[Task], combined_task: Task) -> None:
+    """Move a person's answers about each plan to its row in the combined task.
 
     Fields outside the rows, such as the meeting's number and date, come from the first task that has them.
     """
     row_indexes = {key: index for index, key in enumerate(agendas.agenda_plan_keys(combined_task))}
     answers: dict[str, list[str]] = {}
-    author_id = current_user.person_id
     for source_task in reversed(source_tasks):
-        draft = drafts.find_draft(uow.session, source_task.id)
-        if draft is not None and draft.person_id != current_user.person_id:
-            # A colleague's draft must be offered as such, not shown as the user's own.
-            author_id = draft.person_id
+        draft = drafts.find_draft(uow.session, source_task.id, author_id)
         plans = enumerate(rows(source_task.variables.get("plans")))
         new_indexes = {str(row.get("row_place", index)): row_indexes[text(row, "plan_key")] for index, row in plans}
         for name, values in draft.typed.items() if draft else ():
@@ -81,7 +84,7 @@ def _move_drafts(uow: UnitOfWork, source_tasks: Sequence[Task], combined_task: T
                 answers[name] = values if any(values) else answers.get(name, values)
             elif match[2] in new_indexes:
                 answers[f"{match[1]}{new_indexes[match[2]]}{match[3]}"] = values
-        drafts.drop_draft(uow.session, source_task.id)
+        drafts.drop_draft(uow.session, source_task.id, author_id)
     if answers:
         drafts.save_draft(
             uow.session, combined_task.id, answers, person_id=author_id, version=0, force=True, now=uow.now

@@ -17,7 +17,6 @@ from saanphaen.web.core.permissions.access_expectations import describe_route
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.permissions.visibility import visible_task
 from saanphaen.web.processes.tasks.concurrent_edits import merge_with_stored_draft
-from saanphaen.web.processes.tasks.form_drafts.merging import merge_base_of
 from saanphaen.web.processes.tasks.form_drafts.others_drafts import save_form_draft
 from saanphaen.web.processes.tasks.form_drafts.rows import identify_answered_rows
 from saanphaen.web.processes.tasks.form_drafts.unsent_answers import (
@@ -28,6 +27,7 @@ from saanphaen.web.processes.tasks.form_loading import read_form
 from saanphaen.web.processes.tasks.submission import TaskSubmission
 from saanphaen.web.processes.tasks.views import blueprint
 from saanphaen.workflows.processes.claiming import claim_for_work
+from saanphaen.workflows.processes.tasks.draft_merging import merge_base_of
 from saanphaen.workflows.processes.tasks.drafts import DraftTooLarge, StaleDraft, save_unsent_answers
 
 
@@ -45,17 +45,21 @@ def draft(task_id: str) -> Response:
     """Claim the task and save its draft. Respond with the draft's state and the hidden fields."""
     with unit_of_work() as uow:
         task = visible_task(uow, current_user, task_id)
-        was_mine = task.assignee == current_user.person_id
         try:
-            task = claim_for_work(uow, task_id) if task.ended_at is None else task
-        except TaskAlreadyClaimed:
-            return _held_by_colleague(uow, uow.tasks.get(task_id))
-        except TaskNotActive:
-            task = uow.tasks.get(task_id)
-        try:
-            return _save_after_task_ended(uow, task) if task.ended_at else _save(uow, task, is_claimed_now=not was_mine)
+            return _claim_and_save(uow, task)
         except DraftTooLarge:
             abort(413)
+
+
+def _claim_and_save(uow: UnitOfWork, task: Task) -> Response:
+    was_mine = task.assignee == current_user.person_id
+    try:
+        task = claim_for_work(uow, task.id) if task.ended_at is None else task
+    except TaskAlreadyClaimed:
+        return _held_by_colleague(uow, uow.tasks.get(task.id))
+    except TaskNotActive:
+        task = uow.tasks.get(task.id)
+    return _save_after_task_ended(uow, task) if task.ended_at else _save(uow, task, is_claimed_now=not was_mine)
 
 
 def _save(uow: UnitOfWork, task: Task, *, is_claimed_now: bool) -> Response:
@@ -87,9 +91,13 @@ def _save(uow: UnitOfWork, task: Task, *, is_claimed_now: bool) -> Response:
 
 
 def _held_by_colleague(uow: UnitOfWork, task: Task) -> Response:
-    """Report which colleague claimed the task first. Nothing is saved, and the page keeps its input."""
+    """Report which colleague claimed the task first, and keep the input for the user to read."""
+    form = read_form(uow, task)
+    is_saved = save_unsent_answers(uow, task, form.keep_declared(TaskSubmission().answers) if form else {})
     holder = directory().names_of(uow.session, [task.assignee or ""]).get(task.assignee or "", "")
-    response = make_response(render_template("tasks/_draft_state.html", taken_by=holder, task=task), 403)
+    response = make_response(
+        render_template("tasks/_draft_state.html", taken_by=holder, is_saved=is_saved, task=task), 403
+    )
     response.headers["HX-Reswap"] = "innerHTML"
     return response
 
@@ -103,7 +111,7 @@ def _save_after_task_ended(uow: UnitOfWork, task: Task) -> Response:
     answers = form.keep_declared(TaskSubmission().answers) if form else {}
     if form is None or was_submitted_with_task(uow, task, form, answers):
         return make_response("")
-    is_saved = save_unsent_answers(uow, task, answers, 0)
+    is_saved = save_unsent_answers(uow, task, answers)
     state = {"is_saved": is_saved, "can_send": composition().panels.fallback(uow, task)}
     return make_response(
         render_template("tasks/_draft_state.html", ended=describe_task_end(uow, task, person_id), task=task, **state)

@@ -11,10 +11,10 @@ from flask_login import current_user
 from saanphaen.engine import Task
 from saanphaen.web.core.composition import Reading, composition, directory
 from saanphaen.web.core.task_forms import DifferentLine, TaskForm, differing
-from saanphaen.web.processes.tasks.form_drafts.merging import merge_answers
 from saanphaen.web.processes.tasks.form_loading import describe_form_inputs
 from saanphaen.web.processes.tasks.submission import TaskSubmission
-from saanphaen.workflows.processes.tasks.drafts import Draft, DraftAnswers
+from saanphaen.workflows.processes.tasks.draft_merging import DraftAnswers, merge_answers
+from saanphaen.workflows.processes.tasks.drafts import Draft
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 
 import structlog
 
@@ -12,13 +14,12 @@ from saanphaen.web.core.forms.form_dates import task_reference_dates
 from saanphaen.web.core.task_forms import BoundForm, FormSchemaError, TaskForm, parse_form, told
 from saanphaen.web.core.task_forms.translation import translated_form
 from saanphaen.web.core.text.formatting import bangkok_date
-from saanphaen.web.core.users.current_user import SignedIn
 from saanphaen.web.processes.tasks.form_drafts.others_drafts import (
     OthersDraft,
     describe_others_draft,
-    is_others_decision_draft,
+    read_drafts,
 )
-from saanphaen.web.processes.tasks.form_drafts.renamed_answers import draft_in_current_version
+from saanphaen.web.processes.tasks.form_drafts.removed_answers import describe_removed_answers
 from saanphaen.web.processes.tasks.form_drafts.rows import EarlierDraft, restore_row_answers
 from saanphaen.web.processes.tasks.form_drafts.unsent_answers import unrecorded_answers
 from saanphaen.web.processes.tasks.page_sections.answers import Answers, describe_form_answers
@@ -33,7 +34,8 @@ from saanphaen.web.processes.tasks.page_sections.panel_answers import (
 from saanphaen.web.processes.tasks.page_sections.substance_question import with_substance_question
 from saanphaen.workflows.plans.access.masked_variables import masked_variables
 from saanphaen.workflows.processes.tasks.answers import submitted_variables
-from saanphaen.workflows.processes.tasks.drafts import Draft, find_draft, is_unsent
+from saanphaen.workflows.processes.tasks.draft_sharing import PersonsDrafts
+from saanphaen.workflows.processes.tasks.drafts import Draft, task_drafts
 
 log = structlog.get_logger(__name__)
 FormInputs = Mapping[str, Sequence[str]]
@@ -120,16 +122,18 @@ def add_row_notes(read: Reading, task: Task, form: BoundForm) -> None:
         row.note = notes.get(str(row.base["plan_key"]), "")
 
 
-def load_drafts(read: Reading, task: Task, user: SignedIn) -> tuple[Draft | None, OthersDraft | None]:
-    """Return either the draft that fills in the form, or a colleague's draft that is only offered."""
-    draft = find_draft(read.session, task.id)
-    draft = draft_in_current_version(read, task, draft) if draft else None
-    if draft is None or draft.person_id == user.person_id or task.ended_at is not None:
-        return draft, None
-    form = read_form_or_none(read, task)
-    if form is not None and is_others_decision_draft(read, task, form, draft, user.person_id):
-        return None, describe_others_draft(read, task, form, draft)
-    return draft, None
+def load_drafts(read: Reading, task: Task, person_id: str) -> PersonsDrafts:
+    """Return the drafts that concern a person. The form is read only if the task has any."""
+    if not task_drafts(read.session, task.id):
+        return PersonsDrafts()
+    return read_drafts(read, task, read_form_or_none(read, task), person_id)
+
+
+def load_offered_draft(read: Reading, task: Task, drafts: PersonsDrafts) -> OthersDraft | None:
+    """Describe the colleague's draft that is offered beside the form."""
+    offered = drafts.offered
+    form = read_form_or_none(read, task) if offered else None
+    return describe_others_draft(read, task, form, offered) if form and offered else None
 
 
 def load_answers(read: Reading, task: Task, *, masked: bool) -> Answers | None:
@@ -142,10 +146,39 @@ def load_answers(read: Reading, task: Task, *, masked: bool) -> Answers | None:
     return describe_form_answers(form.answered(masked_variables(task.process_id, variables) if masked else variables))
 
 
-def unsent_answers(read: Reading, task: Task, draft: Draft) -> list[tuple[str, str]]:
-    """Return the labels and texts of a draft's answers that were never submitted."""
-    form = read_form_or_none(read, task) if is_unsent(task, draft) else None
-    return unrecorded_answers(read, task, form, draft) if form else []
+def unsent_answers(read: Reading, task: Task, drafts: PersonsDrafts, *, has_form: bool) -> list[tuple[str, str]]:
+    """Return the labels and texts of a person's answers that were not submitted, and are not in their open form."""
+    own = drafts.in_form if has_form else drafts.own
+    if own is None and not drafts.aside:
+        return []
+    form = read_form_or_none(read, task)
+
+    def describe(draft: Draft) -> list[tuple[str, str]]:
+        return unrecorded_answers(read, task, form, draft) if form else []
+
+    outside_form = (*drafts.aside, own) if own and not has_form else drafts.aside
+    in_form = set(describe(own)) if own and has_form and outside_form else set()
+    lines = [line for draft in outside_form for line in describe(draft) if line not in in_form]
+    for draft in filter(None, (*drafts.aside, own)):
+        lines += describe_removed_answers(read, task, form, draft)
+    return _without_beginnings(lines)
+
+
+def _without_beginnings(lines: list[tuple[str, str]]) -> list[tuple[str, str]]:
+    """List each answer once, and leave out a text that a later save of the same field only continued."""
+    texts: defaultdict[str, list[str]] = defaultdict(list)
+    for label, text in lines:
+        texts[label].append(text)
+    return [
+        (label, text)
+        for label, text in dict.fromkeys(lines)
+        if not any(other != text and other.startswith(text) for other in texts[label])
+    ]
+
+
+def answers_left_behind(read: Reading, task: Task, person_id: str) -> list[tuple[str, str]]:
+    """Return the unsent answers of a person who may no longer open their task, without any of the task's own data."""
+    return unsent_answers(read, replace(task, variables={}), load_drafts(read, task, person_id), has_form=False)
 
 
 def describe_form_inputs(

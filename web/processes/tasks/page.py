@@ -45,6 +45,7 @@ from saanphaen.web.processes.tasks.form_loading import (
     add_row_notes,
     load_answers,
     load_drafts,
+    load_offered_draft,
     open_form,
     read_form_or_none,
     unsent_answers,
@@ -94,6 +95,7 @@ from saanphaen.workflows.plans.process.completion import why_not_complete
 from saanphaen.workflows.plans.process.take_back import why_not_take_back
 from saanphaen.workflows.plans.records import STEPS
 from saanphaen.workflows.processes.tasks.assignment import why_not_release
+from saanphaen.workflows.processes.tasks.draft_sharing import PersonsDrafts
 from saanphaen.workflows.processes.tasks.drafts import Draft
 
 log = structlog.get_logger(__name__)
@@ -208,19 +210,23 @@ class TaskPageView:
         )
 
     @lazy_property
-    def _drafts(self) -> tuple[Draft | None, OthersDraft | None]:
-        """The saved drafts. A user who only waits for the task may not read them."""
-        return load_drafts(self._read, self.task, self._user) if self._is_candidate else (None, None)
+    def _drafts(self) -> PersonsDrafts:
+        """The saved drafts. A user who only waits for the task reads none but their own."""
+        drafts = load_drafts(self._read, self.task, self._user.person_id)
+        return drafts if self._is_candidate else replace(drafts, colleagues=None)
 
-    @property
+    @lazy_property
     def draft(self) -> Draft | None:
-        """The draft with which the form begins."""
-        return self._drafts[0]
+        """The draft with which the form begins, or which somebody who cannot fill in the form sees in it."""
+        if not self._is_candidate:
+            return None
+        return self._drafts.in_form if self.can_act else self._drafts.latest
 
-    @property
+    @lazy_property
     def others_draft(self) -> OthersDraft | None:
         """A colleague's draft, which is only offered."""
-        return self._drafts[1]
+        is_offered = self.can_act or self._drafts.is_decision
+        return load_offered_draft(self._read, self.task, self._drafts) if is_offered else None
 
     @lazy_property
     def draft_version(self) -> int:
@@ -229,9 +235,8 @@ class TaskPageView:
 
     @lazy_property
     def unrecorded_answers(self) -> list[tuple[str, str]]:
-        """The user's draft answers that were not recorded when the task ended."""
-        is_own = self.draft is not None and self.draft.person_id == self._user.person_id
-        return unsent_answers(self._read, self.task, self.draft) if self.draft and is_own else []
+        """The user's answers that were not submitted, and that the form does not show."""
+        return unsent_answers(self._read, self.task, self._drafts, has_form=self.can_act)
 
     @lazy_property
     def _earlier(self) -> EarlierDraft | None:

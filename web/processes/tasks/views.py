@@ -33,6 +33,7 @@ from saanphaen.web.core.text.escalation import diagram_for_reader
 from saanphaen.web.core.text.formatting import Urgency
 from saanphaen.web.organization.staffing.absence_notices import absence_notice_for
 from saanphaen.web.processes.tasks.assignees import assignee_labels
+from saanphaen.web.processes.tasks.form_loading import answers_left_behind
 from saanphaen.web.processes.tasks.inbox_page.asked_notes import asked_rows
 from saanphaen.web.processes.tasks.inbox_page.awaited_inputs import add_to_tab_counts, owed_inputs
 from saanphaen.web.processes.tasks.inbox_page.lists import TABS, InboxCriteria, read_inbox
@@ -180,9 +181,13 @@ def show(task_id: str) -> str:
         except TaskNotFound:
             task = read.tasks.get(task_id)
             position = offered_position(present_user(), task)
-            if position is None or request.headers.get("HX-Request"):
+            if request.headers.get("HX-Request"):
                 raise
-            return render_template("tasks/other_position.html", task=task, position=position)
+            if position is not None:
+                return render_template("tasks/other_position.html", task=task, position=position)
+            if not (answers := answers_left_behind(read, task, current_user.person_id)):
+                raise
+            return render_template("tasks/left_behind.html", task=task, answers=answers)
     query = TaskQuery()
     detail = query.detail
     if detail in DETAILS and request.headers.get("HX-Target") == f"detail-{detail}":

@@ -9,7 +9,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import func, select
+from sqlalchemy import ColumnElement, Text, cast, exists, func, select
 
 from saanphaen.engine import EngineTables, Task, TaskState
 from saanphaen.workflows.core.files.errors import FileRefused
@@ -20,6 +20,8 @@ from saanphaen.workflows.organization.approvals.commands import Attachment
 from saanphaen.workflows.organization.custom_cases import is_custom_case
 from saanphaen.workflows.organization.supervision import is_outside_office
 from saanphaen.workflows.processes.claiming import claim_for_work
+from saanphaen.workflows.processes.tasks.draft_sharing import is_left_to_others
+from saanphaen.workflows.processes.tasks.models import TaskDraft
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
@@ -87,7 +89,18 @@ def attach_to_form(uow: UnitOfWork, task_id: str, file: Attachment, *, quota: in
     return file_answer(row.id)
 
 
-def submitted_file_ids(read: UnitOfWork, author: str) -> set[int]:
+def files_in_use(read: UnitOfWork, author: str) -> ColumnElement[bool]:
+    """Return the condition for a person's files that others need.
+
+    The file of a submitted form is evidence, and that of a draft belongs to whoever continues the task.
+    """
+    is_named = TaskDraft.typed.contains(f'"{_PREFIX}' + cast(CaseFile.id, Text()) + '"')
+    is_for_others = (TaskDraft.person_id != author) | is_left_to_others(read, author)
+    in_draft = exists().where(TaskDraft.task_id == cast(CaseFile.task_id, Text()), is_for_others, is_named)
+    return CaseFile.id.in_(_submitted_file_ids(read, author)) | in_draft
+
+
+def _submitted_file_ids(read: UnitOfWork, author: str) -> set[int]:
     """Return a person's files that a completed form names. Replaced and abandoned uploads are left out.
 
     If an instance has more completions than are read, all of its files count, because an earlier form may name them.

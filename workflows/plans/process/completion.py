@@ -36,7 +36,8 @@ from saanphaen.workflows.plans.review.national_review import ensure_agenda_intac
 from saanphaen.workflows.plans.states import PLANS_AT_ONCE
 from saanphaen.workflows.processes.tasks.approvers import notify_approvers
 from saanphaen.workflows.processes.tasks.assignment import why_not_work_on
-from saanphaen.workflows.processes.tasks.drafts import Draft, DraftAnswers, drop_draft, mark_draft_unsent
+from saanphaen.workflows.processes.tasks.draft_merging import DraftAnswers
+from saanphaen.workflows.processes.tasks.drafts import drop_draft, find_draft, keep_removed_answers
 from saanphaen.workflows.processes.tasks.return_paths import is_return
 
 AFTER_COMPLETION: Final = Hook[Callable[[UnitOfWork, Task, str | None], None]]("after a task of an office's process")
@@ -55,6 +56,7 @@ class Submission:
         comment: The reason for the history.
         labels: The labels of the chosen outcomes, by code.
         inputs: The raw input of the task page, which returns if the task is withdrawn. It is None for other senders.
+        removed_inputs: The draft's answers to fields that a migration has removed from the form.
         shown: The token that identifies the editions of a plan that the page showed.
         chosen_edition: The number of the edition that the form submits.
     """
@@ -64,6 +66,7 @@ class Submission:
     comment: str | None = None
     labels: Mapping[str, str] | None = None
     inputs: DraftAnswers | None = None
+    removed_inputs: DraftAnswers = field(default_factory=dict)
     shown: str = ""
     chosen_edition: int | None = None
 
@@ -101,8 +104,8 @@ def complete_task(uow: UnitOfWork, task: Task, submission: Submission) -> Comple
 
     The engine itself enforces `why_not_work_on`, so only tasks with editions need the other checks here.
 
-    Only a submission from the task page can be withdrawn, and only it includes the draft. Any other leaves the draft
-    for its author to read.
+    Only a submission from the task page can be withdrawn, and only it includes the sender's draft. All other drafts
+    stay for their authors to read.
     """
     _ensure_meeting_has_begun(uow, task, submission)
     editions = editions_for_task(uow.session, task)
@@ -140,7 +143,8 @@ def _complete_with_draft(uow: UnitOfWork, task: Task, submission: Submission) ->
         return Completion(completed, is_new=not uow.replayed, is_reversible=False)
     with uow.reopenings.keeping(task.id, memo=submission.inputs) as journal:
         completed = _complete_in_engine(uow, task, submission)
-        drop_draft(uow.session, task.id)
+        drop_draft(uow.session, task.id, uow.actor.id)
+        keep_removed_answers(uow, task.id, submission.removed_inputs)
     return Completion(completed, is_new=not uow.replayed, is_reversible=journal.is_reversible)
 
 
@@ -157,13 +161,8 @@ def predict_refusals(
     return [*changes, *_unmet_requirements(read, task, submission, reason)]
 
 
-def is_others_decision(read: UnitOfWork, task: Task, draft: Draft | None, person_id: str, *, has_outcome: bool) -> bool:
-    """Return whether a draft is another person's decision, which nobody may submit without adopting it explicitly.
-
-    A task decides if its form has an outcome or it concerns an edition. In other tasks, colleagues share the draft.
-    """
-    if draft is None or draft.person_id == person_id:
-        return False
+def is_decision(read: UnitOfWork, task: Task, *, has_outcome: bool) -> bool:
+    """Return whether a task decides something, because its form has an outcome or it concerns an edition."""
     return has_outcome or bool(editions_shown_by_task(read.session, task))
 
 
@@ -182,7 +181,7 @@ def _complete_in_engine(uow: UnitOfWork, task: Task, submission: Submission) -> 
 
 
 def _leave_draft_to_author(uow: UnitOfWork, task: Task) -> None:
-    draft = mark_draft_unsent(uow, task.id)
+    draft = find_draft(uow.session, task.id)
     if draft is None or draft.person_id == uow.actor.id:
         return
     facts = {

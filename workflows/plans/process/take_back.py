@@ -26,7 +26,7 @@ from saanphaen.workflows.plans.review.pinned_remarks import plan_keys_with_pins
 from saanphaen.workflows.processes.final_steps import Dependent, FinalReason, built_on
 from saanphaen.workflows.processes.tasks.answers import completion_details, submitted_variables
 from saanphaen.workflows.processes.tasks.approvers import notify_approvers
-from saanphaen.workflows.processes.tasks.drafts import draft_authors, save_draft
+from saanphaen.workflows.processes.tasks.drafts import draft_authors, restore_submitted_answers
 
 Variables = Mapping[str, object]
 
@@ -75,7 +75,7 @@ def take_back_task(uow: UnitOfWork, task_id: str, reason: str) -> Task:
     if kept.outcome == DecisionOutcome.RETURN:
         notify_approvers(uow, task, RequestChange.RESTORED)
     if kept.memo:
-        save_draft(uow.session, task_id, kept.memo, person_id=uow.actor.id, version=0, force=True, now=uow.now)
+        restore_submitted_answers(uow, task, kept.memo)
     return uow.tasks.get(task_id)
 
 

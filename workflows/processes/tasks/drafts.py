@@ -1,35 +1,39 @@
-"""Stores drafts, the autosaved answers of task forms. Version numbers prevent overwriting a draft unseen.
+"""Stores drafts, the autosaved answers of task forms. A draft belongs to one person and one task.
 
-A draft that its task did not accept is kept as "unsent", so that its author can still read it.
+Only its author changes a draft. Version numbers prevent them from overwriting another window's answers unseen. Input
+that has no place in the form, such as one that came too late, is set aside, so that its author can still read it.
+`draft_sharing` decides what a person sees of their colleagues' drafts.
 """
 
 from __future__ import annotations
 
 import datetime as dt
 import json
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection
 from dataclasses import dataclass, field
 from typing import Final
 
-from sqlalchemy import bindparam, delete, select
+from sqlalchemy import bindparam, delete, func, select
 from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
-from saanphaen.engine import NotAuthorized, Prepared, Task, TaskState, UnitOfWork
+from saanphaen.engine import NotAuthorized, Prepared, Task, UnitOfWork
 from saanphaen.workflows.core.database.read_cache import once_per_reading
+from saanphaen.workflows.processes.tasks.draft_merging import DraftAnswers, gives_way, inherited_base
 from saanphaen.workflows.processes.tasks.models import TaskDraft
 
-_DELETE_DRAFT: Final = Prepared(delete(TaskDraft).where(TaskDraft.task_id == bindparam("task")))
-
-DraftAnswers = Mapping[str, Sequence[str]]
+FILLS_FORM: Final = TaskDraft.aside == ""
+_DELETE_DRAFT: Final = Prepared(
+    delete(TaskDraft).where(
+        TaskDraft.task_id == bindparam("task"), TaskDraft.person_id == bindparam("person"), FILLS_FORM
+    )
+)
 _INSERT_BY_DIALECT = {
     "sqlite": sqlite.insert(TaskDraft).on_conflict_do_nothing().returning(TaskDraft.task_id),
     "postgresql": postgresql.insert(TaskDraft).on_conflict_do_nothing().returning(TaskDraft.task_id),
 }
 MAX_DRAFT_LENGTH = 6_000_000  # characters of one draft
 _ROW_KEY_PREFIX: Final = "row of "  # Marks the keys under which a draft identifies its rows.
-
-_UNSENT: Final[DraftAnswers] = {"unsent": ["1"]}  # An unmarked draft of a completed task was submitted.
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,10 +45,10 @@ class Draft:
     # The entered texts, by input name.
     typed: dict[str, list[str]]
     updated_at: dt.datetime
-    # The answers of another window or person that this draft overwrote.
-    previous: dict[str, list[str]] | None = None
     # The name and fingerprint of each answered row, by the prefix of its inputs.
     rows: dict[str, list[str]] = field(default_factory=dict)
+    inherited: str = ""  # The merge base of the answers that came from colleagues.
+    is_aside: bool = False  # It fills no form, and only its author reads it.
 
 
 class StaleDraft(Exception):
@@ -60,15 +64,21 @@ class DraftTooLarge(Exception):
 
 
 @once_per_reading
-def find_draft(session: Session, task_id: str) -> Draft | None:
-    """Return the draft of a task, or None if nothing has been typed yet."""
-    row = session.get(TaskDraft, task_id)
-    return None if row is None else _draft_from_row(row)
+def task_drafts(session: Session, task_id: str) -> tuple[Draft, ...]:
+    """Return everybody's drafts of a task and the input that is set aside, newest first."""
+    query = select(TaskDraft).filter_by(task_id=task_id).order_by(TaskDraft.version.desc(), TaskDraft.aside)
+    return tuple(map(_draft_from_row, session.scalars(query)))
+
+
+def find_draft(session: Session, task_id: str, person_id: str | None = None) -> Draft | None:
+    """Return a person's draft of a task, or without a person the newest of anybody."""
+    drafts = (draft for draft in task_drafts(session, task_id) if not draft.is_aside)
+    return next((draft for draft in drafts if person_id in {None, draft.person_id}), None)
 
 
 def draft_authors(session: Session, task_ids: Collection[str]) -> set[str]:
     """Return the people who have a draft for any of the given tasks."""
-    return set(session.scalars(select(TaskDraft.person_id).where(TaskDraft.task_id.in_(task_ids))))
+    return set(session.scalars(select(TaskDraft.person_id).where(TaskDraft.task_id.in_(task_ids), FILLS_FORM)))
 
 
 def save_draft(
@@ -81,85 +91,114 @@ def save_draft(
     force: bool,
     now: dt.datetime,
     rows: DraftAnswers | None = None,
+    seen: Draft | None = None,
 ) -> Draft:
-    """Save a task's draft. `rows` identifies the form's rows, and is merged with those already stored.
+    """Save a person's draft of a task. `rows` identifies the form's rows, and is merged with those already stored.
+
+    `seen` is the colleague's draft from which answers may have come. If one of them takes the place of an answer that
+    the person wrote, their earlier draft is set aside.
 
     Raises:
-        StaleDraft: A different draft was saved since `version`, and `force` is not set.
+        StaleDraft: The person has saved a different draft since `version`, and `force` is not set.
         DraftTooLarge: The draft exceeds the size limit.
     """
-    row = session.get(TaskDraft, task_id, with_for_update=True)
-    row_identities = {**(_draft_from_row(row).rows if row is not None else {}), **(rows or {})}
-    entries = {**answers, **{f"{_ROW_KEY_PREFIX}{name}": identity for name, identity in row_identities.items()}}
-    content = json.dumps({name: list(values) for name, values in sorted(entries.items())}, ensure_ascii=False)
-    if len(content) > MAX_DRAFT_LENGTH:
-        raise DraftTooLarge
+    key = (task_id, person_id, "")
+    row = session.get(TaskDraft, key, with_for_update=True)
+    earlier_rows = {**(seen.rows if seen else {}), **(_draft_from_row(row).rows if row else {})}
+    content = _serialise(answers, {**earlier_rows, **(rows or {})})
     if row is None:
-        values = {"person_id": person_id, "version": 1, "typed": content, "updated_at": now}
+        inherited = inherited_base("", {}, answers, seen.typed) if seen else ""
+        values = {"version": _next_version(session, task_id), "typed": content, "inherited": inherited}
         insert_statement = _INSERT_BY_DIALECT[session.connection().dialect.name]
-        added = session.connection().execute(insert_statement, {"task_id": task_id, **values}).first()
+        values |= {"task_id": task_id, "person_id": person_id, "aside": "", "updated_at": now}
+        added = session.connection().execute(insert_statement, values).first()
         # Another window may have inserted the first draft concurrently. This save is then an update.
-        row = session.get_one(TaskDraft, task_id, with_for_update=True)
+        row = session.get_one(TaskDraft, key, with_for_update=True)
         if added is not None:
             return _draft_from_row(row)
+    before = _draft_from_row(row)
     # Unchanged answers keep their version and cannot conflict.
-    if _parse_inputs(row.typed) == _parse_inputs(content):
-        row.person_id = person_id
+    if before.typed == _parse_inputs(content) and seen is None:
         row.typed = content
         return _draft_from_row(row)
-    if row.version != version:
+    if row.version > version:
         if not force:
-            raise StaleDraft(_draft_from_row(row))
+            raise StaleDraft(before)
         row.previous = row.typed
-    row.person_id = person_id
-    row.version += 1
+    if seen:
+        if gives_way(before.inherited, before.typed, answers, seen.typed):
+            _set_aside(session, (task_id, person_id, f"replaced {row.version}"), row.typed, now)
+        row.inherited = inherited_base(before.inherited, before.typed, answers, seen.typed)
+    row.version = _next_version(session, task_id)
     row.typed = content
     row.updated_at = now
     session.flush()
     return _draft_from_row(row)
 
 
-def is_unsent(task: Task, draft: Draft) -> bool:
-    """Return whether a task ended without this draft being submitted."""
-    return task.state is TaskState.CANCELLED or (task.ended_at is not None and _UNSENT.keys() <= draft.typed.keys())
-
-
-def save_unsent_answers(uow: UnitOfWork, task: Task, inputs: DraftAnswers, version: int) -> bool:
-    """Save input that the task did not accept, unless that would replace a colleague's draft. Return if it was saved.
+def save_unsent_answers(uow: UnitOfWork, task: Task, inputs: DraftAnswers) -> bool:
+    """Keep the actor's input that came after a task had ended or passed to somebody else. Return if it was saved.
 
     Raises:
-        NotAuthorized: The actor can only view the task, and it has another person's draft.
+        NotAuthorized: The actor can only view the task, and somebody else has begun it.
+        DraftTooLarge: The input exceeds the size limit.
     """
     person_id = uow.actor.id
-    stored = find_draft(uow.session, task.id)
-    other_author = stored.person_id if stored and stored.person_id != person_id else None
-    if other_author and not task.is_offered_to(person_id, uow.actor.groups):
+    own = find_draft(uow.session, task.id, person_id)
+    has_part = own is not None or person_id == task.completed_by or task.is_offered_to(person_id, uow.actor.groups)
+    if not has_part and find_draft(uow.session, task.id):
         raise NotAuthorized(act="save_draft", task_id=task.id)
-    if task.ended_at is None:
-        is_reserved = task.assignee not in {None, person_id}
-    else:
-        is_reserved = other_author is not None and other_author == task.completed_by
-    if is_reserved or not inputs:
+    if not inputs or not has_part:
         return False
-    answers = {**inputs, **_UNSENT} if task.ended_at else inputs
-    save_draft(uow.session, task.id, answers, person_id=person_id, version=version, force=True, now=uow.now)
+    content = _serialise(inputs, own.rows if own else {})
+    _set_aside(uow.session, (task.id, person_id, f"late {own.version if own else 0}"), content, uow.now)
     return True
 
 
-def mark_draft_unsent(uow: UnitOfWork, task_id: str) -> Draft | None:
-    """Keep the draft of a task that was completed without its form, and return it."""
-    draft = find_draft(uow.session, task_id)
-    if draft is None:
-        return None
-    answers = {**draft.typed, **_UNSENT}
-    return save_draft(
-        uow.session, task_id, answers, person_id=draft.person_id, version=draft.version, force=True, now=uow.now
-    )
+def drop_draft(session: Session, task_id: str, person_id: str) -> None:
+    """Delete a person's draft, because they have submitted it or it has moved to another task."""
+    _DELETE_DRAFT.put(session.connection(), {"task": task_id, "person": person_id})
 
 
-def drop_draft(session: Session, task_id: str) -> None:
-    """Delete the draft of a completed task."""
-    _DELETE_DRAFT.put(session.connection(), {"task": task_id})
+def keep_removed_answers(uow: UnitOfWork, task_id: str, inputs: DraftAnswers) -> None:
+    """Set aside the actor's answers to fields that the submitted form no longer has."""
+    if inputs:
+        _set_aside(uow.session, (task_id, uow.actor.id, "removed"), _serialise(inputs, {}), uow.now)
+
+
+def restore_submitted_answers(uow: UnitOfWork, task: Task, inputs: DraftAnswers) -> None:
+    """Make the answers of a withdrawn completion their author's draft again. `task` is the task as it was completed.
+
+    A colleague who withdraws it continues with these answers, unless they have a draft of their own.
+    """
+    session = uow.session
+    author = task.completed_by or uow.actor.id
+    draft = save_draft(session, task.id, inputs, person_id=author, version=0, force=True, now=uow.now)
+    if author != uow.actor.id and find_draft(session, task.id, uow.actor.id) is None:
+        save_draft(session, task.id, inputs, person_id=uow.actor.id, version=0, force=True, now=uow.now, seen=draft)
+
+
+def _set_aside(session: Session, key: tuple[str, str, str], content: str, now: dt.datetime) -> None:
+    task_id, person_id, aside = key
+    values = {"task_id": task_id, "person_id": person_id, "aside": aside, "version": 0, "typed": content}
+    insert_statement = _INSERT_BY_DIALECT[session.connection().dialect.name]
+    session.connection().execute(insert_statement, {**values, "updated_at": now})
+    row = session.get_one(TaskDraft, key, with_for_update=True)
+    row.typed = content
+    row.updated_at = now
+    session.flush()
+
+
+def _next_version(session: Session, task_id: str) -> int:
+    return (session.scalar(select(func.max(TaskDraft.version)).filter_by(task_id=task_id)) or 0) + 1
+
+
+def _serialise(answers: DraftAnswers, rows: DraftAnswers) -> str:
+    entries = {**answers, **{f"{_ROW_KEY_PREFIX}{name}": identity for name, identity in rows.items()}}
+    content = json.dumps({name: list(values) for name, values in sorted(entries.items())}, ensure_ascii=False)
+    if len(content) > MAX_DRAFT_LENGTH:
+        raise DraftTooLarge
+    return content
 
 
 def _draft_from_row(row: TaskDraft) -> Draft:
@@ -168,8 +207,8 @@ def _draft_from_row(row: TaskDraft) -> Draft:
         for name, identity in json.loads(row.typed).items()
         if name.startswith(_ROW_KEY_PREFIX)
     }
-    previous = _parse_inputs(row.previous) if row.previous else None
-    return Draft(row.person_id, row.version, _parse_inputs(row.typed), row.updated_at, previous, rows)
+    typed = _parse_inputs(row.typed)
+    return Draft(row.person_id, row.version, typed, row.updated_at, rows, row.inherited, is_aside=bool(row.aside))
 
 
 def _parse_inputs(content: str) -> dict[str, list[str]]:

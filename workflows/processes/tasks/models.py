@@ -4,23 +4,26 @@ from __future__ import annotations
 
 import datetime as dt
 
-from sqlalchemy import Integer, String, Text
+from sqlalchemy import Index, Integer, String, Text
 from sqlalchemy.orm import Mapped, mapped_column
 
 from saanphaen.engine import Base, UtcDateTime
 
 
 class TaskDraft(Base):
-    """The draft of a task's form. Each task has one, and keeps it when the task is reassigned.
-
-    `previous` holds the draft of another window or person that this one overwrote, so nothing is lost.
-    """
+    """One person's draft of one task's form, or input of theirs that is set aside for them to read."""
 
     __tablename__ = "web_task_draft"
+    __table_args__ = (Index("ix_web_task_draft_person_id", "person_id"),)
 
     task_id: Mapped[str] = mapped_column(String(64), primary_key=True)
-    person_id: Mapped[str] = mapped_column(String(64))
+    person_id: Mapped[str] = mapped_column(String(64), primary_key=True)
+    # It grows with each save of any person's draft of the task. Input that is set aside does not take part.
     version: Mapped[int] = mapped_column(Integer())
     typed: Mapped[str] = mapped_column(Text())  # JSON: input name → texts
     updated_at: Mapped[dt.datetime] = mapped_column(UtcDateTime())
-    previous: Mapped[str | None] = mapped_column(Text())
+    previous: Mapped[str | None] = mapped_column(Text())  # The answers of another window that these overwrote.
+    # Empty for the draft that fills the form. Otherwise it says why and when the input was set aside, as in "late 3".
+    aside: Mapped[str] = mapped_column(String(32), primary_key=True, default="", server_default="")
+    # The merge base of the answers that came from colleagues.
+    inherited: Mapped[str] = mapped_column(Text(), default="", server_default="")

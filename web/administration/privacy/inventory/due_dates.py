@@ -19,7 +19,7 @@ from saanphaen.web.administration.privacy.inventory.terms import (
     table,
 )
 from saanphaen.web.administration.privacy.table_descriptions import Treatment
-from saanphaen.workflows.deadlines.conversation.form_files import submitted_file_ids
+from saanphaen.workflows.deadlines.conversation.form_files import files_in_use
 
 _CONVERSATION: Final = ("the conversation on a task", PUBLIC_TASK, "the readers of each note", "as long as the case")
 _FILES: Final = (
@@ -41,7 +41,7 @@ TABLES: Final = (
         Treatment.DELETED,
         "plain:sha256,media_type person:author text:name",
         _FILES,
-        kept_row_ids=submitted_file_ids,  # A file of a submitted form is evidence, so it belongs to its case.
+        kept_rows=files_in_use,
     ),
     table(
         "clock_clock",

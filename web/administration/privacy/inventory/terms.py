@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from saanphaen.web.administration.privacy.table_descriptions import ColumnKind, KeptRowIds, TableDescription, Treatment
+from saanphaen.web.administration.privacy.table_descriptions import ColumnKind, KeptRows, TableDescription, Treatment
 
 # The section numbers refer to Thailand's Personal Data Protection Act (PDPA).
 PUBLIC_TASK: Final = "public task, s. 24 (4)"
@@ -22,19 +22,19 @@ def table(
     columns: str,
     facts: tuple[str, str, str, str],
     *,
-    kept_row_ids: KeptRowIds | None = None,
+    kept_rows: KeptRows | None = None,
 ) -> TableDescription:
     """Build the inventory entry of a table.
 
     `columns` has space-separated groups of the form `kind:column,column`, where `kind` is a value of `ColumnKind`.
-    `facts` gives the purpose, the legal basis, the readers and the retention period. `kept_row_ids` exempts some of a
+    `facts` gives the purpose, the legal basis, the readers and the retention period. `kept_rows` exempts some of a
     person's rows from `Treatment.DELETED`.
     """
     kinds = {}
     for part in columns.split():
         kind, _colon, names = part.partition(":")
         kinds.update(dict.fromkeys(names.split(","), ColumnKind(kind)))
-    return TableDescription(name, *facts, treatment, kinds, kept_row_ids)
+    return TableDescription(name, *facts, treatment, kinds, kept_rows)
 
 
 ENGINE_STATE: Final = ("running the process", PUBLIC_TASK, ADMINISTRATORS, ARCHIVED)

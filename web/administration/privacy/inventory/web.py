@@ -19,6 +19,7 @@ from saanphaen.web.administration.privacy.inventory.terms import (
     table,
 )
 from saanphaen.web.administration.privacy.table_descriptions import Treatment
+from saanphaen.workflows.processes.tasks.draft_sharing import is_left_to_others
 
 TABLES: Final = (
     table(
@@ -109,8 +110,9 @@ TABLES: Final = (
     table(
         "web_task_draft",
         Treatment.DELETED,
-        "plain:task_id person:person_id data:typed,previous",
+        "plain:task_id,aside,inherited person:person_id data:typed,previous",
         ("what was typed and not sent", PUBLIC_TASK, "who may do the task", "SAANPHAEN_KEEP_DRAFTS days unchanged"),
+        kept_rows=is_left_to_others,
     ),
     table(
         "web_kept_page",

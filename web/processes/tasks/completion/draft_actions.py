@@ -29,7 +29,8 @@ from saanphaen.web.processes.tasks.page import TaskPageView, build_page
 from saanphaen.web.processes.tasks.return_url import list_from_form, redirect_to_task
 from saanphaen.web.processes.tasks.submission import TaskSubmission
 from saanphaen.workflows.processes.claiming import can_work_on, claim_for_work
-from saanphaen.workflows.processes.tasks.drafts import DraftAnswers, DraftTooLarge, StaleDraft
+from saanphaen.workflows.processes.tasks.draft_merging import DraftAnswers
+from saanphaen.workflows.processes.tasks.drafts import DraftTooLarge, StaleDraft
 
 
 def save_form(submitted: SubmittedForm) -> ResponseReturnValue:

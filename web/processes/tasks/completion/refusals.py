@@ -90,11 +90,11 @@ def show_lost_race(task_id: str) -> ResponseReturnValue:
             raise NotAuthorized  # There was no race. This user may not do the task.
         form = read_form(uow, task)
         answers = form.keep_declared(sent.answers) if form else {}
-        is_saved = save_unsent_answers(uow, task, answers, sent.draft_version)
+        is_saved = save_unsent_answers(uow, task, answers)
     with reading() as read:
         page = build_page(read, current_user, task, back={})
         page.conflict = _describe_conflict(read, page)
-        if form and (task.ended_at is None or (answers and not is_saved)):
+        if form and answers and not is_saved:
             bound = form.open(composition().panels.variables(read, task), answers)
             page.unrecorded_answers = describe_with_row_numbers(bound)
         return render_task_page(read, page), 409

@@ -17,7 +17,8 @@ from saanphaen.web.core.permissions.partner_masking import partner_mask_for
 from saanphaen.web.core.permissions.visibility import is_own_task, is_waiting_agency, visible_task
 from saanphaen.web.core.task_forms import BoundForm, TaskForm
 from saanphaen.web.processes.tasks.concurrent_edits import DraftMerge, merge_with_stored_draft
-from saanphaen.web.processes.tasks.form_drafts.others_drafts import is_others_decision_draft
+from saanphaen.web.processes.tasks.form_drafts.others_drafts import read_drafts
+from saanphaen.web.processes.tasks.form_drafts.removed_answers import removed_inputs
 from saanphaen.web.processes.tasks.form_drafts.unsent_answers import was_submitted_with_task
 from saanphaen.web.processes.tasks.form_loading import read_form
 from saanphaen.web.processes.tasks.page_sections.required_files import chosen_edition
@@ -29,7 +30,8 @@ from saanphaen.workflows.plans.handover.shown_content import (
 )
 from saanphaen.workflows.plans.process.completion import Submission
 from saanphaen.workflows.processes.claiming import can_work_on
-from saanphaen.workflows.processes.tasks.drafts import DraftAnswers, find_draft
+from saanphaen.workflows.processes.tasks.draft_merging import DraftAnswers
+from saanphaen.workflows.processes.tasks.drafts import Draft
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,6 +45,7 @@ class SubmittedForm:
     questions: Questions  # About answers that are valid but unusual.
     merge: DraftMerge | None
     decided_editions: Sequence[ShownEdition]
+    removed_inputs: DraftAnswers  # The draft's answers to fields that a migration has removed.
 
     @property
     def draft_version(self) -> int:
@@ -72,13 +75,14 @@ class SubmittedForm:
         bound = self.bound
         shown = TaskSubmission().shown
         if bound is None:
-            return Submission(inputs={}, shown=shown)
+            return Submission(inputs={}, removed_inputs=self.removed_inputs, shown=shown)
         return Submission(
             values=bound.values,
             outcome=str(bound.outcome.value) if bound.outcome else None,
             comment=bound.reason,
             labels=bound.words,
             inputs=bound.typed,
+            removed_inputs=self.removed_inputs,
             shown=shown,
             chosen_edition=chosen_edition(bound),
         )
@@ -94,13 +98,15 @@ def read_submitted_form(task_id: str) -> SubmittedForm:
         _ensure_form_is_readable(read, task)
         editions = editions_shown_by_task(read.session, task)
         form = read_form(read, task, for_page=sent.is_from_page)
+        drafts = read_drafts(read, task, form, current_user.person_id)
+        removed = removed_inputs(form, drafts.own)
         if form is None:
-            return SubmittedForm(task, None, {}, None, Questions(), None, editions)
+            return SubmittedForm(task, None, {}, None, Questions(), None, editions, removed)
         form.upload_errors = upload_errors
         bound, questions = read_answers(form, composition().panels.variables(read, task), answers)
         declared = form.keep_declared(answers)
-        merge = _merge_with_newer_draft(read, task, form, declared)
-    return SubmittedForm(task, form, declared, bound, questions, merge, editions)
+        merge = _merge_with_newer_draft(read, task, form, declared, drafts.latest)
+    return SubmittedForm(task, form, declared, bound, questions, merge, editions, removed)
 
 
 def has_already_arrived(task_id: str) -> bool:
@@ -122,15 +128,14 @@ def _ensure_form_is_readable(read: Reading, task: Task) -> None:
         raise NotAuthorized
 
 
-def _merge_with_newer_draft(read: Reading, task: Task, form: TaskForm, answers: DraftAnswers) -> DraftMerge | None:
+def _merge_with_newer_draft(
+    read: Reading, task: Task, form: TaskForm, answers: DraftAnswers, stored: Draft | None
+) -> DraftMerge | None:
     """Merge the input with a draft that was saved since its page was shown. Return None if there is none."""
     sent = TaskSubmission()
-    if sent.draft_base is None or not can_work_on(read, task, current_user.actor):
+    if sent.draft_base is None or stored is None or stored.version == sent.draft_version:
         return None
-    stored = find_draft(read.session, task.id)
-    if stored is None or stored.version == sent.draft_version:
-        return None
-    if is_others_decision_draft(read, task, form, stored, current_user.person_id):
+    if not can_work_on(read, task, current_user.actor):
         return None
     keep = sent.draft_keep if sent.draft_keep in {"mine", "theirs"} else ""
     return merge_with_stored_draft(read, task, form, answers, stored, keep=keep or "")

@@ -1,4 +1,4 @@
-"""Keeps another person's draft out of a decision form.
+"""Reads and saves a person's draft for a task's form, and offers them a colleague's draft that is not in the form.
 
 The page offers that draft with its author's name, and the user must adopt it explicitly.
 """
@@ -6,16 +6,20 @@ The page offers that draft with its author's name, and the user must adopt it ex
 from __future__ import annotations
 
 import datetime as dt
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from functools import partial
 
 from saanphaen.engine import Task, UnitOfWork
 from saanphaen.web.core.composition import Reading, composition, directory
 from saanphaen.web.core.task_forms import TaskForm
 from saanphaen.web.core.task_forms.descriptions import describe_with_row_numbers
 from saanphaen.web.core.task_forms.schema import CHOSEN
+from saanphaen.web.processes.tasks.form_drafts.removed_answers import removed_inputs
 from saanphaen.web.processes.tasks.form_drafts.renamed_answers import draft_in_current_version
-from saanphaen.workflows.plans.process.completion import is_others_decision
-from saanphaen.workflows.processes.tasks.drafts import Draft, DraftAnswers, find_draft, save_draft
+from saanphaen.workflows.plans.process.completion import is_decision
+from saanphaen.workflows.processes.tasks.draft_merging import DraftAnswers
+from saanphaen.workflows.processes.tasks.draft_sharing import PersonsDrafts, drafts_for, save_answers
+from saanphaen.workflows.processes.tasks.drafts import Draft
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,11 +31,12 @@ class OthersDraft:
     lines: list[tuple[str, str]]
 
 
-def is_others_decision_draft(
-    read: Reading, task: Task, form: TaskForm | None, draft: Draft | None, person_id: str
-) -> bool:
-    """Return whether a draft is another person's decision, which the form must not start with."""
-    return form is not None and is_others_decision(read, task, draft, person_id, has_outcome=bool(form.schema.outcome))
+def read_drafts(read: Reading, task: Task, form: TaskForm | None, person_id: str) -> PersonsDrafts:
+    """Return the drafts that concern a person, with the input names of the task's present form."""
+    drafts = drafts_for(read, task, person_id).converted(partial(draft_in_current_version, read, task))
+    if drafts.colleagues is None or form is None:
+        return drafts
+    return replace(drafts, is_decision=is_decision(read, task, has_outcome=bool(form.schema.outcome)))
 
 
 def save_form_draft(
@@ -44,12 +49,10 @@ def save_form_draft(
     rows: DraftAnswers | None = None,
     force: bool = False,
 ) -> Draft:
-    """Save the actor's answers. Another person's draft of a decision is replaced, and never merged."""
-    person_id = uow.actor.id
-    force = force or is_others_decision_draft(uow, task, form, find_draft(uow.session, task.id), person_id)
-    return save_draft(
-        uow.session, task.id, answers, person_id=person_id, version=version, force=force, now=uow.now, rows=rows
-    )
+    """Save the actor's answers. Their draft keeps its answers to fields that a migration has removed."""
+    drafts = read_drafts(uow, task, form, uow.actor.id)
+    answers = {**removed_inputs(form, drafts.in_form), **answers}
+    return save_answers(uow, task, drafts, answers, version, rows=rows, force=force)
 
 
 def describe_others_draft(read: Reading, task: Task, form: TaskForm, draft: Draft) -> OthersDraft | None:
@@ -62,12 +65,9 @@ def describe_others_draft(read: Reading, task: Task, form: TaskForm, draft: Draf
 
 
 def answers_to_adopt(read: Reading, task: Task, form: TaskForm, person_id: str) -> DraftAnswers | None:
-    """Return the answers of the offered draft, even if the user's own draft has replaced it since."""
-    draft = find_draft(read.session, task.id)
-    if draft is None:
-        return None
-    answers = draft.previous if draft.person_id == person_id else draft_in_current_version(read, task, draft).typed
-    return _without_outcome(form, answers) if answers else None
+    """Return the answers of the offered draft, even if the user has typed since."""
+    draft = read_drafts(read, task, form, person_id).colleagues
+    return _without_outcome(form, draft.typed) if draft and draft.typed else None
 
 
 def _without_outcome(form: TaskForm, answers: DraftAnswers) -> DraftAnswers:

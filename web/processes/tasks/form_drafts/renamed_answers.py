@@ -18,8 +18,8 @@ def answers_in_version(read: Reading, task: Task, answers: object, definition_id
         return {}
     if task.definition_id == definition_id:
         return answers
-    old_form = _form_in_version(read, task, task.definition_id)
-    return rename_answers(answers, renamed_fields(old_form, _form_in_version(read, task, definition_id)))
+    old_form = form_in_version(read, task, task.definition_id)
+    return rename_answers(answers, renamed_fields(old_form, form_in_version(read, task, definition_id)))
 
 
 def draft_in_current_version(read: Reading, task: Task, draft: Draft) -> Draft:
@@ -32,7 +32,7 @@ def draft_in_current_version(read: Reading, task: Task, draft: Draft) -> Draft:
         return draft
     versions = read.deployments.find(process_id=task.process_id)
     saved_in = next((old.id for old in versions if old.version == since[-1].details["from"]), task.definition_id)
-    renamed = renamed_fields(_form_in_version(read, task, saved_in), _form_in_version(read, task, task.definition_id))
+    renamed = renamed_fields(form_in_version(read, task, saved_in), form_in_version(read, task, task.definition_id))
 
     def rename_input(name: str) -> str:
         """Rename `v:KEY` or `v:LIST:ROW:KEY`, each of which can have a suffix."""
@@ -58,7 +58,8 @@ def _may_be_renamed(content: bytes, draft: Draft) -> bool:
     return b'"identity"' in content or not (has_widget or typed_keys <= {field.key for field in fields})
 
 
-def _form_in_version(read: Reading, task: Task, definition_id: int) -> bytes:
+def form_in_version(read: Reading, task: Task, definition_id: int) -> bytes:
+    """Return the form that a task's step has in a version, or no bytes if it has none."""
     step = read.deployments.process(definition_id).elements.get(task.element_id)
     form_id = step.user_task.form_id if step and step.user_task else task.form_id
     try:

@@ -16,7 +16,8 @@ from saanphaen.engine import Task, TaskFilter, TaskState
 from saanphaen.web.core.composition import Reading
 from saanphaen.web.core.task_forms import BoundForm, Control
 from saanphaen.web.core.task_forms.descriptions import describe_answer, describe_row
-from saanphaen.workflows.processes.tasks.drafts import Draft, DraftAnswers, find_draft
+from saanphaen.workflows.processes.tasks.draft_merging import DraftAnswers
+from saanphaen.workflows.processes.tasks.drafts import Draft, task_drafts
 
 _MAX_WITHDRAWN_TASKS: Final = 5  # Per step.
 
@@ -53,8 +54,9 @@ def earlier_draft(read: Reading, task: Task, person_id: str) -> EarlierDraft | N
     for withdrawn in read.tasks.find(same_step, order="ended", limit=_MAX_WITHDRAWN_TASKS):
         is_before = withdrawn.ended_at is not None and withdrawn.ended_at <= task.created_at
         if is_before and (withdrawn.name, withdrawn.candidate_groups) == (task.name, task.candidate_groups):
-            draft = find_draft(read.session, withdrawn.id)
-            if draft is not None and draft.person_id == person_id:
+            own = [draft for draft in task_drafts(read.session, withdrawn.id) if draft.person_id == person_id]
+            if own:
+                draft = max(own, key=lambda draft: (draft.updated_at, draft.is_aside))
                 return EarlierDraft(withdrawn.id, draft)
     return None
 

@@ -14,13 +14,14 @@ from saanphaen.web.processes.tasks.form_drafts.rows import restore_row_names
 from saanphaen.workflows.core.thai import canonical
 from saanphaen.workflows.plans.access.masked_variables import masked_history
 from saanphaen.workflows.processes.tasks.answers import submitted_variables
-from saanphaen.workflows.processes.tasks.drafts import Draft, DraftAnswers
+from saanphaen.workflows.processes.tasks.draft_merging import DraftAnswers
+from saanphaen.workflows.processes.tasks.drafts import Draft
 
 LabelledTexts = list[tuple[str, str]]
 
 
 def unrecorded_answers(read: Reading, task: Task, form: TaskForm, draft: Draft) -> LabelledTexts:
-    """Return the draft answers of an ended task, except those that it was completed with."""
+    """Return a draft's answers, except those that the task was completed with."""
     answers, unsent = _recorded_answers_and_form(read, task, form, draft.typed)
     recorded = {(label, _comparable(task, text)) for label, text in answers}
     is_new = [(label, _comparable(task, text)) not in recorded for label, text in told(unsent)]

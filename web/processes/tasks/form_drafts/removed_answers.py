@@ -1,0 +1,67 @@
+"""Finds and describes a draft's answers to fields that a migration, or its withdrawal, has removed from the form."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import replace
+from urllib.parse import unquote
+
+from saanphaen.engine import Task
+from saanphaen.web.core.composition import Reading, composition, evaluate
+from saanphaen.web.core.task_forms import FormSchemaError, TaskForm, parse_form
+from saanphaen.web.core.task_forms.descriptions import describe_with_row_numbers
+from saanphaen.web.core.task_forms.schema import FieldType
+from saanphaen.web.core.task_forms.translation import translated_form
+from saanphaen.web.core.text.formatting import bangkok_date
+from saanphaen.web.processes.tasks.form_drafts.renamed_answers import form_in_version
+from saanphaen.workflows.processes.tasks.drafts import Draft
+
+
+def removed_inputs(form: TaskForm | None, draft: Draft | None) -> dict[str, list[str]]:
+    """Return the inputs of a draft for which a form has no field, or its list no column."""
+    inputs = (
+        {name: texts for name, texts in draft.typed.items() if name.startswith("v:") and any(texts)} if draft else {}
+    )
+    if form is None or not inputs:
+        return inputs
+    declared = form.keep_declared(inputs)
+    lists = (field for field in form.schema.walk() if field.type is FieldType.LIST)
+    columns = {
+        field.name: {column.key for column in replace(form.schema, fields=field.children).walk()} for field in lists
+    }
+
+    def has_field(name: str) -> bool:
+        """Check `v:KEY` or `v:LIST:ROW:KEY`, each of which can have a suffix."""
+        parts = name.split(":")
+        keys = columns.get(":".join(parts[:2]))
+        return name in declared and (keys is None or all(unquote(key) in keys for key in parts[3:4]))
+
+    return {name: texts for name, texts in inputs.items() if not has_field(name)}
+
+
+def describe_removed_answers(read: Reading, task: Task, form: TaskForm | None, draft: Draft) -> list[tuple[str, str]]:
+    """Return the labels and texts of the removed answers, from the forms that the task had in other versions."""
+    removed = removed_inputs(form, draft).keys()
+    lines: list[tuple[str, str]] = []
+    for old_form in _forms_of_other_versions(read, task) if removed else ():
+        remaining = {name: texts for name, texts in draft.typed.items() if name not in removed}
+        with_removed, without_removed = (
+            describe_with_row_numbers(old_form.answered(task.variables, inputs)) for inputs in (draft.typed, remaining)
+        )
+        lines += [line for line in with_removed if line not in without_removed]
+    return lines
+
+
+def _forms_of_other_versions(read: Reading, task: Task) -> Iterator[TaskForm]:
+    migrations = read.history.latest(task.instance_id, kinds=("instance_migrated", "migration_undone"))
+    numbers = {entry.details["from"] for entry in migrations}
+    versions = read.deployments.find(process_id=task.process_id) if numbers else ()
+    for content in dict.fromkeys(form_in_version(read, task, old.id) for old in versions if old.version in numbers):
+        with suppress(FormSchemaError):
+            yield TaskForm(
+                translated_form(parse_form(content)),
+                evaluate=evaluate,
+                today=bangkok_date(read.now),
+                references=lambda kind: composition().panels.references(read, task, kind),
+            )
