@@ -5,6 +5,7 @@ from __future__ import annotations
 import datetime as dt
 import json
 from collections.abc import Collection
+from enum import StrEnum
 from typing import Final
 
 from sqlalchemy import ColumnElement, Select, exists, select, update
@@ -17,9 +18,22 @@ MUTED: Final = "muted"
 WITHDRAWN: Final = "withdrawn"
 """The reasons that are stored in the delivery log."""
 
+
+class Outdated(StrEnum):
+    """Why a notification about a task no longer holds, as the delivery log stores it."""
+
+    TASK_ENDED = "over"
+    WITH_OTHERS = "elsewhere"
+    CHANGED_HANDS = "changed_hands"  # The release, reassignment or cancellation that it reports was reversed.
+    DATE_MOVED = "date_moved"
+    DATE_PASSED = "date_passed"
+    SUPERSEDED = "told_anew"
+    NOTE_SETTLED = "note_settled"
+
+
 _DELIVERY: Final = Delivery.__table__.c
 _NOTIFICATION: Final = Notification.__table__.c
-_IS_UNPACKED: Final = (_DELIVERY.state == str(DeliveryState.WAITING), _DELIVERY.parcel.is_(None))
+_IS_WAITING: Final = _DELIVERY.state == str(DeliveryState.WAITING)
 HAS_REACHED_RECIPIENT: Final = _NOTIFICATION.read_at.is_not(None) | exists().where(
     _DELIVERY.person_id == _NOTIFICATION.person_id,
     _DELIVERY.notification_id == _NOTIFICATION.id,
@@ -36,7 +50,7 @@ def cancel_muted_deliveries(session: Session, person: str, business_key: str, *,
     query = (
         select(_DELIVERY.id, _NOTIFICATION.id, _NOTIFICATION.facts)
         .join(Notification, _NOTIFICATION.id == _DELIVERY.notification_id)
-        .where(_DELIVERY.person_id == person, *_IS_UNPACKED)
+        .where(_DELIVERY.person_id == person, _IS_WAITING, _DELIVERY.parcel.is_(None))
     )
     muted = [
         (delivery, message)
@@ -51,7 +65,7 @@ def cancel_muted_deliveries(session: Session, person: str, business_key: str, *,
 
 
 def dismiss_notifications(session: Session, id_query: Select[int], *, reason: str, now: dt.datetime) -> None:
-    """Mark the notifications whose IDs a query selects as read, and cancel their queued deliveries."""
+    """Mark the notifications whose IDs a query selects as read, and cancel their deliveries, even during retries."""
     messages = session.scalars(id_query).all()
     if messages:
         _cancel_and_mark_read(session, messages, _DELIVERY.notification_id.in_(messages), reason=reason, now=now)
@@ -77,8 +91,8 @@ def _cancel_and_mark_read(
     session: Session, messages: Collection[int], deliveries: ColumnElement[bool], *, reason: str, now: dt.datetime
 ) -> int:
     connection = session.connection()
-    dropped = {"state": str(DeliveryState.DROPPED), "due_at": None, "trouble": reason}
-    count = connection.execute(update(Delivery).where(deliveries, *_IS_UNPACKED).values(**dropped)).rowcount
+    dropped = {"state": str(DeliveryState.DROPPED), "due_at": None, "trouble": str(reason)}
+    count = connection.execute(update(Delivery).where(deliveries, _IS_WAITING).values(**dropped)).rowcount
     connection.execute(
         update(Notification).where(_NOTIFICATION.id.in_(messages), _NOTIFICATION.read_at.is_(None)).values(read_at=now)
     )

@@ -29,4 +29,4 @@ def act(product, position, command, *arguments, **options):
     """Run a command as the holder of a position, and return the ID of the note that it wrote."""
     with product.engine.unit_of_work(product.holder(position).actor) as uow:
         note = command(uow, *arguments, **options)
-        return note.id if note else None
+        return getattr(note, "id", None)

@@ -11,6 +11,7 @@ from sqlalchemy import select
 
 from saanphaen.web.administration.backups.stores import referenced_upload_hashes
 from saanphaen.web.deadlines.conversation import entries
+from saanphaen.web.deadlines.conversation.thread import TaskThread
 from saanphaen.web.notifications.messages.email_rendering import render_parcel
 from saanphaen.workflows.deadlines.conversation.commands import add_comment, answer_question, ask_colleague
 from saanphaen.workflows.deadlines.conversation.models import NoteKind
@@ -311,3 +312,24 @@ def test_an_escalation_policy_folds_the_roles_that_are_not_chosen(product):
 
     assert "role:deputy_governor" in {role.get("value") for role in roles}
     assert all(role.checked != bool(role.xpath("../parent::details[not(@open)]")) for role in roles)
+
+
+def test_the_pages_say_which_day_applies_and_that_a_requested_day_has_passed(product, monkeypatch):
+    task = give_task(product)
+    governor = browser_of(product, GOVERNOR)
+    monday = dt.date(2026, 3, 23)
+    asked = browser_of(product, AGENCY).post(
+        f"/conversations/{task.id}/time-request",
+        {"cause": "disaster", **until(dt.date(2026, 3, 21))},
+        follow_redirects=True,
+    )
+    offered = governor.get(deadline_url(product, task)).text
+    with monkeypatch.context() as later:
+        later.setattr(TaskThread, "has_passed", lambda _thread, day: day == monday)
+        passed = governor.get(deadline_url(product, task)).text
+    given = governor.post(f"/conversations/{task.id}/time", until(dt.date(2026, 3, 28)), follow_redirects=True)
+
+    assert "ไม่ใช่วันทำการ จึงใช้วันจันทร์ที่ 23 มีนาคม" in asked.text
+    assert "ขยายเวลาให้ถึงวันจันทร์ที่ 23 มีนาคม" in offered
+    assert ("ขยายเวลาให้ถึงวันจันทร์" in passed, "ที่ขอขยายเวลาไว้ผ่านไปแล้ว" in passed) == (False, True)
+    assert "ไม่ใช่วันทำการ จึงใช้วันจันทร์ที่ 30 มีนาคม" in given.text

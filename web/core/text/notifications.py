@@ -108,6 +108,9 @@ DELIVERY_TROUBLES: dict[str, LazyString] = {
     "note_settled": _l("The note was answered, replaced or withdrawn before the message was sent."),
     "over": _l("The task ended before the message was sent."),
     "elsewhere": _l("The task went to someone else before the message was sent."),
+    "changed_hands": _l("The task was claimed, released or restored again before the message was sent."),
+    "date_moved": _l("The due date was moved or paused before the message was sent."),
+    "date_passed": _l("The due date passed before this reminder of it was sent."),
     "told_anew": _l("A newer message about the task has taken its place."),
     "read": _l("The person saw it in the system before the message was sent."),
     "withdrawn": _l("The action was withdrawn before the message was sent."),
@@ -132,7 +135,12 @@ def describe_delivery_failure(trouble: str) -> str:
     code, _space, server_status = trouble.partition(" ")
     if code == CERTIFICATE_REJECTED:
         return describe_certificate_problem(server_status)
-    explanation = str(DELIVERY_TROUBLES.get(code, code))
+    is_temporary = code in {"receiver_refused", "message_refused"} and server_status.startswith("4")
+    explanation = (
+        _("The mail server could not take the message at that time. Such a refusal is temporary.")
+        if is_temporary
+        else str(DELIVERY_TROUBLES.get(code, code))
+    )
     return f"{explanation} ({server_status})" if server_status else explanation
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Mapping
 from typing import Final
 
@@ -121,9 +122,9 @@ class TimeRequestForm(TaskActionForm):
     cause = Choice(_l("Cause"), labels.DELAY_CAUSES)
     text = LongText(_l("In your own words"), limit=MAX_TEXT_LENGTH, required=False, height=3)
 
-    def write(self, uow: UnitOfWork) -> None:
-        """Send the request."""
-        request_time(uow, self.task.id, self.until, Cause(self.cause), self.text)
+    def write(self, uow: UnitOfWork) -> dt.date | None:
+        """Send the request, and return the day that it asks for."""
+        return request_time(uow, self.task.id, self.until, Cause(self.cause), self.text).until
 
 
 class TimeAnswerForm(TaskActionForm):

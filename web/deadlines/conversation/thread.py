@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import Final, NamedTuple
@@ -27,7 +28,7 @@ from saanphaen.workflows.core.calendar import end_of
 from saanphaen.workflows.core.errors import DomainError
 from saanphaen.workflows.core.lazy_property import lazy_property
 from saanphaen.workflows.deadlines.conversation import queries, time_rules
-from saanphaen.workflows.deadlines.conversation.models import CaseNote, NoteKind
+from saanphaen.workflows.deadlines.conversation.models import CaseNote, NoteKind, is_unanswered
 from saanphaen.workflows.deadlines.conversation.permissions import TASK_SIDE, Participant, participant_in
 from saanphaen.workflows.deadlines.conversation.return_requests import find_unreturnable_task, why_not_give_back
 from saanphaen.workflows.deadlines.conversation.time_rules import Extension, TimeRule
@@ -125,7 +126,7 @@ class TaskThread:
     def open_request(self) -> CaseNote | None:
         """The request for time that has no answer yet."""
         requests = (note for note in reversed(self.notes) if self.is_open and note.kind == NoteKind.REQUEST)
-        return next((note for note in requests if queries.is_unanswered(note, self.task.due_at)), None)
+        return next((note for note in requests if is_unanswered(note, self.task.due_at)), None)
 
     @lazy_property
     def last_return_request(self) -> CaseNote | None:
@@ -176,20 +177,26 @@ class TaskThread:
         """The last day on which the task can end without making its plan late."""
         return time_rules.find_safe_date(self._read, self.task)
 
-    def may_grant(self, request: CaseNote) -> bool:
-        """Return whether the user can give a request exactly the date that it asks for."""
-        return (
-            request.until is not None
-            and end_of(request.until) >= self.now
-            and time_rules.may_grant_until(self.reader.positions, request.until, self.safe_date)
-        )
+    def day_asked_for(self, request: CaseNote) -> dt.date:
+        """Return the day until which a request would give time, which is never a day off."""
+        assert request.until is not None
+        assert self.deadline is not None
+        return time_rules.applicable_day(self._read, self.deadline, request.until)
 
-    def added_days(self, request: CaseNote) -> int:
-        """Return the working days that a request adds."""
-        if request.until is None or self.task.due_at is None:
+    def has_passed(self, day: dt.date) -> bool:
+        """Return whether it is too late to give time until a day."""
+        return end_of(day) < self.now
+
+    def may_grant(self, day: dt.date) -> bool:
+        """Return whether the user can give time until a day."""
+        return not self.has_passed(day) and time_rules.may_grant_until(self.reader.positions, day, self.safe_date)
+
+    def added_days(self, day: dt.date) -> int:
+        """Return the working days that time until a day adds."""
+        if self.task.due_at is None:
             return 0
         unit = unit_of(self.task.candidate_groups)
-        return directory().working_days(self._read.session, self.task.due_at, end_of(request.until), unit)
+        return directory().working_days(self._read.session, self.task.due_at, end_of(day), unit)
 
     @lazy_property
     def deciders(self) -> str:

@@ -21,6 +21,7 @@ from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.deadlines.conversation import forms
 from saanphaen.web.deadlines.conversation.entries import describe_notes
 from saanphaen.web.deadlines.conversation.thread import TaskThread, describe_give_back_refusal, visible_thread
+from saanphaen.web.deadlines.due_dates.days_off import with_day_off_note
 from saanphaen.workflows.deadlines.conversation import return_requests
 from saanphaen.workflows.deadlines.conversation.commands import answer_question
 from saanphaen.workflows.deadlines.conversation.errors import NoteAlreadyAnswered
@@ -128,9 +129,9 @@ def request_more_time(task_id: int) -> ResponseReturnValue:
         form = forms.TimeRequestForm(thread.task, initial)
         if thread.rule.extension is Extension.FIXED:
             form.omit("until")
-    if form.submit(form.write):
+    if saved := form.submit(form.write):
         message = _("Your request for more time has been sent.") if form.until else _("The cause is recorded.")
-        return _back_to_thread(task_id, message)
+        return _back_to_thread(task_id, with_day_off_note(message, form.until, saved.result))
     return render_thread_form(task_id, form, "conversation/request_time.html")
 
 
@@ -144,8 +145,12 @@ def give_time(task_id: int) -> ResponseReturnValue:
         form = _time_answer_form(thread)
         if thread.rule.extension is Extension.BY_ORDER:
             return redirect(url_for("clocks.show", task_id=task_id), code=303)
-    if form.submit(lambda uow: grant_time(uow, form.task.id, form.until, form.text, request_id=form.request_id)):
-        return _back_to_thread(task_id, _("The task is now due on %(date)s.", date=long_date(form.until)))
+    saved = form.submit(
+        lambda uow: grant_time(uow, form.task.id, form.until, form.text, request_id=form.request_id).until
+    )
+    if saved and saved.result:
+        message = _("The task is now due on %(date)s.", date=long_date(saved.result))
+        return _back_to_thread(task_id, with_day_off_note(message, form.until, saved.result))
     return _render_time_answer(task_id, form, "conversation/give_time.html")
 
 

@@ -69,16 +69,17 @@ class OrderForm(EditForm[DeadlineView]):
         self.task_id = task_id
         self.change("act", choices={kind.value: ORDERS[kind] for kind in _ORDERS_BY_STATE.get(deadline.state, ())})
 
-    def record_order(self, uow: UnitOfWork) -> None:
-        """Record the order of a valid form."""
+    def record_order(self, uow: UnitOfWork) -> dt.date | None:
+        """Record the order of a valid form. For an extension, return the day that applies."""
         orders = Orders(areas_of)
         order = Order(number=self.number, dated=self.dated, authority=self.authority, reason=self.reason)
         if self.act == OrderKind.EXTEND and self.due is not None:
-            extend_by_order(uow, self.task_id, order, self.due)
-        elif self.act == OrderKind.PAUSE:
+            return extend_by_order(uow, self.task_id, order, self.due)
+        if self.act == OrderKind.PAUSE:
             orders.pause(uow, self.task_id, order)
         else:
             orders.resume(uow, self.task_id, order)
+        return None
 
     @override
     def state_of(self, deadline: DeadlineView, /) -> object:

@@ -20,6 +20,7 @@ from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.permissions.visibility import may_open_task, readable_task
 from saanphaen.web.core.text.escalation import describe_timing
 from saanphaen.web.deadlines.conversation.thread import TaskThread
+from saanphaen.web.deadlines.due_dates.days_off import with_day_off_note
 from saanphaen.web.deadlines.due_dates.forms import OrderForm
 from saanphaen.web.deadlines.due_dates.labels import STATES
 from saanphaen.workflows.core.calendar import late_from
@@ -61,10 +62,11 @@ def order(task_id: str) -> str | tuple[str, int] | Response:
         if deadline is None:
             return _render_page(read, task, None, None), 422
         form = OrderForm(task.id, deadline)
-    if not form.submit(form.record_order):
+    if not (saved := form.submit(form.record_order)):
         with reading() as read:
             return _render_page(read, task, find_deadline(read.session, task.id), form), form.status
-    flash(_("The order is recorded. The due date and the reminders follow it."), "done")
+    message = _("The order is recorded. The due date and the reminders follow it.")
+    flash(with_day_off_note(message, form.due, saved.result), "done")
     return redirect(url_for("clocks.show", task_id=task_id), code=303)
 
 

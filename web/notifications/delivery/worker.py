@@ -29,6 +29,7 @@ from saanphaen.web.notifications.messages.email_rendering import RenderedMessage
 from saanphaen.web.organization.accounts.models import closed_accounts_query
 from saanphaen.workflows.core.jobs.backoff import Backoff
 from saanphaen.workflows.core.jobs.runner import Runner
+from saanphaen.workflows.deadlines.due_dates.outdated_notifications import check_parcel, dismiss_outdated
 from saanphaen.workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
 from saanphaen.workflows.notifications.delivery.dispatch import (
     Parcel,
@@ -157,7 +158,10 @@ class Courier(Runner):
                 while ready and send is not None and not self._stopping.is_set():
                     parcel, rendered, targets = ready.pop(0)
                     with self._isolated(parcel.id):
-                        current = self._ensure_lease(parcel, transport.longest)
+                        if self._has_changed(parcel):
+                            ready[:0] = self._render_parcels([parcel])
+                        else:
+                            current = self._ensure_lease(parcel, transport.longest)
                     if current is not None:
                         sent_count += self._send_parcel(send, current, rendered, targets)
                     current = None
@@ -188,6 +192,11 @@ class Courier(Runner):
                 release_parcels(uow.session, [parcel], at=uow.now + pause, trouble=failure_code)
         return sent_count
 
+    def _has_changed(self, parcel: Parcel) -> bool:
+        """Return whether a rendered parcel became outdated while it waited for the server or for earlier parcels."""
+        with self._engine.reading() as read:
+            return check_parcel(read, parcel).parcel != parcel
+
     def _ensure_lease(self, parcel: Parcel, longest: dt.timedelta) -> Parcel | None:
         """Extend the lease if sending could outlast it, so that no other worker sends the parcel meanwhile."""
         now = self._engine.clock.now()
@@ -206,7 +215,19 @@ class Courier(Runner):
                         ready.append(rendered)
         return ready
 
+    def _without_outdated(self, parcel: Parcel) -> Parcel:
+        """Drop the messages that no longer hold, and bring the others up to date."""
+        with self._engine.reading() as read:
+            checked = check_parcel(read, parcel)
+        if checked.outdated:
+            with self._engine.unit_of_work() as uow:
+                dismiss_outdated(uow, checked.outdated)
+        return checked.parcel
+
     def _render(self, parcel: Parcel) -> _ReadyParcel | None:
+        parcel = self._without_outdated(parcel)
+        if not parcel.messages:
+            return None
         try:
             with self._engine.reading() as read:
                 targets = _targets(read.session, parcel, read.now)

@@ -22,6 +22,10 @@ _QUOTED_REASON_LENGTH: Final = 160
 
 MAX_TASK_NAMES: Final = 2
 
+_ALREADY_OPEN: Final = frozenset(
+    {NewTaskCause.HANDED_OVER, NewTaskCause.GIVEN_BACK, NewTaskCause.REOPENED, NewTaskCause.WAITING}
+)
+
 _HEADLINES: Final[Mapping[str, LazyString]] = {
     NewTaskCause.OPENED: _l("New task: %(task)s"),
     NewTaskCause.RETURNED: _l("Returned for changes: %(task)s"),
@@ -50,6 +54,8 @@ def describe_new_task(message: NotificationMessage, unit: str) -> str:
         moment = dt.datetime.fromisoformat(due)
         placeholders = {"task": headline, "date": format_due_date(moment)}
         was_overdue = moment < message.created_at
+        if was_overdue and facts.get("how") in _ALREADY_OPEN:
+            return str(_("%(task)s, was due on %(date)s", **placeholders))
         if was_overdue:
             return str(_("%(task)s, was due on %(date)s, before it opened", **placeholders))
         return str(_("%(task)s, due on %(date)s", **placeholders))

@@ -227,6 +227,8 @@ def _subordinate_overdue(facts: Mapping[str, object], unit: str) -> str:
 
 def _due_moved(facts: Mapping[str, object], _unit: str) -> str:
     count = _number(facts, "count")
+    if count > 1 and not _text(facts, "name"):
+        return str(_("%(num)d of your due dates have changed: %(reason)s.", num=count, reason=_text(facts, "reason")))
     if count > 1:
         return str(
             ngettext(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from enum import StrEnum
 from typing import Final
 
@@ -9,6 +10,7 @@ from sqlalchemy import ForeignKey, Index, Text, cast, exists, text
 from sqlalchemy.orm import Mapped, column_property, declared_attr, mapped_column
 
 from saanphaen.engine import Base
+from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
 from saanphaen.workflows.core.database.entry_notes.models import EntryNote
 
@@ -64,6 +66,11 @@ class CaseNote(Base):
         """Whether the author has withdrawn the note. It is read with the note, and needs no statement of its own."""
         withdrawal = exists().where(EntryNote.kind == ENTRY_KIND, EntryNote.entry_key == cast(cls.id, Text))
         return column_property(withdrawal.correlate_except(EntryNote))
+
+
+def is_unanswered(note: CaseNote, due: dt.datetime | None) -> bool:
+    """Return whether a note on an open task needs an answer. A request lapses once the due date has reached it."""
+    return note.awaits_answer and (note.until is None or (due is not None and day_of(due) < note.until))
 
 
 class CaseFile(Base):

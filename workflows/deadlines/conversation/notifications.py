@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from sqlalchemy import select
 
@@ -13,13 +13,11 @@ from saanphaen.workflows.deadlines.conversation.permissions import IS_COMPLETED,
 from saanphaen.workflows.notifications.kinds import MessageKind
 from saanphaen.workflows.notifications.messages import Notice, notify
 from saanphaen.workflows.notifications.models import Notification
-from saanphaen.workflows.notifications.muting import HAS_REACHED_RECIPIENT, dismiss_notifications
+from saanphaen.workflows.notifications.muting import HAS_REACHED_RECIPIENT, Outdated, dismiss_notifications
 from saanphaen.workflows.organization.positions.capacities import Holder, capacities_of_any, holders_of_any
 
 if TYPE_CHECKING:
     from saanphaen.engine import UnitOfWork
-
-_SETTLED: Final = "note_settled"  # The reason in the delivery log.
 
 
 def notify_of_note(uow: UnitOfWork, task: Task, note: CaseNote) -> None:
@@ -72,7 +70,7 @@ def dismiss_note_notifications(uow: UnitOfWork, task: Task, note: CaseNote) -> N
     """Mark the notifications of a note as read, and cancel those that have not been sent."""
     people = {holder.person for holder in _concerned_people(uow, task, note)}
     ids = select(Notification.id).where(Notification.person_id.in_(people), Notification.key == _notification_key(note))
-    dismiss_notifications(uow.session, ids, reason=_SETTLED, now=uow.now)
+    dismiss_notifications(uow.session, ids, reason=Outdated.NOTE_SETTLED, now=uow.now)
 
 
 def _notification_key(note: CaseNote) -> str:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import datetime as dt
 from collections.abc import Collection
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
@@ -11,9 +10,8 @@ from sqlalchemy import literal, or_, select
 from sqlalchemy.orm import Session
 
 from saanphaen.engine import Task
-from saanphaen.workflows.core.calendar import day_of
 from saanphaen.workflows.deadlines.conversation.errors import NoteNotFound
-from saanphaen.workflows.deadlines.conversation.models import AWAITS_ANSWER, CaseFile, CaseNote, NoteKind
+from saanphaen.workflows.deadlines.conversation.models import AWAITS_ANSWER, CaseFile, CaseNote, NoteKind, is_unanswered
 from saanphaen.workflows.deadlines.conversation.permissions import TASK_SIDE, TASKS, Participant, participant_in
 from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
 
@@ -63,11 +61,6 @@ def asked_of(session: Session, person: str, positions: Collection[str]) -> list[
         .order_by(CaseNote.id)
     )
     return [AskedNote(note, name, key) for note, name, key, due in rows if is_unanswered(note, due)][:MAX_ASKED]
-
-
-def is_unanswered(note: CaseNote, due: dt.datetime | None) -> bool:
-    """Return whether a note on an open task needs an answer. A request lapses once the due date has reached it."""
-    return note.awaits_answer and (note.until is None or (due is not None and day_of(due) < note.until))
 
 
 def find_delay(session: Session, task_id: str) -> Delay:

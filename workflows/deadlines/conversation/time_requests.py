@@ -1,6 +1,7 @@
 """Asks for more time, and grants or declines it. A request never pauses the deadline.
 
-If two people answer a request at once, the first answer counts and the other person is told.
+A day off that is asked for or granted is stored as the next working day. If two people answer a request at once, the
+first answer counts and the other person is told.
 """
 
 from __future__ import annotations
@@ -23,6 +24,7 @@ from saanphaen.workflows.deadlines.conversation.permissions import TASK_SIDE
 from saanphaen.workflows.deadlines.conversation.queries import find_delay, task_notes
 from saanphaen.workflows.deadlines.conversation.time_rules import (
     Extension,
+    applicable_day,
     find_safe_date,
     may_decide,
     may_grant_until,
@@ -63,7 +65,7 @@ def request_time(uow: UnitOfWork, task_id: str, until: dt.date | None, cause: Ca
         rule = time_rule_for(uow, task, deadline)
         if rule.extension is Extension.FIXED:
             raise DeadlineIsFixed(field="until")
-        _check_day(uow, deadline, until)
+        note.until = _checked_day(uow, deadline, until)
         note.deciders = ",".join(sorted(rule.deciders))
         note.awaits_answer = True
     store_cause(uow, deadline.id, deadline.due, cause)
@@ -111,7 +113,7 @@ def grant_time(
     if not may_decide(uow, task, rule, writer):
         raise NotAuthorized(act=GRANT_TIME, task_id=task_id)
     request = _request_to_answer(uow, task, request_id)
-    _check_day(uow, deadline, until)
+    until = _checked_day(uow, deadline, until)
     if not may_grant_until(writer.positions, until, find_safe_date(uow, task)):
         raise PastSafeDate(field="until")
     note = _save_answer(uow, task, request, until, text)
@@ -138,14 +140,15 @@ def decline_time(uow: UnitOfWork, task_id: str, request_id: int, text: str = "")
     return _save_answer(uow, task, _request_to_answer(uow, task, request_id), None, text)
 
 
-def extend_by_order(uow: UnitOfWork, task_id: str, order: Order, until: dt.date) -> None:
-    """Record an official order that extends a deadline, and answer the task's open request with its date."""
+def extend_by_order(uow: UnitOfWork, task_id: str, order: Order, until: dt.date) -> dt.date:
+    """Record an official order that extends a deadline, answer the open request, and return the day that applies."""
     request = find_delay(uow.session, task_id).open_request
-    Orders(areas_of).extend(uow, task_id, order, until)
+    until = Orders(areas_of).extend(uow, task_id, order, until)
     if request is not None:
         uow.session.refresh(request)  # The task is locked now, and somebody may have answered before that.
         if request.awaits_answer:
             _save_answer(uow, uow.tasks.get(task_id), request, until, "")
+    return until
 
 
 def _checked_explanation(cause: str, text: str) -> str:
@@ -161,10 +164,12 @@ def _running_deadline(uow: UnitOfWork, task: Task) -> DeadlineView:
     return deadline
 
 
-def _check_day(uow: UnitOfWork, deadline: DeadlineView, until: dt.date) -> None:
+def _checked_day(uow: UnitOfWork, deadline: DeadlineView, until: dt.date) -> dt.date:
+    until = applicable_day(uow, deadline, until)
     earliest = max(day_of(deadline.due) + dt.timedelta(days=1), day_of(uow.now))
     if not earliest <= until < earliest + MAX_GRANT:
         raise NewDueDateRefused(field="until")
+    return until
 
 
 def _request_to_answer(uow: UnitOfWork, task: Task, request_id: int | None) -> CaseNote | None:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from saanphaen.engine import Task
 from saanphaen.workflows.core import process_ids
-from saanphaen.workflows.core.calendar import read_period
+from saanphaen.workflows.core.calendar import read_calendar, read_period
 from saanphaen.workflows.deadlines.conversation.permissions import Participant, local_granters
 from saanphaen.workflows.deadlines.due_dates import DeadlineState, DeadlineView
 from saanphaen.workflows.deadlines.impact.results import SafeDate
@@ -18,6 +18,7 @@ from saanphaen.workflows.deadlines.impact.safe_dates import task_safe_dates
 from saanphaen.workflows.organization.authority import Authority, positions_allowed_to
 from saanphaen.workflows.organization.positions.capacities import Directory
 from saanphaen.workflows.organization.roles import split_group
+from saanphaen.workflows.organization.structure.calendar_areas import areas_of
 from saanphaen.workflows.organization.supervision import BODY_HEADS
 from saanphaen.workflows.plans.editions.required_files import HOLD_MEETING_STEP
 
@@ -97,6 +98,11 @@ def may_decide(read: UnitOfWork, task: Task, rule: TimeRule, person: Participant
     return not person.positions.isdisjoint(rule.deciders) and not _POLICY.is_own_task(
         read.session, task, person.person, read.now
     )
+
+
+def applicable_day(read: UnitOfWork, deadline: DeadlineView, until: dt.date) -> dt.date:
+    """Return the day on which time until a day ends. After a day off, that is the next working day (CCC 193/8)."""
+    return read_calendar(read.session, areas_of(read.session, deadline.unit)).non_working_days.next_working(until)
 
 
 def find_safe_date(read: UnitOfWork, task: Task) -> SafeDate | None:

@@ -16,12 +16,17 @@ from sqlalchemy.orm import Session
 
 from saanphaen.workflows.core.calendar import AreasOf, day_of, end_of, late_from, moment_of, read_calendar
 from saanphaen.workflows.deadlines.due_dates.escalation_job import recipients_of_step
-from saanphaen.workflows.deadlines.due_dates.escalation_policy import EscalationStep, moment_of_level, next_step
+from saanphaen.workflows.deadlines.due_dates.escalation_policy import (
+    EscalationPolicy,
+    EscalationStep,
+    moment_of_level,
+    next_step,
+)
 from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import (
     EscalationPolicies,
     read_escalation_policies,
 )
-from saanphaen.workflows.deadlines.due_dates.escalation_recipients import EscalationRecipient, ownership_of
+from saanphaen.workflows.deadlines.due_dates.escalation_recipients import EscalationRecipient, Ownership, ownership_of
 from saanphaen.workflows.deadlines.due_dates.models import TaskDeadline
 from saanphaen.workflows.deadlines.due_dates.states import DeadlineState
 from saanphaen.workflows.notifications.kinds import Audience
@@ -89,7 +94,7 @@ def forecast_reminders(
         total += 1
         if len(reminders) < limit:
             ownership = ownership_of(deadline, stays_local=policies.stays_local(deadline))
-            recipients = tuple(person for person, _channels in recipients_of_step(people, ownership, step))
+            recipients = _expected_recipients(people, ownership, steps.policy_of(deadline), step)
             reminders.append(
                 ExpectedReminder(
                     task_id=str(deadline.task_id),
@@ -119,12 +124,25 @@ def next_escalation(
     since = deadline.laddered_since or deadline.started_at
     last_level = deadline.climbed
     while planned := next_step(policy.steps, due, days_off, last_fired_days=last_level, since=since):
-        recipients = recipients_of_step(positions, ownership, planned.step)
-        others = (recipient for recipient, _channels in recipients if recipient.person != besides)
+        recipients = _expected_recipients(positions, ownership, policy, planned.step)
+        others = (recipient for recipient in recipients if recipient.person != besides)
         if groups := [recipient.group for recipient in others if recipient.audience != Audience.OWNER]:
             return planned.at, list(dict.fromkeys(groups))
         last_level = planned.step.days
     return None
+
+
+def _expected_recipients(
+    positions: CachedPositions, ownership: Ownership, policy: EscalationPolicy, step: EscalationStep
+) -> tuple[EscalationRecipient, ...]:
+    """Return a step's recipients, assuming that the earlier levels have reached the present holders."""
+    informed = {
+        recipient.person
+        for earlier in policy.steps
+        if 0 < earlier.days < step.days
+        for recipient, _channels in recipients_of_step(positions, ownership, earlier, ())
+    }
+    return tuple(recipient for recipient, _channels in recipients_of_step(positions, ownership, step, informed))
 
 
 class _StepFinder:
@@ -137,10 +155,13 @@ class _StepFinder:
         self._day = day
         self._cache: dict[tuple[str, dt.datetime, str], tuple[tuple[EscalationStep, dt.datetime], ...]] = {}
 
-    def step_for(self, deadline: Row[Any]) -> EscalationStep | None:
-        policy = self._policies.policy_for(
+    def policy_of(self, deadline: Row[Any]) -> EscalationPolicy:
+        return self._policies.policy_for(
             deadline.process_id, deadline.element_id, deadline.role, deadline.ladder, deadline.unit
         )
+
+    def step_for(self, deadline: Row[Any]) -> EscalationStep | None:
+        policy = self.policy_of(deadline)
         due = late_from(deadline.due, deadline.started_at)
         key = (deadline.unit, due, policy.name)
         if key not in self._cache:

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import datetime as dt
 import logging
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from functools import cache
 from itertools import takewhile
 from typing import TYPE_CHECKING, Any, Final
@@ -49,7 +49,11 @@ from saanphaen.workflows.deadlines.due_dates.models import (
     DeadlineEvent,
     TaskDeadline,
 )
-from saanphaen.workflows.deadlines.due_dates.notifications import escalation_notification_key
+from saanphaen.workflows.deadlines.due_dates.notifications import (
+    escalation_notification_key,
+    lateness_facts,
+    people_told_of_delays,
+)
 from saanphaen.workflows.deadlines.due_dates.states import TASK_OPENED, DeadlineEventKind
 from saanphaen.workflows.notifications.kinds import Audience, MessageKind
 from saanphaen.workflows.notifications.messages import (
@@ -130,7 +134,16 @@ class EscalationJob(TimedDuty):
         deadlines = uow.session.connection().execute(_DUE, {"now": uow.now, "count": BATCH_SIZE}).all()
         if deadlines:
             people = CachedPositions(self._positions, uow.session, uow.now, all_candidate_groups(deadlines))
-            batch = _Batch(uow.session, self._areas_of, people, uow.now, announces_new_tasks=self._announces_new_tasks)
+            escalated_ids = [deadline.id for deadline in deadlines if (deadline.climbed or 0) > 0]
+            informed = people_told_of_delays(uow.session, escalated_ids)
+            batch = _Batch(
+                uow.session,
+                self._areas_of,
+                people,
+                uow.now,
+                informed=informed,
+                announces_new_tasks=self._announces_new_tasks,
+            )
             for deadline in deadlines:
                 batch.process_deadline(deadline)
             batch.write()
@@ -147,8 +160,10 @@ class _Batch:
         positions: CachedPositions,
         now: dt.datetime,
         *,
+        informed: Mapping[tuple[int, dt.datetime], frozenset[str]],
         announces_new_tasks: bool,
     ) -> None:
+        self._informed = informed
         self._session = session
         self._areas_of = areas_of
         self._positions = positions
@@ -226,13 +241,18 @@ class _Batch:
         self._progress_rows.append({"key": deadline.id, "last": last_level, "rung": level, "at": next_at})
 
     def _recipients(
-        self, deadline: Row[Any], policy: EscalationPolicy, ownership: Ownership, step: EscalationStep
+        self,
+        deadline: Row[Any],
+        policy: EscalationPolicy,
+        ownership: Ownership,
+        step: EscalationStep,
+        informed: frozenset[str],
     ) -> list[tuple[EscalationRecipient, tuple[str, ...]]]:
         excluded = self._positions.excluded_from(deadline.task_id)
         candidates = (deadline.assignee, deadline.users, deadline.groups, deadline.unit, excluded, ownership.planner)
-        cache_key = (policy.name, step.days, ownership.stays_local, candidates)
+        cache_key = (policy.name, step.days, ownership.stays_local, candidates, informed)
         if cache_key not in self._people:
-            self._people[cache_key] = recipients_of_step(self._positions, ownership, step)
+            self._people[cache_key] = recipients_of_step(self._positions, ownership, step, informed)
         return self._people[cache_key]
 
     def _fire(self, deadline: Row[Any], policy: EscalationPolicy, planned: PlannedStep, days_off: DaysOff) -> None:
@@ -242,15 +262,18 @@ class _Batch:
         last is sent, and the others appear only in the application.
         """
         ownership = ownership_of(deadline, stays_local=self._policies.stays_local(deadline))
-        people = self._recipients(deadline, policy, ownership, planned.step)
+        informed = self._informed.get((deadline.id, deadline.due), frozenset())
+        people = self._recipients(deadline, policy, ownership, planned.step, informed)
+        if planned.step.days > 0:
+            informed |= {recipient.person for recipient, _channels in people}
         due = late_from(deadline.due, deadline.started_at)
         later_steps = (step for step in policy.steps if step.days > planned.step.days)
         notified_again = {
             (recipient.person, channels)
             for step in takewhile(lambda step: moment_of_level(step.days, due, days_off) <= self._now, later_steps)
-            for recipient, channels in self._recipients(deadline, policy, ownership, step)
+            for recipient, channels in self._recipients(deadline, policy, ownership, step, informed)
         }
-        if not people:
+        if not people and not informed:
             log.info("rung_without_anybody", extra={"clock": deadline.id, "rung": planned.step.days})
         key = escalation_notification_key(deadline.id, planned.step.days, deadline.due)
         facts = _notification_facts(deadline, planned, days_off, self._now)
@@ -306,15 +329,22 @@ class _Batch:
 
 
 def recipients_of_step(
-    positions: CachedPositions, ownership: Ownership, step: EscalationStep
+    positions: CachedPositions, ownership: Ownership, step: EscalationStep, informed: Collection[str]
 ) -> list[tuple[EscalationRecipient, tuple[str, ...]]]:
-    """Return each recipient of an escalation step once, with the channels that its levels request."""
+    """Return each recipient of an escalation step once, with the channels that its levels request.
+
+    The `informed` people have already heard of the delay, so they are included only if the step adds something.
+    """
     recipients: dict[str, EscalationRecipient] = {}
     channels: dict[str, dict[str, None]] = {}
-    for level, _repetition in step.levels:
+    for (level, _repetition), news in zip(step.levels, step.news_for_informed, strict=True):
         if not _still_applies(level.until, ownership):
             continue
+        repeated = find_recipients(positions, ownership, news.tells) if informed else []
+        skipped = set(informed) - {recipient.person for recipient in repeated}
         for recipient in find_recipients(positions, ownership, level.tells):
+            if recipient.person in skipped:
+                continue
             recipients.setdefault(recipient.person, recipient)
             channels.setdefault(recipient.person, {}).update(dict.fromkeys(level.channels))
     return [(recipient, tuple(channels[person])) for person, recipient in recipients.items()]
@@ -336,10 +366,9 @@ def _message_kind(days: int, audience: str) -> MessageKind:
 def _notification_facts(
     deadline: Row[Any], planned: PlannedStep, days_off: DaysOff, now: dt.datetime
 ) -> dict[str, object]:
-    days_left = days_off.between(day_of(now), day_of(late_from(deadline.due, deadline.started_at)))
     return {
         "clock": deadline.id,
-        "task_id": str(deadline.task_id),
+        **lateness_facts(deadline, days_off, now),
         "name": deadline.name,
         "process_id": deadline.process_id,
         "element_id": deadline.element_id,
@@ -347,9 +376,6 @@ def _notification_facts(
         "unit": deadline.unit,
         "due": deadline.due.isoformat(),
         "rung": planned.step.days,
-        "working_days_late": -days_left if now > deadline.due else 0,
-        "working_days_left": days_left if now <= deadline.due else 0,
         "came_late": was_overdue_on_arrival(deadline.due, deadline.started_at),
-        "assignee": deadline.assignee,
         "late_seconds": int((now - planned.at).total_seconds()),
     }

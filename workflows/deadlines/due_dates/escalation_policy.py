@@ -9,17 +9,19 @@ from __future__ import annotations
 import datetime as dt
 import json
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from functools import lru_cache
 from typing import Any, Final
 
 from saanphaen.workflows.core.calendar import DaysOff, day_of
+from saanphaen.workflows.notifications.kinds import Audience
 
 MAX_LEVEL_DAYS: Final = 250
 """The maximum number of working days between a due date and a level, which is about a year."""
 MAX_LEVELS: Final = 20
 MAX_REPETITIONS: Final = 60
+_OWNERS: Final = (Audience.OWNER, Audience.GROUP)
 
 
 ROLE: Final = "role:"
@@ -78,6 +80,8 @@ class EscalationStep:
 
     days: int
     levels: tuple[tuple[EscalationLevel, int], ...]
+    news_for_informed: tuple[EscalationLevel, ...] = ()
+    """The part of the levels that also reaches people who have already heard of the delay."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,7 +108,27 @@ class EscalationPolicy:
         for level in self.levels:
             for repetition in range(level.times if level.every else 1):
                 by_day.setdefault(level.days + repetition * level.every, []).append((level, repetition))
-        object.__setattr__(self, "steps", tuple(EscalationStep(days, tuple(by_day[days])) for days in sorted(by_day)))
+        steps = []
+        audiences: set[str] = set(_OWNERS)
+        channels: set[str] = set()
+        for days, levels in sorted(by_day.items()):
+            news = tuple(_news_for_informed(level, audiences, channels) for level, _repetition in levels)
+            steps.append(EscalationStep(days, tuple(levels), news))
+            if days > 0:
+                audiences.update(*(level.tells for level, _repetition in levels))
+                channels.update(*(level.channels for level, _repetition in levels))
+        object.__setattr__(self, "steps", tuple(steps))
+
+
+def _news_for_informed(level: EscalationLevel, audiences: set[str], channels: set[str]) -> EscalationLevel:
+    """Reduce a level to what it adds, given the audiences and channels of the earlier levels after the due date.
+
+    A level adds a new channel, or a deliberate repeat for an audience. A new audience adds only its new people: a
+    governor who heard as the superior is not told again as the governor.
+    """
+    if not channels.issuperset(level.channels):
+        return level
+    return replace(level, tells=tuple(audience for audience in level.tells if audience in audiences))
 
 
 @lru_cache(4_096)  # Each morning, thousands of deadlines need the same few results.

@@ -76,9 +76,10 @@ class Orders:
     def __init__(self, areas_of: AreasOf) -> None:
         self._areas_of = areas_of
 
-    def extend(self, uow: UnitOfWork, task_id: str, order: Order, due: dt.date, *, action: str = "set_due") -> None:
-        """Extend a deadline to the end of a later day. `action` is the permission that an open task needs.
+    def extend(self, uow: UnitOfWork, task_id: str, order: Order, due: dt.date, *, action: str = "set_due") -> dt.date:
+        """Extend a deadline to the end of a later day, or of the next working day, and return the day that applies.
 
+        `action` is the permission that an open task needs.
         A task that was completed late counts as on time if it was completed by the new due date.
 
         Raises:
@@ -87,7 +88,9 @@ class Orders:
             NotAuthorized: The actor may not move due dates.
         """
         deadline = _check_order_and_load_deadline(uow, task_id, order, action)
-        moment = self._calendar(uow.session, deadline).due_moment(due)
+        calendar = self._calendar(uow.session, deadline)
+        due = calendar.non_working_days.next_working(due)
+        moment = calendar.due_moment(due)
         if deadline.state in {DeadlineState.PAUSED, DeadlineState.CANCELLED}:
             raise OrderRefused(
                 f"Expected a clock that runs or has ended, but it is {deadline.state}.", why=deadline.state
@@ -99,7 +102,7 @@ class Orders:
         _record_order(uow, deadline, OrderKind.EXTEND, order, due=moment)
         if deadline.ended_at is None:
             uow.tasks.set_due(task_id, moment, reason=order.reason, order_ref=order.ref, act=action)
-            return
+            return due
         # The task has ended, so only the record of whether it met its deadline changes.
         uow.tasks.check("set_due", uow.tasks.get(task_id))
         days_late = self._working_days_late(uow.session, deadline, moment)
@@ -107,6 +110,7 @@ class Orders:
         _update_deadline(
             uow, deadline, DeadlineEventKind.MOVED, order, due=moment, state=state, working_days_late=days_late
         )
+        return due
 
     def pause(self, uow: UnitOfWork, task_id: str, order: Order) -> None:
         """Pause a deadline from today. Until it is resumed, nobody is late and nobody is reminded.

@@ -24,7 +24,8 @@ from saanphaen.workflows.deadlines.due_dates.counting_rules import calculation_c
 from saanphaen.workflows.deadlines.due_dates.escalation_policy import PlannedStep, next_step
 from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
 from saanphaen.workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
-from saanphaen.workflows.deadlines.due_dates.notifications import HAS_NOTIFICATIONS, withdraw_deadline_notifications
+from saanphaen.workflows.deadlines.due_dates.notifications import HAS_NOTIFICATIONS
+from saanphaen.workflows.deadlines.due_dates.outdated_notifications import settle_before_commit
 from saanphaen.workflows.deadlines.due_dates.states import (
     DUE_DATE_ASSIGNED,
     TASK_OPENED,
@@ -73,7 +74,7 @@ _MOVE: Final = Prepared(
         period_from=None,
         ended_at=None,
         laddered_since=bindparam("since"),
-        climbed=None,
+        climbed=bindparam("last"),
         next_rung=bindparam("rung"),
         next_at=bindparam("at"),
     )
@@ -84,7 +85,12 @@ _SELECT_BY_TASK: Final = Prepared(
     ).where(_DEADLINE.task_id == bindparam("task"))
 )
 _SELECT_BY_TASKS: Final = select(
-    _DEADLINE.id, _DEADLINE.task_id, _DEADLINE.ladder, _DEADLINE.state, _DEADLINE.due
+    _DEADLINE.id,
+    _DEADLINE.task_id,
+    _DEADLINE.ladder,
+    _DEADLINE.state,
+    _DEADLINE.due,
+    HAS_NOTIFICATIONS.label("was_told"),
 ).where(_DEADLINE.task_id.in_(bindparam("tasks", expanding=True)))
 _SELECT_OPEN_STEP: Final = Prepared(
     select(
@@ -118,7 +124,9 @@ _REVIVE: Final = Prepared(
     )
 )
 _UPDATE_OPEN: Final = update(TaskDeadline).where(_DEADLINE.task_id == bindparam("task"), _DEADLINE.ended_at.is_(None))
-_SET_ASSIGNEE: Final = Prepared(_UPDATE_RUNNING.values(assignee=bindparam("person")))
+_SET_ASSIGNEE: Final = Prepared(
+    _UPDATE_RUNNING.values(assignee=bindparam("person")).returning(_DEADLINE.id, HAS_NOTIFICATIONS.label("was_told"))
+)
 _SET_GROUPS: Final = Prepared(_UPDATE_RUNNING.values(groups=bindparam("all_groups")))
 _INSERT_EVENT: Final = Prepared(insert(DeadlineEvent))
 
@@ -180,10 +188,15 @@ class DeadlineListener:
             elif deadline is None:
                 self._open(session, event, now, started_by=DUE_DATE_ASSIGNED, rule=due.isoformat())
             else:
-                first_step = plan_first_step(
-                    (event.process_id, event.element_id, event.candidate_groups), deadline.ladder, due
-                )
-                updates.append(_move_parameters(deadline.id, event, first_step, now))
+                step = (event.process_id, event.element_id, event.candidate_groups)
+                first_step = plan_first_step(step, deadline.ladder, due)
+                skipped_level = None
+                is_extension = deadline.state == DeadlineState.RUNNING and due > deadline.due
+                # Somebody who has just got more time needs no reminder whose day has already passed.
+                if is_extension and first_step and first_step.at == now and first_step.step.days <= 0:
+                    skipped_level = first_step.step.days
+                    first_step = plan_first_step(step, deadline.ladder, due, after_level=skipped_level)
+                updates.append({**_move_parameters(deadline.id, event, first_step, now), "last": skipped_level})
                 kind = DeadlineEventKind.RESUMED if deadline.state == DeadlineState.PAUSED else DeadlineEventKind.MOVED
                 actor_fields = {"actor": event.actor, "capacity": event.capacity}
                 reason_fields = {"reason": event.reason, "order_ref": event.order_ref}
@@ -194,6 +207,7 @@ class DeadlineListener:
                 )
         _MOVE.put(session.connection(), *updates)
         _INSERT_EVENT.put(session.connection(), *history_rows)
+        settle_before_commit(session, (deadline._asdict() for deadline in deadlines.values()))
 
     def _open(
         self, session: Session, event: engine.events.TaskEvent, now: dt.datetime, *, started_by: str, rule: str
@@ -332,7 +346,7 @@ class DeadlineListener:
         working_days_late: int | None = None,
         **facts: str,
     ) -> None:
-        """End a deadline that is in `previous_state`, and withdraw the reminders that were sent for it."""
+        """End a deadline that is in `previous_state`, and settle its notifications."""
         parameters = {
             "task": int(event.task_id),
             "was": str(previous_state),
@@ -343,8 +357,7 @@ class DeadlineListener:
         deadline = _END.row(session.connection(), parameters)
         if deadline is not None:
             _record_event(session, deadline["id"], event, DeadlineEventKind(state), now, due=event.due_at, **facts)
-            if deadline["was_told"]:
-                withdraw_deadline_notifications(session, deadline["id"], now=now)
+            settle_before_commit(session, [deadline])
 
     def _working_days_late(
         self, session: Session, event: engine.events.TaskEvent, due: dt.datetime, now: dt.datetime
@@ -362,6 +375,8 @@ class DeadlineListener:
         diagram_policy: str,
         due: dt.datetime,
         now: dt.datetime,
+        *,
+        after_level: int | None = None,
     ) -> PlannedStep | None:
         """Return the first escalation step for a due date. `step` is the process, element and candidate groups."""
         process_id, element_id, groups = step
@@ -369,7 +384,7 @@ class DeadlineListener:
             process_id, element_id, role_of(groups), diagram_policy, unit_of(groups)
         )
         return next_step(
-            policy.steps, due, self._non_working_days(session, unit_of(groups)), last_fired_days=None, since=now
+            policy.steps, due, self._non_working_days(session, unit_of(groups)), last_fired_days=after_level, since=now
         )
 
     def _non_working_days(self, session: Session, unit: str) -> DaysOff:
@@ -429,7 +444,7 @@ def _copy_task_change(session: Session, event: engine.events.TaskEvent) -> None:
         _SET_GROUPS.put(session.connection(), parameters)
     else:  # The task was claimed, released or assigned. Reminders go to its current assignee.
         parameters = {"task": int(event.task_id), "person": event.assignee}
-        _SET_ASSIGNEE.put(session.connection(), parameters)
+        settle_before_commit(session, _SET_ASSIGNEE.rows(session.connection(), parameters))
 
 
 def _due_rule_text(event: engine.events.TaskCreated | engine.events.TaskMigrated) -> str:

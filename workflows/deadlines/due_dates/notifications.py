@@ -1,4 +1,4 @@
-"""Builds the keys of deadline notifications, and withdraws the notifications when the task ends.
+"""Builds the keys and the day counts of deadline notifications, and finds who got them.
 
 The notifications are found again by rebuilding their keys from the deadline's history. In that table, `clock_id` is the
 deadline, `rung` is the escalation level and `told` is a JSON object whose keys are the notified people.
@@ -8,34 +8,26 @@ from __future__ import annotations
 
 import datetime as dt
 import json
-from typing import Final
+from collections import defaultdict
+from collections.abc import Collection, Mapping
+from typing import Any, Final
 
-from sqlalchemy import ColumnElement, bindparam, exists, literal_column, select
+from sqlalchemy import ColumnElement, Row, exists, literal_column, select
 from sqlalchemy.orm import Session
 
-from saanphaen.engine import Prepared
-from saanphaen.workflows.core.calendar import day_of
+from saanphaen.workflows.core.calendar import DaysOff, day_of, late_from
+from saanphaen.workflows.deadlines.conversation.models import AWAITS_ANSWER, CaseNote
 from saanphaen.workflows.deadlines.due_dates.models import DeadlineEvent
 from saanphaen.workflows.deadlines.due_dates.states import DeadlineEventKind
-from saanphaen.workflows.notifications.models import Notification
-from saanphaen.workflows.notifications.muting import dismiss_notifications
-
-TASK_ENDED_REASON: Final = "over"
-"""The reason that the delivery log records for a withdrawn notification."""
 
 _EVENT: Final = DeadlineEvent.__table__.c
-# A literal, because SQLite's dialect writes the columns of RETURNING without their table.
+# Literals, because SQLite's dialect writes the columns of RETURNING without their table.
 _DEADLINE_ID: Final[ColumnElement[int]] = literal_column("clock_clock.id")
+_TASK_ID: Final[ColumnElement[int]] = literal_column("clock_clock.task_id")
 HAS_NOTIFICATIONS: Final[ColumnElement[bool]] = exists().where(
     _EVENT.clock_id == _DEADLINE_ID, _EVENT.told.is_not(None)
-)
-"""Whether anybody has been notified about a deadline."""
-
-_NOTIFYING_EVENTS: Final = Prepared(
-    select(_EVENT.kind, _EVENT.at, _EVENT.due, _EVENT.rung, _EVENT.told).where(
-        _EVENT.clock_id == bindparam("clock"), _EVENT.told.is_not(None)
-    )
-)
+) | exists().where(CaseNote.__table__.c.task_id == _TASK_ID, AWAITS_ANSWER)
+"""Whether anybody has been notified about a deadline, or has yet to answer a note on its task."""
 
 
 def escalation_notification_key(deadline_id: int, level: int, due: dt.datetime) -> str:
@@ -48,17 +40,40 @@ def reminder_notification_key(deadline_id: int, day: dt.date) -> str:
     return f"reminder:{deadline_id}:{day.isoformat()}"
 
 
-def withdraw_deadline_notifications(session: Session, deadline_id: int, *, now: dt.datetime) -> None:
-    """Mark all notifications about a deadline as read, and cancel the deliveries not yet sent."""
+def lateness_facts(deadline: Row[Any], days_off: DaysOff, now: dt.datetime) -> dict[str, object]:
+    """Return the facts of a reminder that change while its due date stays the same."""
+    days_left = days_off.between(day_of(now), day_of(late_from(deadline.due, deadline.started_at)))
+    return {
+        "task_id": str(deadline.task_id),
+        "working_days_late": -days_left if now > deadline.due else 0,
+        "working_days_left": days_left if now <= deadline.due else 0,
+        "assignee": deadline.assignee,
+    }
+
+
+def notified_about(session: Session, deadline_ids: Collection[int]) -> tuple[set[str], set[str]]:
+    """Return the people who were notified about some deadlines, and the keys of those notifications."""
+    people: set[str] = set()
     keys = set()
-    people = set()
-    for event in _NOTIFYING_EVENTS.rows(session.connection(), {"clock": deadline_id}):
-        is_escalation = event["kind"] == DeadlineEventKind.RUNG
+    events = select(DeadlineEvent.__table__).where(_EVENT.clock_id.in_(deadline_ids), _EVENT.told.is_not(None))
+    for event in session.execute(events):
         keys.add(
-            escalation_notification_key(deadline_id, event["rung"], event["due"])
-            if is_escalation
-            else reminder_notification_key(deadline_id, day_of(event["at"]))
+            escalation_notification_key(event.clock_id, event.rung, event.due)
+            if event.kind == DeadlineEventKind.RUNG
+            else reminder_notification_key(event.clock_id, day_of(event.at))
         )
-        people |= json.loads(event["told"]).keys()
-    notification_ids = select(Notification.id).where(Notification.person_id.in_(people), Notification.key.in_(keys))
-    dismiss_notifications(session, notification_ids, reason=TASK_ENDED_REASON, now=now)
+        people |= json.loads(event.told).keys()
+    return people, keys
+
+
+def people_told_of_delays(
+    session: Session, deadline_ids: Collection[int]
+) -> Mapping[tuple[int, dt.datetime], frozenset[str]]:
+    """Return the people whom an escalation level has told that a due date was missed, by deadline and due date."""
+    people: dict[tuple[int, dt.datetime], frozenset[str]] = defaultdict(frozenset)
+    levels = select(_EVENT.clock_id, _EVENT.due, _EVENT.told).where(
+        _EVENT.clock_id.in_(deadline_ids), _EVENT.kind == str(DeadlineEventKind.RUNG), _EVENT.rung > 0
+    )
+    for deadline_id, due, told in session.execute(levels) if deadline_ids else ():
+        people[deadline_id, due] |= frozenset(json.loads(told))
+    return people

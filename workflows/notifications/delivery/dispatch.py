@@ -156,10 +156,12 @@ def _is_sent_alone(row: Any) -> bool:
 
 
 def mark_sent(session: Session, parcel: Parcel, *, now: dt.datetime, texts: str = "") -> None:
-    """Record that a parcel was delivered, even if another sender has leased it in the meantime."""
+    """Record that a parcel was delivered, even if it was leased again or dropped while it was on its way."""
+    is_unsent = _DELIVERY.state.in_([str(DeliveryState.WAITING), str(DeliveryState.DROPPED)])
+    was_included = _DELIVERY.notification_id.in_([message.id for message in parcel.messages])
     session.execute(
         update(Delivery)
-        .where(_DELIVERY.parcel == parcel.id, IS_WAITING)
+        .where(_DELIVERY.parcel == parcel.id, was_included, is_unsent)
         .values(
             state=str(DeliveryState.SENT),
             due_at=None,

@@ -20,6 +20,7 @@ from saanphaen.engine import Actor
 from saanphaen.workflows.core.calendar import moment_of
 from saanphaen.workflows.core.errors import N_, DomainError
 from saanphaen.workflows.notifications.channels import Channel
+from saanphaen.workflows.notifications.delivery.dispatch import Parcel
 from saanphaen.workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS
 from saanphaen.workflows.notifications.models import WAITING, Delivery, Notification
 from saanphaen.workflows.notifications.states import DeliveryState
@@ -109,6 +110,25 @@ def notification_facts_by_id(session: Session, deliveries: Sequence[Delivery]) -
     return facts_by_id
 
 
+def later_messages(
+    session: Session, parcel: Parcel, kinds: Collection[str], *, after: int
+) -> dict[int, Mapping[str, object]]:
+    """Return the facts of later notifications that are queued or sent for a parcel's recipient and channel, by ID."""
+    query = (
+        select(Notification.id, Notification.facts)
+        .join(Delivery, _DELIVERY.notification_id == Notification.id)
+        .where(
+            Notification.person_id == parcel.person,
+            Notification.id > after,
+            Notification.kind.in_(sorted(map(str, kinds))),
+            _DELIVERY.channel == str(parcel.channel),
+            _DELIVERY.state.in_([str(DeliveryState.WAITING), str(DeliveryState.SENT)]),
+        )
+        .order_by(Notification.id)
+    )
+    return {row.id: json.loads(row.facts) for row in session.execute(query)}
+
+
 def count_abandoned_deliveries(session: Session) -> int:
     """Count the abandoned deliveries, which failed and are no longer retried."""
     query = select(func.count()).select_from(Delivery).where(_DELIVERY.state == str(DeliveryState.DEAD))
@@ -163,8 +183,9 @@ def resend_delivery(session: Session, delivery_id: int, *, actor: Actor, now: dt
     if delivery.kind in ACCOUNT_MESSAGE_KINDS:
         raise LinkNotStored(f"Expected a message that can be resent, but {delivery_id} contained a link.")
     parcel = delivery.parcel or delivery.id
+    # Messages that were dropped from a parcel are not resent with the rest of it.
     originals = session.scalars(
-        select(Delivery).where(_DELIVERY.parcel == parcel).order_by(_DELIVERY.id).with_for_update()
+        select(Delivery).filter_by(parcel=parcel, state=delivery.state).order_by(_DELIVERY.id).with_for_update()
     ).all()
     new_parcel_id = queue_copies(
         session, originals or [delivery], Channel(delivery.channel), now=now, asked_by=actor.id

@@ -14,8 +14,7 @@ from sqlalchemy.orm import Session
 
 from saanphaen import engine
 from saanphaen.workflows.notifications.models import UNREAD_NEW_TASK, Notification
-from saanphaen.workflows.notifications.muting import dismiss_notifications
-from saanphaen.workflows.notifications.new_tasks.recipients import TASK_WITH_OTHERS
+from saanphaen.workflows.notifications.muting import Outdated, dismiss_notifications
 from saanphaen.workflows.notifications.new_tasks.unsignable import notify_unsignable_tasks
 from saanphaen.workflows.organization.positions.capacities import holders_of_any
 from saanphaen.workflows.organization.safeguards.excluded_people import excluded_people, has_exclusions, round_task_ids
@@ -48,7 +47,7 @@ def _refresh(instance_id: str, uow: UnitOfWork) -> None:
     outdated = select(Notification.id).where(
         tuple_(Notification.task_id, Notification.person_id).in_(pairs), UNREAD_NEW_TASK
     )
-    dismiss_notifications(session, outdated, reason=TASK_WITH_OTHERS, now=uow.now)
+    dismiss_notifications(session, outdated, reason=Outdated.WITH_OTHERS, now=uow.now)
     notify_unsignable_tasks(uow, tasks)
 
 

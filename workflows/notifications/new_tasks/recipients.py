@@ -19,7 +19,7 @@ from saanphaen.engine import SYSTEM, TaskState
 from saanphaen.workflows.notifications.kinds import NewTaskCause
 from saanphaen.workflows.notifications.messages import Notice, create_notifications
 from saanphaen.workflows.notifications.models import UNREAD_NEW_TASK, Notification
-from saanphaen.workflows.notifications.muting import dismiss_notifications
+from saanphaen.workflows.notifications.muting import Outdated, dismiss_notifications
 from saanphaen.workflows.notifications.new_tasks.case_starters import build_case_notices, was_returned
 from saanphaen.workflows.notifications.new_tasks.facts import build_new_task_notice, new_task_key
 from saanphaen.workflows.notifications.new_tasks.incidents import build_incident_notices
@@ -43,11 +43,6 @@ ReturnReasonFinder = Callable[["UnitOfWork", Collection["Task"]], Mapping[str, s
 
 OWN_TASK_DELAY: Final = dt.timedelta(minutes=15)
 """The delay for a task that the user's own action opened, because the browser takes them to it immediately."""
-
-TASK_ENDED: Final = "over"
-TASK_WITH_OTHERS: Final = "elsewhere"
-SUPERSEDED: Final = "told_anew"
-"""Reasons in the delivery log: the task has ended, others now have it, or a newer notification replaces this one."""
 
 _NOTIFICATION: Final = Notification.__table__.c
 _OPEN: Final = frozenset({TaskState.CREATED, TaskState.ASSIGNED})
@@ -108,7 +103,7 @@ class TaskEventBatch:
         ]:
             tasks = self._tasks = {**tasks, **self._uow.tasks.named(reassigned_ids)}
         recipients_by_task = {
-            task_id: _task_recipients(tasks.get(str(task_id)), positions) for task_id in self._events_by_task
+            task_id: task_recipients(tasks.get(str(task_id)), positions) for task_id in self._events_by_task
         }
         notices: list[Notice] = []
         for task_id, events in self._events_by_task.items():
@@ -279,9 +274,9 @@ class TaskEventBatch:
         for row in self._uow.session.execute(unread):
             people = recipients_by_task.get(row.task_id, {})
             if row.person_id not in people:
-                stale[TASK_WITH_OTHERS if people else TASK_ENDED].append(row.id)
+                stale[Outdated.WITH_OTHERS if people else Outdated.TASK_ENDED].append(row.id)
             elif new_keys.get((row.person_id, str(row.task_id)), row.key) != row.key:
-                stale[SUPERSEDED].append(row.id)
+                stale[Outdated.SUPERSEDED].append(row.id)
         for reason, messages in stale.items():
             dismiss_notifications(
                 self._uow.session,
@@ -296,7 +291,7 @@ def _taken_from(events: Sequence[Row[Any]]) -> str | None:
     return json.loads(events[-1].detail)["from"] if events[-1].kind == TaskEventKind.LOST else None
 
 
-def _task_recipients(task: Task | None, positions: CachedPositions) -> dict[str, str]:
+def task_recipients(task: Task | None, positions: CachedPositions) -> dict[str, str]:
     """Return an open task's assignee, or else its candidates, each with their candidate group."""
     if task is None or task.state not in _OPEN:
         return {}

@@ -162,8 +162,38 @@ def test_levels_that_are_due_together_send_each_person_one_email(clockwork: Cloc
 
     with clockwork.driver.engine.reading() as read:
         emailed = {delivery.notification_id for delivery in find_deliveries(read.session, LogFilter())}
-    assert clockwork.told("governor") == [("overdue_below", 1), ("overdue_below", 3)]
+    assert clockwork.told("governor") == [("overdue_below", 1)]
+    assert clockwork.messages("governor")[0].facts["working_days_late"] == 3
     assert emailed == {clockwork.messages(name)[-1].id for name in people}
+
+
+@pytest.mark.parametrize(("is_superior_by", "levels"), [(PLUS_1, [1]), (PLUS_3, [3])])
+def test_a_governor_who_is_also_the_superior_hears_of_a_delay_once(
+    clockwork: Clockwork, is_superior_by, levels
+) -> None:
+    clockwork.begin()
+
+    for day in (PLUS_1, PLUS_3, PLUS_5):
+        if day == is_superior_by:
+            clockwork.office.holders[HEAD] = ["governor"]
+        clockwork.at(day)
+
+    assert [level for _kind, level in clockwork.told("governor")] == levels
+    assert clockwork.told("desk") == [("overdue_below", 5)]
+
+
+def test_more_time_brings_no_reminder_whose_day_has_passed(clockwork: Clockwork) -> None:
+    clockwork.begin()
+    clockwork.at(PLUS_1)
+    before = clockwork.told("ann")
+
+    clockwork.set_due(end_of(dt.date(2026, 1, 23)))
+    clockwork.at(PLUS_1, "09:00")
+    at_once = clockwork.told("ann")
+    clockwork.at(PLUS_3)
+
+    assert at_once == before
+    assert clockwork.told("ann") == [*before, ("due_soon", -1)]
 
 
 def test_a_task_is_counted_once_at_the_bell_however_often_it_was_told(clockwork: Clockwork) -> None:

@@ -81,6 +81,22 @@ def test_what_an_outage_left_is_still_told_after_the_ladder_changed(clockwork: C
     assert clockwork.told("head") == [("overdue_below", 1), ("overdue_below", 2), ("overdue_below", 3)]
 
 
+def test_somebody_who_has_heard_of_a_delay_hears_again_by_a_new_channel_or_a_repeat(clockwork: Clockwork) -> None:
+    clockwork.office.above = {"planner@TH-52": GOVERNOR}
+    change(
+        clockwork,
+        EscalationLevel(days=1, tells=("superior",)),
+        EscalationLevel(days=2, tells=("role:governor",), every=1, times=2),
+        EscalationLevel(days=4, tells=(f"position:{GOVERNOR}",), channels=("line",)),
+    )
+    clockwork.begin()
+
+    for day in (PLUS_1, PLUS_2, PLUS_3, PLUS_4):
+        clockwork.at(day)
+
+    assert [level for _kind, level in clockwork.told("governor")] == [1, 3, 4]
+
+
 def test_a_rung_speaks_again_every_so_many_working_days_until_somebody_has_the_task(clockwork: Clockwork) -> None:
     change(clockwork, EscalationLevel(days=1, tells=("group",), every=2, times=4, until=Until.TAKEN))
     clockwork.begin()
