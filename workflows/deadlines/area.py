@@ -14,8 +14,10 @@ from saanphaen.workflows.deadlines.conversation.listener import close_unanswered
 from saanphaen.workflows.deadlines.conversation.return_requests import pass_on_return_requests
 from saanphaen.workflows.deadlines.due_dates import DeadlineListener, EscalationActionJob, EscalationJob
 from saanphaen.workflows.deadlines.due_dates.escalation_commands import AssignPolicy, SavePolicy
+from saanphaen.workflows.deadlines.due_dates.notifications import SETTLE_NOTIFICATIONS
 from saanphaen.workflows.deadlines.holidays.commands import ChangeCalendar, refuse_unapproved_calendar_change
 from saanphaen.workflows.deadlines.holidays.undo import UndoHolidayImport
+from saanphaen.workflows.deadlines.outdated_notifications import settle_notifications
 from saanphaen.workflows.deadlines.recalculation import Recounting
 from saanphaen.workflows.deadlines.recalculation.reissues import update_rescheduled_deadlines
 from saanphaen.workflows.organization.authority import Authority
@@ -62,6 +64,7 @@ AREA: Final = AreaDeclarations(
     provides=(
         CALENDAR_GUARD.provided_by(refuse_unapproved_calendar_change),
         AFTER_COMPLETION.provided_by(pass_on_return_requests),
+        SETTLE_NOTIFICATIONS.provided_by(settle_notifications),
         DATE_REISSUED.provided_by(update_rescheduled_deadlines),
     ),
     listeners=_listeners,

@@ -11,7 +11,7 @@ from saanphaen.web.notifications.delivery.transports import Refused
 from saanphaen.web.notifications.delivery.worker import Courier
 from saanphaen.workflows.core.calendar import day_of, end_of
 from saanphaen.workflows.deadlines.conversation.time_requests import extend_by_order, grant_time, request_time
-from saanphaen.workflows.deadlines.due_dates import outdated_notifications
+from saanphaen.workflows.deadlines.due_dates import notifications
 from saanphaen.workflows.deadlines.due_dates.extensions import Order, Orders
 from saanphaen.workflows.deadlines.overview import Cause
 from saanphaen.workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
@@ -136,7 +136,7 @@ def test_late_notices_and_the_request_are_settled_at_once_and_never_sent(outbox,
 def test_notices_that_an_earlier_release_left_in_the_queue_are_checked_on_every_channel(outbox, monkeypatch):
     outbox.run(LATE)
     with monkeypatch.context() as earlier_release:
-        earlier_release.setattr(outdated_notifications, "before_commit", lambda *_: None)
+        earlier_release.setattr(notifications, "before_commit", lambda *_: None)
         act(outbox.product, GOVERNOR, grant_time, outbox.task.id, dt.date(2026, 3, 16))
     assert outbox.unread("overdue") == {outbox.officer}
 

@@ -19,9 +19,9 @@ from saanphaen.web.core.record_forms import Form
 from saanphaen.web.core.stored_files import damaged_file_response, open_stored, send_bytes
 from saanphaen.web.core.text.formatting import long_date
 from saanphaen.web.deadlines.conversation import forms
+from saanphaen.web.deadlines.conversation.days_off import with_day_off_note
 from saanphaen.web.deadlines.conversation.entries import describe_notes
 from saanphaen.web.deadlines.conversation.thread import TaskThread, describe_give_back_refusal, visible_thread
-from saanphaen.web.deadlines.due_dates.days_off import with_day_off_note
 from saanphaen.workflows.deadlines.conversation import return_requests
 from saanphaen.workflows.deadlines.conversation.commands import answer_question
 from saanphaen.workflows.deadlines.conversation.errors import NoteAlreadyAnswered

@@ -19,8 +19,8 @@ from saanphaen.web.core.permissions.access_expectations import describe_route, s
 from saanphaen.web.core.permissions.route_guards import signed_in
 from saanphaen.web.core.permissions.visibility import may_open_task, readable_task
 from saanphaen.web.core.text.escalation import describe_timing
+from saanphaen.web.deadlines.conversation.days_off import with_day_off_note
 from saanphaen.web.deadlines.conversation.thread import TaskThread
-from saanphaen.web.deadlines.due_dates.days_off import with_day_off_note
 from saanphaen.web.deadlines.due_dates.forms import OrderForm
 from saanphaen.web.deadlines.due_dates.labels import STATES
 from saanphaen.workflows.core.calendar import late_from

@@ -29,7 +29,7 @@ from saanphaen.web.notifications.messages.email_rendering import RenderedMessage
 from saanphaen.web.organization.accounts.models import closed_accounts_query
 from saanphaen.workflows.core.jobs.backoff import Backoff
 from saanphaen.workflows.core.jobs.runner import Runner
-from saanphaen.workflows.deadlines.due_dates.outdated_notifications import check_parcel, dismiss_outdated
+from saanphaen.workflows.deadlines.outdated_notifications import check_parcel, dismiss_outdated
 from saanphaen.workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
 from saanphaen.workflows.notifications.delivery.dispatch import (
     Parcel,

@@ -24,8 +24,7 @@ from saanphaen.workflows.deadlines.due_dates.counting_rules import calculation_c
 from saanphaen.workflows.deadlines.due_dates.escalation_policy import PlannedStep, next_step
 from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
 from saanphaen.workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
-from saanphaen.workflows.deadlines.due_dates.notifications import HAS_NOTIFICATIONS
-from saanphaen.workflows.deadlines.due_dates.outdated_notifications import settle_before_commit
+from saanphaen.workflows.deadlines.due_dates.notifications import HAS_NOTIFICATIONS, settle_before_commit
 from saanphaen.workflows.deadlines.due_dates.states import (
     DUE_DATE_ASSIGNED,
     TASK_OPENED,

@@ -9,25 +9,42 @@ from __future__ import annotations
 import datetime as dt
 import json
 from collections import defaultdict
-from collections.abc import Collection, Mapping
-from typing import Any, Final
+from collections.abc import Callable, Collection, Iterable, Mapping
+from functools import partial
+from typing import TYPE_CHECKING, Any, Final
 
-from sqlalchemy import ColumnElement, Row, exists, literal_column, select
+from sqlalchemy import ColumnElement, Row, column, exists, literal_column, select, table
 from sqlalchemy.orm import Session
 
+from saanphaen.engine import before_commit
 from saanphaen.workflows.core.calendar import DaysOff, day_of, late_from
-from saanphaen.workflows.deadlines.conversation.models import AWAITS_ANSWER, CaseNote
+from saanphaen.workflows.core.hooks import Hook
 from saanphaen.workflows.deadlines.due_dates.models import DeadlineEvent
 from saanphaen.workflows.deadlines.due_dates.states import DeadlineEventKind
 
+if TYPE_CHECKING:
+    from saanphaen.engine import UnitOfWork
+
 _EVENT: Final = DeadlineEvent.__table__.c
+# The conversation package imports this one, so its table is named here.
+_NOTE: Final = table("case_note", column("task_id"), column("awaits_answer")).c
 # Literals, because SQLite's dialect writes the columns of RETURNING without their table.
 _DEADLINE_ID: Final[ColumnElement[int]] = literal_column("clock_clock.id")
 _TASK_ID: Final[ColumnElement[int]] = literal_column("clock_clock.task_id")
 HAS_NOTIFICATIONS: Final[ColumnElement[bool]] = exists().where(
     _EVENT.clock_id == _DEADLINE_ID, _EVENT.told.is_not(None)
-) | exists().where(CaseNote.__table__.c.task_id == _TASK_ID, AWAITS_ANSWER)
+) | exists().where(_NOTE.task_id == _TASK_ID, _NOTE.awaits_answer)
 """Whether anybody has been notified about a deadline, or has yet to answer a note on its task."""
+
+
+SETTLE_NOTIFICATIONS: Final = Hook[Callable[[Collection[int], "UnitOfWork"], None]]("settle deadline notifications")
+"""Dismisses the outdated notifications about some deadlines and their tasks."""
+
+
+def settle_before_commit(session: Session, changed: Iterable[Mapping[str, Any]]) -> None:
+    """Have the notifications of changed deadlines checked. A row has the `id`, and whether anybody `was_told`."""
+    if deadline_ids := tuple(deadline["id"] for deadline in changed if deadline["was_told"]):
+        before_commit(session, (__name__, deadline_ids), partial(SETTLE_NOTIFICATIONS.get(), deadline_ids))
 
 
 def escalation_notification_key(deadline_id: int, level: int, due: dt.datetime) -> str:

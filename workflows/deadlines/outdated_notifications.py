@@ -12,15 +12,12 @@ from __future__ import annotations
 import datetime as dt
 import json
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
-from functools import partial
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from sqlalchemy import Row, select
-from sqlalchemy.orm import Session
 
-from saanphaen.engine import before_commit
 from saanphaen.workflows.core.calendar import day_of, read_calendar
 from saanphaen.workflows.deadlines.conversation.models import AWAITS_ANSWER, CaseNote, NoteKind, is_unanswered
 from saanphaen.workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
@@ -83,13 +80,7 @@ def check_parcel(read: UnitOfWork, parcel: Parcel) -> CheckedParcel:
     return CheckedParcel(replace(parcel, messages=tuple(messages)), outdated)
 
 
-def settle_before_commit(session: Session, changed: Iterable[Mapping[str, Any]]) -> None:
-    """Have the notifications of changed deadlines checked. A row has the `id`, and whether anybody `was_told`."""
-    if deadline_ids := tuple(deadline["id"] for deadline in changed if deadline["was_told"]):
-        before_commit(session, (__name__, deadline_ids), partial(_settle, deadline_ids))
-
-
-def _settle(deadline_ids: Collection[int], uow: UnitOfWork) -> None:
+def settle_notifications(deadline_ids: Collection[int], uow: UnitOfWork) -> None:
     """Dismiss the outdated reminders of some deadlines, and the outdated questions and requests on their tasks."""
     session = uow.session
     people, keys = notified_about(session, deadline_ids)
